@@ -5,6 +5,8 @@
 #
 # m1 builds the package from this tree, and all install it; 'vagrant rsync m1 && vagrant provision' brings them up to date with it.
 
+require "fileutils"
+
 # One after the other, also where they could start side by side: the workers need what m1 has built.
 ENV["VAGRANT_NO_PARALLEL"] = "yes"
 
@@ -16,7 +18,9 @@ MACHINES = {
 
 MEMBER = "/var/lib/cluster-vagrant-member"
 
-PACKAGE = ".vagrant/cluster.deb"
+# The package on m1, outside /tmp, which every boot empties; and its copy on this machine, wherever vagrant is called.
+BUILT = "/var/cache/cluster.deb"
+PACKAGE = File.join(__dir__, ".vagrant", "cluster.deb")
 
 INSTALL = <<~SHELL
   set -eu
@@ -27,7 +31,7 @@ INSTALL = <<~SHELL
   fi
   rm -f /vagrant/out/cluster_*.deb
   /vagrant/deploy/install
-  cp /vagrant/out/cluster_*.deb /tmp/cluster.deb
+  cp /vagrant/out/cluster_*.deb #{BUILT}
 SHELL
 
 Vagrant.configure("2") do |config|
@@ -52,9 +56,23 @@ Vagrant.configure("2") do |config|
           inline: "test -e #{MEMBER} || { cluster node init --advertise-addr #{address} && touch #{MEMBER}; }"
         machine.trigger.after [:up, :provision] do |trigger|
           trigger.name = "fetch the package"
-          trigger.ruby { |_, builder| builder.communicate.download("/tmp/cluster.deb", PACKAGE) }
+          trigger.ruby do |_, builder|
+            FileUtils.mkdir_p(File.dirname(PACKAGE))
+            builder.communicate.download(BUILT, PACKAGE) if builder.communicate.test("test -e #{BUILT}")
+          end
         end
       else
+        # The cluster would keep the name of a destroyed worker, and its successor could not join under it.
+        machine.trigger.after :destroy do |trigger|
+          trigger.name = "remove the node"
+          trigger.ruby do |environment, _|
+            provider = environment.active_machines.to_h[:m1]
+            manager = provider && environment.machine(:m1, provider)
+            if manager&.state&.id == :running
+              manager.communicate.sudo("cluster node rm --force #{name}", error_check: false)
+            end
+          end
+        end
         machine.trigger.after [:up, :provision] do |trigger|
           trigger.name = "install and join"
           trigger.ruby do |_, worker|

@@ -13,9 +13,9 @@ lab_check() {
     found=$(on_each_node check_host) || exit 1
     if [[ -n $found ]]; then
         sort <<<"$found"
-        die "$(wc -l <<<"$found") things are owned by no task: the part of the system that made each must remove it"
+        die "$(wc -l <<<"$found") leftovers: they belong to no task, so whatever created them should have removed them"
     fi
-    echo "clean: every host has only what its tasks and the system own"
+    echo "clean: nothing is left over on any host"
 }
 
 check_host() {
@@ -25,7 +25,7 @@ check_host() {
 
 # Prints a line for each thing that the current node has too much.
 check_node() {
-    clusterd_listens || die "clusterd on $node is not running, so nobody knows what is owned: start it with 'deploy/lab start $node'"
+    clusterd_listens || die "clusterd on $node is not running, so it cannot say which tasks it has: start it with '$lab_command start $node'"
     # Something may be on its way out while we look: what counts is what stays.
     wait_until 180 host_is_clean || printf '%s\n' "$node: ${leftovers//$'\n'/$'\n'$node: }"
 }
@@ -33,7 +33,7 @@ check_node() {
 # Sets $leftovers to what the current host has too much; succeeds when that is nothing.
 host_is_clean() {
     local owned
-    owned=$(owned_tasks) || die "$node does not say which tasks it holds: see 'deploy/lab logs $node'"
+    owned=$(owned_tasks) || die "clusterd on $node does not say which tasks it has: see '$lab_command logs $node'"
     leftovers=$({
         list_containerd
         list_processes
@@ -60,14 +60,15 @@ list_containerd() {
     containerd_ctl namespaces list -q | grep -vxF "$container_namespace" | sed 's/^/containerd-namespace /' || true
     containerd_ctl tasks list -q | sed 's/^/containerd-task /'
     containerd_ctl containers list -q | sed 's/^/container /'
-    containerd_ctl leases list -q | sed 's/^/lease /'
+    containerd_ctl leases list -q | sed '/^build-step-/d; s/^/lease /' # the build cache belongs to the system
     list_snapshots
 }
 
-# Snapshots of image layers belong to the system as long as the image is there, or something stands on them; all others must be a task's.
+# Snapshots of image layers belong to the system as long as an image or the build cache has them, or something stands
+# on them; all others must be a task's.
 list_snapshots() {
     local layers found
-    layers=$(image_layers)
+    layers=$(image_layers; cached_layers)
     found=$(containerd_ctl snapshots list | awk '
         NR > 1 { snapshots[$1]; if (NF > 2) bases[$2] }
         END { for (name in snapshots) if (!(name in bases)) print "snapshot", name }' | { grep -vF -- "${layers:-no image}" || true; })
@@ -75,6 +76,11 @@ list_snapshots() {
     printf '%s\n' "$found"
     # Layers of an image whose name means another one now go with containerd's next collection: it is asked for here, and the next look counts.
     [[ $found != *"snapshot sha256:"* ]] || collect_garbage
+}
+
+# The chain ids of the layers that the build cache holds.
+cached_layers() {
+    containerd_ctl leases list | sed -n '/^build-step-/s/.*cluster\.chain=\(sha256:[0-9a-f]*\).*/\1/p'
 }
 
 collect_garbage() {
@@ -124,16 +130,18 @@ list_processes() {
         }'
 }
 
-# An overlay network's namespace is looked at by list_overlays.
+# An overlay network's namespace is looked at by list_overlays. The pool of volumes belongs to no task.
 list_mounts() {
     awk -v run="$node_run/" -v state="$node_state/" '
-        index($2, run "networks/") == 1 { next }
+        index($2, run "networks/") == 1 || $2 == state "volumes/.pool" { next }
+        $2 == run "csi/volumes" { next }
         index($2, run) == 1 || index($2, state) == 1 { print "mount", $2, $3 }' /proc/self/mounts
 }
 
 # The directory of the node's own containers is the system's.
 list_cgroups() {
-    find /sys/fs/cgroup -depth -type d -path "*/$container_namespace/*" -printf 'cgroup %p\n' 2>/dev/null
+    local directory
+    for directory in $(node_cgroups); do find "$directory" -mindepth 1 -type d -printf 'cgroup %p\n' 2>/dev/null || true; done
 }
 
 # lo, the cable, the bridge and the tunnels of the node are the system's. A task's end of a veth carries the task in its alias.
@@ -183,7 +191,7 @@ list_sockets() {
     comm -12 <(echo "$before") <(sockets_of "$pid") | comm -23 - <(echo "$known") | sed 's/^/socket of clusterd, in a namespace that is gone: /'
 }
 
-sockets_of() { find "/proc/$1/fd" -lname 'socket:*' -printf '%l\n' 2>/dev/null | tr -dc '0-9\n' | sort; }
+sockets_of() { { find "/proc/$1/fd" -lname 'socket:*' -printf '%l\n' 2>/dev/null || true; } | tr -dc '0-9\n' | sort; }
 
 # Every word of the kernel's tables of sockets: the inodes are among them.
 known_sockets() {
@@ -199,6 +207,6 @@ list_directories() {
     for directory in "$node_run"/containerd/state/*task*/"$container_namespace" "$node_run/containerd/runc/$container_namespace" \
         "$node_run/secrets" "$node_run/netns" "$node_state/tasks" "$node_state/logs/tasks"; do
         [[ -d $directory ]] || continue
-        find "$directory" -mindepth 1 -maxdepth 1 -printf 'directory %p\n'
+        find "$directory" -mindepth 1 -maxdepth 1 -printf 'directory %p\n' 2>/dev/null || true
     done
 }

@@ -2,69 +2,72 @@
 # up, down and status: from nothing to a cluster with a stack, and back.
 
 lab_up() {
-    local managers="" workers="" stack=1 build=build_programs form notes="" preparing wanted unwanted name
+    local managers="" workers="" allowed="" stack=1 build=build_quickly form notes="" preparing wanted unwanted
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
     unwanted=$(lab_nodes | grep -vxF -- "$wanted" || true)
     [[ -z $unwanted ]] ||
-        die "the lab '$lab' has hosts that this leaves out (${unwanted//$'\n'/ }):" \
-            "ask for them too (--managers, --workers), or run 'deploy/lab down' first"
+        die "the lab '$lab' already has more hosts (${unwanted//$'\n'/ }):" \
+            "include them (--managers, --workers), or remove the lab with '$lab_command down' first"
 
-    name_images images
-    # The rest mostly waits for the network and the disk: the compiler has the processors meanwhile.
-    { make_images; install_packages "${lab_packages[@]}"; prepare_form; } &
+    # Packages and images mostly wait for the network and the disk: the compiler has the processors meanwhile.
+    { install_packages "${lab_packages[@]}"; name_images images; make_images; prepare_form; } &
     preparing=$!
     "$build"
     wait "$preparing" || exit 1
+    name_images images
 
     mkdir -p "$lab_state" "$lab_run"
     rm -f "$lab_state"/programs.*
     printf '%s\n' "$programs" >"$lab_state/programs"
     [[ -z $notes ]] || printf '%s\n' "$notes" >"$lab_state/machines"
+    [[ -z $allowed ]] || printf '%s\n' "$allowed" >"$lab_state/allowed"
     printf '%s\n' "$wanted" >"$lab_state/nodes"
 
     step "starting hosts: ${wanted//$'\n'/ }"
     make_switch
+    pin_machine_network
     on_each_node make_host
     on_each_node there renew_clusterd
-    for name in $wanted; do
-        set_node "$name"
-        set_environment
-        form_cluster
-    done
-    step "loading images"
-    on_each_node load_images
     set_node m1
     set_environment
+    form_cluster
+    on_each_node join_cluster
     if ! wait_until 60 all_nodes_ready "$wanted"; then
         on_node cluster node ls >&2 || true
-        die "not all nodes are ready after 60 s: see 'deploy/lab logs NODE'"
+        die "not all nodes are ready after 60 seconds: '$lab_command logs NODE' shows the log of each"
     fi
     [[ -z $stack ]] || deploy_stack hello hello.yml counter_token
     print_cluster
 }
 
+join_cluster() {
+    form_cluster
+    load_images
+}
+
 # Makes the current node the first manager, another, or a worker, unless it is one: its daemon knows.
 form_cluster() {
     local role token state
-    wait_until 60 membership_is_known || die "$node does not come up as the member that it is: see 'deploy/lab logs $node'"
+    wait_until 60 membership_is_known || die "clusterd on $node does not get ready: see '$lab_command logs $node'"
     case $state in
         active) return 0 ;;
         inactive) ;;
-        *) die "$node is in the state '$state': see 'cluster version' there and 'deploy/lab logs $node'" ;;
+        *) die "$node is in the state '$state', and the lab cannot use it: see '$lab_command logs $node'" ;;
     esac
     if [[ $node == m1 ]]; then
-        step "$node: cluster node init"
-        on_node cluster node init --advertise-addr "$address" >&2 ||
-            die "$node could not start a cluster: see its message above and 'deploy/lab logs $node'"
+        step "creating the cluster on $node"
+        on_node cluster node init --advertise-addr "$address" >/dev/null ||
+            die "$node could not create the cluster: see its message above and '$lab_command logs $node'"
         return 0
     fi
     role=worker
     [[ $node != m* ]] || role=manager
-    token=$(set_node m1 && set_environment && on_node cluster node join-token "$role" -q) || die "m1 gives no join token: see 'deploy/lab logs m1'"
-    step "$node: cluster node join, as a $role"
-    on_node cluster node join --token "$token" --advertise-addr "$address" "$(node_address m1):2377" >&2 ||
-        die "$node could not join: see its message above and 'deploy/lab logs $node'"
+    token=$(set_node m1 && set_environment && on_node cluster node join-token "$role" -q) ||
+        die "m1 did not print a join token: see its message above and '$lab_command logs m1'"
+    step "$node joins as a $role"
+    on_node cluster node join --token "$token" --advertise-addr "$address" "$(node_address m1):2377" >/dev/null ||
+        die "$node could not join the cluster: see its message above and '$lab_command logs $node'"
 }
 
 # Sets $state to what the current node's daemon is: inactive, active, or what went wrong.
@@ -76,7 +79,8 @@ load_images() {
     local image loaded=$lab_state/$node.$image_set
     [[ $(cat "$loaded" 2>/dev/null) != "$image_key" ]] || return 0
     for image in "${image_files[@]}"; do
-        on_node cluster image load -i "$image" >&2 || die "$node could not load $image: see its message above and 'deploy/lab logs $node'"
+        on_node cluster image load -i "$image" >/dev/null ||
+            die "$node could not load $image: see its message above and '$lab_command logs $node'"
     done
     printf '%s\n' "$image_key" >"$loaded"
 }
@@ -88,34 +92,34 @@ all_nodes_ready() {
     [[ $(grep -c ' Ready ' <<<"$rows") -eq $(wc -l <<<"$1") && $(grep -cE ' Ready (Leader|Reachable)$' <<<"$rows") -eq $(grep -c '^m' <<<"$1") ]]
 }
 
+# What there is, what to try, and where to look.
 print_cluster() {
-    local lab_option="" name with_stack=
-    [[ $lab == lab ]] || lab_option=" --name $lab"
+    local page dashboard
     on_node cluster node ls
-    echo
     if on_node cluster stack ls --format '{{.Name}}' | grep -qxF hello; then
-        with_stack=1
-        on_node cluster stack ps hello
-        printf '\nOn the network of the lab, the page of the stack is on port 8080 of every node:\n'
-        for name in $(lab_nodes); do
-            printf '  %s\n' "http://$(node_address "$name"):8080/"
-        done
+        step "opening the page and the dashboard for this machine's browser"
+        open_port 8080
+        open_dashboard
+        cat <<TEXT
+
+Try next, and watch it in the dashboard:
+  $lab_command exec m1 cluster service scale hello_web=6
+  $lab_command kill w1 --all      (a node fails)
+  $lab_command start w1           (it is back)
+  $lab_command stack voting       (a bigger example: a poll with a queue and a database)
+  $lab_command shell m1           (a shell on the first manager)
+  $lab_command down               (removes everything)
+TEXT
+        print_addresses "Page $page" "Dashboard $dashboard"
+    else
+        cat <<TEXT
+
+Try next:
+  $lab_command exec m1 cluster dashboard
+  $lab_command shell m1
+  $lab_command down
+TEXT
     fi
-    printf '\nTry next:\n'
-    [[ -z $with_stack ]] || cat <<TEXT
-  sudo deploy/lab$lab_option exec lan curl http://$(node_address m1):8080/
-  sudo deploy/lab$lab_option exec lan curl http://[$(ipv6_beside "$(node_address m1)")]:8080/
-  sudo deploy/lab$lab_option exec m1 cluster service scale hello_web=6
-  sudo deploy/lab$lab_option exec m1 cluster service logs hello_web
-  sudo deploy/lab$lab_option kill w1 --all        (and watch: sudo deploy/lab$lab_option exec m1 cluster stack ps hello)
-  sudo deploy/lab$lab_option start w1
-TEXT
-    cat <<TEXT
-  sudo deploy/lab$lab_option stack voting
-  sudo deploy/lab$lab_option shell m1
-  sudo deploy/lab$lab_option check
-  sudo deploy/lab$lab_option down
-TEXT
 }
 
 lab_status() {
@@ -155,12 +159,23 @@ lab_down() {
         # Where runc keeps its notes of containers that 'ctr' made.
         rm -rf "/run/containerd/runc/$container_namespace"
     done
-    ! network_exists "$switch" || ip netns pids "$switch" | xargs -r kill -KILL 2>/dev/null || true
+    kill_switch_processes
     unmount_below "$lab_run"
     unmount_below "$lab_state"
     remove_networks
     remove_dead_shim_sockets
     rm -rf --one-file-system "${lab_run:?}" "${lab_state:?}"
+}
+
+# Virtual machines, dashboards and what forwards to them. One may start another between the look and the kill.
+kill_switch_processes() {
+    local pids round
+    for round in {1..100}; do
+        pids=$(ip netns pids "$switch" 2>/dev/null) && [[ -n $pids ]] || return 0
+        # shellcheck disable=SC2086 # a list
+        kill -KILL $pids 2>/dev/null || true
+        sleep 0.1
+    done
 }
 
 # The latest mount first, since later ones may lie on earlier ones.
@@ -179,11 +194,15 @@ remove_dead_shim_sockets() {
     comm -23 <(sort <<<"$sockets") <({ cat /proc/[0-9]*/net/unix 2>/dev/null || true; } | awk 'NF == 8 { print $8 }' | sort -u) | xargs -r rm -f
 }
 
+# The current node's directory in each hierarchy. A search through all would fail when another host removes a control group meanwhile.
+node_cgroups() {
+    local directory
+    for directory in /sys/fs/cgroup{,/*}{,/cluster}/"$container_namespace"; do [[ ! -d $directory ]] || realpath "$directory"; done | sort -u
+}
+
 remove_cgroups() {
     local directory
-    find /sys/fs/cgroup -depth -type d \( -name "$container_namespace" -o -path "*/$container_namespace/*" \) | while read -r directory; do
-        rmdir "$directory"
-    done
+    for directory in $(node_cgroups); do find "$directory" -depth -type d -exec rmdir {} +; done
     # The directory of all nodes on this machine goes with the last of them.
     find /sys/fs/cgroup -maxdepth 2 -type d -name cluster -exec rmdir {} + 2>/dev/null || true
 }

@@ -18,13 +18,15 @@ on_each_node() {
 # The file that names the directory of the current node's programs: the lab's, but for a node with others.
 programs_file() { if [[ -e $lab_state/programs.${node:-} ]]; then echo "$lab_state/programs.$node"; else echo "$lab_state/programs"; fi; }
 
-# Sets $with_programs to what a command line begins with that finds the current node's programs, or the lab's.
+# Sets $with_programs to what a command line begins with that finds the current node's programs, or the lab's, in $program_path.
 find_programs() {
     local directory="" runtime=""
     read -r directory 2>/dev/null <"$(programs_file)" || true
     # Of managed programs; native ones need none.
     read -r runtime 2>/dev/null <"$directory/dotnet-root" || true
-    with_programs=(env ${runtime:+"DOTNET_ROOT=$runtime"} "PATH=$directory:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin")
+    program_path=$directory:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+    # Profiles for the second compilation cost more processor time than they save in a lab.
+    with_programs=(env ${runtime:+"DOTNET_ROOT=$runtime" DOTNET_TieredPGO=0} "PATH=$program_path")
 }
 
 # Sets $node_command to what a command line on the current node begins with.
@@ -66,21 +68,24 @@ record_process='echo "$$ $(sed "s/.*) //" /proc/$$/stat | cut -d" " -f20)" >"$1.
 start_clusterd() {
     # One that is there may be about to end: killed a moment ago, and not out of memory yet.
     ! clusterd_pid >/dev/null || wait_until 60 clusterd_listens_or_died ||
-        die "clusterd on $node does not listen on $node_socket after 60 s: see 'deploy/lab logs $node'"
+        die "clusterd on $node did not open its socket within 60 seconds: see '$lab_command logs $node'"
     if ! clusterd_pid >/dev/null; then
         mkdir -p "$node_state" "$node_run"
         rm -f "$node_pid_file"
+        local allowed=""
+        [[ ! -e $lab_state/allowed ]] || allowed=$(<"$lab_state/allowed")
         # shellcheck disable=SC2016 # expanded by the inner shell
         with_standard_files on_node setsid -f bash -c "$record_process"'; exec "$@"' - "$node_pid_file" \
             clusterd --state-dir "$node_state" --run-dir "$node_run" --container-namespace "$container_namespace" --metrics-addr 0.0.0.0:2378 \
+            ${allowed:+--allow "$allowed"} \
             --docker-socket "$node_run/docker.sock" --docker-addr 0.0.0.0:2376 --dashboard-addr 0.0.0.0:2379 \
             </dev/null >>"$node_log" 2>&1
-        wait_until 60 test -s "$node_pid_file" || die "clusterd on $node did not start: see 'deploy/lab logs $node'"
+        wait_until 60 test -s "$node_pid_file" || die "clusterd on $node did not start: see '$lab_command logs $node'"
         cat "$(programs_file)" >"$lab_run/$node.programs"
     fi
     wait_until 60 clusterd_listens_or_died ||
-        die "clusterd on $node does not listen on $node_socket after 60 s: see 'deploy/lab logs $node'"
-    clusterd_listens || { [[ ! -f $node_log ]] || tail -n 20 "$node_log" >&2; die "clusterd on $node ended: see 'deploy/lab logs $node'"; }
+        die "clusterd on $node did not open its socket within 60 seconds: see '$lab_command logs $node'"
+    clusterd_listens || { [[ ! -f $node_log ]] || tail -n 20 "$node_log" >&2; die "clusterd on $node ended: see '$lab_command logs $node'"; }
 }
 
 # Ends the current node's clusterd as an upgrade does: containers keep running.
@@ -99,13 +104,14 @@ renew_clusterd() {
 
 kill_clusterd() {
     local pid
-    pid=$(clusterd_pid) || die "clusterd on $node is not running: start it with 'deploy/lab start $node'"
+    pid=$(clusterd_pid) || die "clusterd on $node is not running: start it with '$lab_command start $node'"
     kill -KILL "$pid"
-    wait_until 60 process_is_gone "$pid" || die "clusterd on $node (process $pid) does not end after SIGKILL"
+    wait_until 60 process_is_gone "$pid" || die "clusterd on $node (process $pid) is still there a minute after SIGKILL"
     rm -f "$node_pid_file"
 }
 
-process_is_gone() { [[ ! -e /proc/$1 || $(awk '/^State:/ {print $2}' "/proc/$1/status" 2>/dev/null) == Z ]]; }
+# One look decides: a zombie may be collected between two, and would then count as alive.
+process_is_gone() { [[ $(awk '/^State:/ {print $2}' "/proc/$1/status" 2>/dev/null) =~ ^[ZX]?$ ]]; }
 
 # For 'status': clusterd, and how many processes there are.
 describe_processes() {
@@ -133,15 +139,19 @@ uts_identity() {
 
 # Kills until nothing is left, since a shim may start something between the look and the kill.
 kill_node_processes() {
-    local pids round
+    local pids round frozen
     for round in {1..600}; do
         pids=$(node_processes)
         [[ -n $pids ]] || return 0
         # shellcheck disable=SC2086 # a list
         kill -KILL $pids 2>/dev/null || true
+        # With cgroups of version 1, a process that a snapshot has frozen dies only when it is thawed.
+        for frozen in "/sys/fs/cgroup/freezer/cluster/$container_namespace"/*/freezer.state; do
+            { echo THAWED >"$frozen"; } 2>/dev/null || true
+        done
         sleep 0.1
     done
-    die "processes of $node do not end after SIGKILL: look at them with 'ps -fp ${pids//$'\n'/,}'"
+    die "processes of $node are still there a minute after SIGKILL: 'ps -fp ${pids//$'\n'/,}' lists them"
 }
 
 lab_kill() {
@@ -171,7 +181,7 @@ lab_reboot() {
 lab_upgrade() {
     (($# == 2)) || bad_usage "usage: upgrade NODE DIR"
     set_node "$1"
-    [[ -x $2/clusterd && -x $2/cluster ]] || die "$2 does not hold clusterd and cluster"
+    [[ -x $2/clusterd && -x $2/cluster ]] || die "the directory '$2' does not contain the programs clusterd and cluster"
     realpath "$2" >"$lab_state/programs.$node"
     set_environment
     there stop_clusterd
@@ -182,7 +192,7 @@ lab_exec() {
     (($# >= 2)) || bad_usage "usage: exec NODE COMMAND…"
     enter_node "$1"
     shift
-    exec "${enter[@]}" "$@"
+    exec "${enter[@]}" "${with_browser[@]}" "$@"
 }
 
 # For programs that run many commands on a host.
@@ -195,14 +205,16 @@ lab_entrance() {
 lab_shell() {
     (($# == 1)) || bad_usage "usage: shell NODE"
     enter_node "$1"
-    exec "${enter[@]}" bash
+    exec "${enter[@]}" "${with_browser[@]}" bash
 }
 
-# Sets $enter to what a command line on a host, or on the network beside the hosts, begins with.
+# Sets $enter to what a command line on a host, or on the network beside the hosts, begins with; and $with_browser to what comes next where dashboards
+# are to open on this machine, too.
 enter_node() {
     if [[ $1 == lan ]]; then
         require_lab
-        network_exists "$switch" || die "the lab's network is gone: make it again with 'sudo deploy/lab up'"
+        network_exists "$switch" ||
+            die "the lab's network no longer exists (a restart of this machine removes it): '$lab_command up' creates it again"
         find_programs
         enter=(nsenter --net="/run/netns/$switch" -- "${with_programs[@]}")
     else
@@ -211,12 +223,15 @@ enter_node() {
         host_is_up || die "$node is $(host_is_down)"
         enter=("${node_command[@]}")
     fi
+    with_browser=(env "PATH=$here/lab.d/host:$program_path" "LAB_MACHINE=$lab_run/machine")
+    # A virtual machine has no way out of its network.
+    [[ $1 == lan || $(lab_form) == namespaces ]] || with_browser=()
 }
 
 lab_logs() {
     (($# >= 1)) || bad_usage "usage: logs NODE [OPTION OF TAIL…]"
     set_node "$1"
     shift
-    [[ -f $node_log ]] || die "$node has no log yet: its clusterd was never started"
+    [[ -f $node_log ]] || die "$node has no log yet, because its clusterd has never started"
     exec tail "${@:--n200}" "$node_log"
 }

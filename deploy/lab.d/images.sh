@@ -66,7 +66,19 @@ image_inputs() {
     { echo "$versions" && cat "$image_recipes"/{images,"$image_set"}.sh "$image_recipes/$image_set"/*/*; } | sha256sum | cut -c1-16
 }
 
-package_versions() { LC_ALL=C apt-cache "${debian_apt[@]}" policy "$@" | sed -n 's/^  Candidate: //p'; }
+# The answer takes apt a second, so it is kept until a list of packages changes.
+package_versions() {
+    local known versions
+    known=$out/versions/$({
+        echo "$@"
+        stat -c '%n %Y %s' /var/lib/dpkg/status /var/lib/apt/lists/* /var/cache/cluster-packages/*/lists/* 2>/dev/null || true
+    } | sha256sum | cut -c1-16)
+    if [[ ! -s $known ]]; then
+        versions=$(LC_ALL=C apt-cache "${debian_apt[@]}" policy "$@" | sed -n 's/^  Candidate: //p')
+        as_caller mkdir -p "$out/versions" && echo "$versions" >"$known.$BASHPID" && mv "$known.$BASHPID" "$known"
+    fi
+    cat "$known"
+}
 
 # build_image NAME DIRECTORY: makes DIRECTORY/NAME.tar by way of a root file system and an OCI layout beside it.
 build_image() {

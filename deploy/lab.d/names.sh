@@ -4,8 +4,10 @@
 # set_lab NAME: the paths of the lab. Names are short because unix socket paths end at 108 bytes, and without '-' because
 # namespaces are named LAB-NODE.
 set_lab() {
-    [[ $1 =~ ^[a-z][a-z0-9]{0,15}$ ]] || bad_usage "'$1' is no name for a lab: use up to 16 small letters and digits"
+    [[ $1 =~ ^[a-z][a-z0-9]{0,15}$ ]] ||
+        bad_usage "'$1' cannot be the name of a lab: use up to 16 lower-case letters and digits, and begin with a letter"
     lab=$1
+    lab_command="sudo deploy/lab$([[ $lab == lab ]] || echo " --name $lab")" # as people type it
     lab_state=/var/lib/cluster-lab/$lab # what the hosts keep on disk, and the lab's own notes
     lab_run=/run/cluster-lab/$lab       # sockets and pins
     switch=$lab-switch
@@ -15,7 +17,7 @@ set_lab() {
 lock_lab() {
     mkdir -p /run/cluster-lab
     exec {lab_lock}>"/run/cluster-lab/$lab.lock"
-    flock -w 600 "$lab_lock" || die "another command is still changing the lab '$lab': wait for it, then try again"
+    flock -w 600 "$lab_lock" || die "another command has been changing the lab '$lab' for 10 minutes: wait until it ends, then try again"
 }
 
 lab_exists() { [[ -f $lab_state/nodes ]]; }
@@ -23,7 +25,7 @@ lab_exists() { [[ -f $lab_state/nodes ]]; }
 # The file beside these scripts that makes hosts of the lab's kind.
 lab_form() { if [[ -e $lab_state/machines ]]; then echo machines; else echo namespaces; fi; }
 
-require_lab() { lab_exists || die "there is no lab '$lab': make it with 'sudo deploy/lab up'"; }
+require_lab() { lab_exists || die "there is no lab '$lab': '$lab_command up' creates it"; }
 
 # The hosts in order, one a line.
 lab_nodes() { cat "$lab_state/nodes" 2>/dev/null || true; }
@@ -31,7 +33,7 @@ lab_nodes() { cat "$lab_state/nodes" 2>/dev/null || true; }
 # set_node NODE: the paths and names of one host.
 set_node() {
     require_lab
-    grep -qxF -- "$1" "$lab_state/nodes" || die "the lab '$lab' has no host '$1', only: $(lab_nodes | tr '\n' ' ')"
+    grep -qxF -- "$1" "$lab_state/nodes" || die "the lab '$lab' has no host '$1'. Its hosts: $(lab_nodes | xargs)"
     name_node "$1"
 }
 
@@ -62,3 +64,6 @@ lan_address=10.99.0.1
 
 # ipv6_beside ADDRESS: the IPv6 address of who has this IPv4 address.
 ipv6_beside() { echo "fd00:99::${1##*.}"; }
+
+# hardware_address ADDRESS: what the network card has that has this IPv4 address.
+hardware_address() { printf '02:00:0a:60:00:%02x' "${1##*.}"; }

@@ -6,7 +6,10 @@ network_exists() { [[ -e /run/netns/$1 ]]; }
 make_switch() {
     network_exists "$switch" || ip netns add "$switch"
     ip -n "$switch" link set lo up
-    ip -n "$switch" link show br0 >/dev/null 2>&1 || ip -n "$switch" link add br0 type bridge
+    # A bridge without a hardware address of its own takes that of a port, and loses it with that port. Hosts then
+    # look for it at the old address for ten seconds.
+    ip -n "$switch" link show br0 >/dev/null 2>&1 ||
+        ip -n "$switch" link add br0 address "$(hardware_address "$lan_address")" type bridge
     ip -n "$switch" address replace "$lan_address/24" dev br0
     ip -n "$switch" address replace "$(ipv6_beside "$lan_address")/64" dev br0 nodad
     ip -n "$switch" link set br0 up
@@ -23,7 +26,7 @@ make_namespaces() {
         ip -n "$netns" address add "$address/24" dev eth0
         ip -n "$netns" link set eth0 up
         ip -n "$netns" address add "$(ipv6_beside "$address")/64" dev eth0 nodad
-        # Else the host could not reach published ports at ::1, as on a machine with Kubernetes (see src/Cluster.Network/README.md).
+        # Else the host could not reach published ports at ::1, as on a machine with Kubernetes (see src/Cluster.Network/Mesh/README.md).
         nsenter --net="/run/netns/$netns" sh -c 'f=/proc/sys/net/bridge/bridge-nf-call-ip6tables; [ ! -e $f ] || echo 0 >$f'
     fi
     if ! mountpoint -q "$node_uts"; then
@@ -47,7 +50,7 @@ cut_peers() {
 # pair_table NODE NODE: sets $pair to the name of the table that stands in the switch while the two are cut off from each other.
 pair_table() {
     local name
-    [[ $1 != "$2" ]] || bad_usage "'$1' cannot be cut off from itself: name two hosts"
+    [[ $1 != "$2" ]] || bad_usage "'$1' is named twice: name two different hosts"
     for name in "$@"; do set_node "$name"; done
     if [[ $1 < $2 ]]; then pair=cut_$1_$2; else pair=cut_$2_$1; fi
 }

@@ -14,24 +14,28 @@ read_options() {
             --delay) delay=${2:-} given=$1; shift ;;
             --loss) loss=${2:-} given=$1; shift ;;
             --no-stack) stack= ;;
+            --allow) allowed=${2:-}; shift ;;
+            --native) build=build_programs ;;
             --managed) build=build_managed_programs ;;
-            *) bad_usage "up does not know '$1'" ;;
+            *) bad_usage "'up' has no option '$1'" ;;
         esac
-        shift || bad_usage "an option of up needs a value"
+        shift || bad_usage "the last option of 'up' needs a value"
     done
     if [[ $form == machines ]]; then
         machine_notes
+        # Assemblies would be compiled at each start there, and virtual machines are slow.
+        [[ $build != build_quickly ]] || build=build_programs
     elif [[ -n $given ]]; then
-        bad_usage "$given is for virtual machines: ask for them with --vm"
+        bad_usage "$given works only with virtual machines: add --vm"
     fi
     [[ $form == "$(lab_form)" ]] || ! lab_exists ||
-        die "the hosts of the lab '$lab' are namespaces: run 'deploy/lab down' first, or make another lab with --name"
+        die "the lab '$lab' exists without virtual machines: remove it with '$lab_command down' first, or choose another name with --name"
     # shellcheck source=/dev/null
     source "$here/lab.d/forms/$form.sh"
     [[ ${managers:=$usual_managers} =~ ^[1-9][0-9]*$ && ${workers:=$usual_workers} =~ ^(0|[1-9][0-9]*)$ ]] ||
-        bad_usage "--managers (at least 1) and --workers need a number"
-    ((managers <= 9)) || die "$managers managers are more than a lab holds: use up to 9; 3 or 5 survive the loss of 1 or 2"
-    ((workers <= 50)) || die "$workers workers are more than a lab holds: use up to 50"
+        bad_usage "--managers needs a number from 1 to 9, and --workers one from 0 to 50"
+    ((managers <= 9)) || die "a lab has at most 9 managers: 3 tolerate the loss of one, 5 of two"
+    ((workers <= 50)) || die "a lab has at most 50 workers"
 }
 
 # Sets $notes to what the machines are to be like.

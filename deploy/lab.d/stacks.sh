@@ -2,12 +2,15 @@
 # Example stacks, and the images that only some of them need.
 
 lab_stack() {
+    local vote page
     [[ $* == voting ]] || bad_usage "usage: stack voting"
     load_library
     deploy_stack voting voting/stack.yml database_password
     on_node cluster stack ps voting
-    printf '\nVote on port 8000 of any node, and see the results on port 8001:\n'
-    printf '  %s\n' "http://$address:8000/" "http://$address:8001/"
+    open_port 8000
+    vote=$page
+    open_port 8001
+    print_addresses "Vote $vote" "Results $page"
 }
 
 lab_images() {
@@ -29,10 +32,10 @@ load_library() {
 deploy_stack() {
     on_node cluster secret ls --format '{{.Name}}' | grep -qxF "$3" ||
         openssl rand -hex 16 | on_node cluster secret create "$3" - >/dev/null ||
-        die "the stack's secret could not be made: see the message above"
+        die "the secret '$3' could not be created: see the message above"
     step "deploying the stack $1 from deploy/stacks/$2"
     if ! on_node timeout 300 cluster stack deploy -c "$here/stacks/$2" "$1" >&2; then
         on_node cluster stack ps "$1" >&2 || true
-        die "the stack does not run: see above and 'deploy/lab logs m1'"
+        die "the stack '$1' did not start: see its tasks above and '$lab_command logs m1'"
     fi
 }

@@ -8,8 +8,9 @@ program=${program:-$(basename "$0")}
 set -E
 trap 'warn "unexpected failure in ${BASH_SOURCE[0]##*/} line $LINENO: $BASH_COMMAND"' ERR
 
-# Everything that is built for or by these scripts, out of git's sight.
-out=$top/out
+# What these scripts build, out of git's sight. CLUSTER_OUT may name a directory that several clones share: whatever is
+# kept there carries the hash of its sources in its name.
+out=${CLUSTER_OUT:-$top/out}
 
 step() { printf '==> %s\n' "$*" >&2; }
 warn() { printf '%s: %s\n' "$program" "$*" >&2; }

@@ -31,7 +31,7 @@ dotnet_in_background() {
     with_standard_files as_caller "${giving_way[@]}" "$DOTNET_ROOT/dotnet" "$@"
 }
 
-# For the simulator: it makes much garbage that is dead soon, and a sixth of its time went into collecting it early.
+# For the simulator and unit tests: they make much garbage that is dead soon, and a sixth of their time went into collecting it early.
 use_large_generations() {
     export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000
 }

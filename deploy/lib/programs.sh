@@ -49,6 +49,15 @@ build_programs() {
     finish_build "$programs"
 }
 
+# What starts soonest: native programs when this source is compiled already, otherwise assemblies.
+build_quickly() {
+    if [[ -n ${CLUSTER_PROGRAMS:-} || -d $out/programs/$(inputs_of Cluster.Daemon)-$(inputs_of Cluster.Cli) ]]; then
+        build_programs
+    else
+        build_managed_programs
+    fi
+}
+
 # take_compiled PATTERN DIRECTORY: fails when there is no such program.
 take_compiled() {
     local compiled
@@ -61,13 +70,13 @@ compile_native() {
     shift
     install_packages "${compiler_packages[@]}"
     find_dotnet
-    step "compiling to native code ($*): takes a few minutes, and again only when the source has changed"
+    step "compiling to native code ($*): takes about 4 minutes on two processors, and again only when the source has changed"
     for project in "$@"; do
         dotnet_as_caller restore "$top/src/$project" --locked-mode -v q </dev/null >&2 ||
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
-    dotnet_as_caller build "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:NativeOutput=$out/native" </dev/null 2>&1 |
+    dotnet_as_caller build "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
     for compiled in "$out"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller ln "$compiled" "$directory/"; done
 }
@@ -95,7 +104,7 @@ build_managed_programs() {
     lock_builds
     programs=$out/programs/managed.$(inputs_of Cluster.Daemon).$(inputs_of Cluster.Cli)
     if [[ ! -d $programs ]]; then
-        step "building clusterd and cluster as assemblies"
+        step "building clusterd and cluster: takes about a minute the first time, and seconds after a change"
         staging=$programs.new
         rm -rf "$staging"
         publish_managed "$staging"
@@ -106,19 +115,21 @@ build_managed_programs() {
 
 # publish_managed DIRECTORY: both programs beside each other, and where the runtime is that they need.
 publish_managed() {
-    local project log=$out/managed.log
+    local log=$out/managed.log
+    rm -rf "$out/managed"
     as_caller mkdir -p "$1"
-    for project in Cluster.Daemon Cluster.Cli; do
-        dotnet_as_caller publish "$top/src/$project" -c Release -o "$1" -v q -nologo -p:RestoreLockedMode=true \
-            -p:DebugType=portable -p:RunAnalyzers=false </dev/null >"$log" 2>&1 ||
-            { cat "$log" >&2; die "building $project failed: mend what the compiler says above, then try again"; }
-    done
+    dotnet_as_caller build "$top/src/Native.proj" -v q -nologo -p:Native=false \
+        "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/managed" \
+        -p:RestoreLockedMode=true -p:DebugType=portable </dev/null >"$log" 2>&1 ||
+        { cat "$log" >&2; die "the build failed: correct what the compiler reports above, then try again"; }
+    as_caller cp --recursive --link --force "$out"/managed/*/. "$1"
     printf '%s\n' "$DOTNET_ROOT" | as_caller tee "$1/dotnet-root" >/dev/null
 }
 
-# Managed programs as a build of the next feature level, as after a release that writes something new. Sets $next_programs.
+# build_next_programs DIRECTORY: clusterd as a build of the next feature level, as after a release that writes something new, with the native
+# command line of DIRECTORY. Sets $next_programs.
 build_next_programs() {
-    local level staging
+    local level staging programs
     build_managed_programs
     next_programs=$out/next-level/$(basename "$programs")
     [[ ! -e $next_programs ]] || return 0
@@ -130,7 +141,34 @@ build_next_programs() {
     dotnet_as_caller build "$top/src/Cluster.Model" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=false \
         "-p:ClusterFeatureLevel=$((level + 1))" "-p:IntermediateOutputPath=$out/next-level/obj/" -o "$staging" </dev/null ||
         die "building the next feature level failed: mend what the compiler says above, then try again"
+    as_caller cp --remove-destination "$1/cluster" "$staging/"
     mv "$staging" "$next_programs"
+}
+
+# The release whose data and programs must go on: upgrades are tried from there.
+release=2c7373d7
+
+# Native programs of the release, out of git's history: what people run. Sets $released_programs, to nothing where the history is missing.
+build_released_programs() {
+    local tree=$out/released/source staging=$out/released/$release.new compiled
+    released_programs=
+    as_caller git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || return 0
+    released_programs=$out/released/$release
+    lock_builds
+    if [[ ! -x $released_programs/clusterd || -e $released_programs/clusterd.dll ]]; then
+        install_packages "${compiler_packages[@]}"
+        step "compiling the programs of the release $release to native code: takes about 4 minutes on two processors, once"
+        as_caller rm -rf "$out/released"
+        as_caller mkdir -p "$tree" "$staging"
+        as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
+        dotnet_as_caller build "$tree/src/Native.proj" -v q -nologo "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:NativeOutput=$tree/native" \
+            </dev/null >"$out/released/log" 2>&1 ||
+            { cat "$out/released/log" >&2; die "building the release $release failed: see the compiler's messages above"; }
+        for compiled in "$tree"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller cp "$compiled" "$staging/"; done
+        as_caller rm -rf "$tree"
+        as_caller mv "$staging" "$released_programs"
+    fi
+    exec {build_lock}>&-
 }
 
 # One build at a time, since they share the projects' directories.

@@ -45,7 +45,11 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} is down, and its tasks run elsewhere
       - alert: ClusterNodeNotScraped
-        expr: up{job="cluster"} == 0
+        # Prometheus keeps the last list of a manager that is gone, so only nodes of the cluster count.
+        expr: >-
+          up{job="cluster"} == 0 and on (instance)
+          label_replace(max by (node) (cluster_node_ready), "instance", "$1", "node", "(.*)")
+          or up{job="cluster"} == 0 and on () absent(cluster_node_ready)
         for: 5m
         labels: {severity: warning}
         annotations:

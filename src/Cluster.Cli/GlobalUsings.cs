@@ -1,4 +1,4 @@
-// What nearly every command is written in.
+// Namespaces that nearly every command uses.
 global using System.CommandLine;
 global using System.Text.Json.Nodes;
 global using Cluster.Api.Calls;

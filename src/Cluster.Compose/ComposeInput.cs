@@ -1,43 +1,53 @@
 namespace Cluster.Compose;
 
-/// <summary>A Compose file and what it may refer to. All that is outside of the text comes through here.</summary>
+/// <summary>
+/// A Compose file and everything that it may refer to. All access to anything outside the text goes through this
+/// record.
+/// </summary>
 public sealed record ComposeInput
 {
-    /// <summary>As errors name it, such as <c>stack.yml</c>.</summary>
+    /// <summary>The name used in errors, such as <c>stack.yml</c>.</summary>
     public required string FileName { get; init; }
 
     public required string Text { get; init; }
 
-    /// <summary>Files that are put over the first, in this order; their paths start where those of the first do.</summary>
+    /// <summary>
+    /// Override files, applied in this order. Their relative paths start in the first file's directory.
+    /// </summary>
     public IReadOnlyList<(string FileName, string Text)> Further { get; init; } = [];
 
-    /// <summary>Beside those of the variable COMPOSE_PROFILES. Services that are for others are left out.</summary>
+    /// <summary>
+    /// The active profiles, in addition to those in COMPOSE_PROFILES. Services of other profiles are omitted.
+    /// </summary>
     public IReadOnlyList<string> Profiles { get; init; } = [];
 
-    /// <summary>Relative paths start here; <c>.env</c> is looked for here.</summary>
+    /// <summary>The base directory for relative paths and for <c>.env</c>.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>Null: the one that the file has under <c>name</c>.</summary>
+    /// <summary>Null means the file's <c>name</c>.</summary>
     public string? StackName { get; init; }
 
-    /// <summary>The caller's own variables. They count before those of <c>.env</c>.</summary>
+    /// <summary>The caller's environment variables, which take precedence over <c>.env</c>.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;
 
-    /// <summary>Whether one document that says the same as all files is wanted, too.</summary>
+    /// <summary>Selects whether a merged document of all files is also produced.</summary>
     public DocumentForm Document { get; init; }
 
-    /// <summary>Where that document will be read: paths of files in other directories are in full there. Null: where the first file is.</summary>
+    /// <summary>
+    /// The directory from which the merged document will be read. Paths from files in other directories are made
+    /// absolute. Null means the first file's directory.
+    /// </summary>
     public string? DocumentDirectory { get; init; }
 
-    /// <summary>Whether there is a file at an absolute path: one whose content is not needed.</summary>
+    /// <summary>Whether a file exists at an absolute path. Used for files whose content is not needed.</summary>
     public Func<string, bool> HasFile { get; init; } = static _ => false;
 
     /// <summary>
-    /// The content of a file by its absolute path, null where there is none. An <see cref="IOException"/> or
-    /// <see cref="UnauthorizedAccessException"/> becomes an error of the key that named it.
+    /// Returns a file's content by absolute path, or null if it does not exist. An <see cref="IOException"/> or
+    /// <see cref="UnauthorizedAccessException"/> becomes an error at the key that named the file.
     /// </summary>
     public required Func<string, byte[]?> ReadFile { get; init; }
 }
 
-/// <summary>Whether and how to write down what all files say together: with what variables stand for, or with the variables.</summary>
+/// <summary>Selects whether a merged document is written, and whether its variables are substituted or kept.</summary>
 public enum DocumentForm { None, Replaced, WithVariables }

@@ -6,15 +6,18 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose;
 
 /// <summary>
-/// Reads Compose files as Docker's stack command does, whatever their version: what they declare becomes a stack. A key is honoured, or refused by
-/// name and place where the stack would miss it; what it does well without gives a warning.
+/// Reads Compose files of any version into a stack, as Docker's stack command does. Each key is honoured, or rejected
+/// with its name and position if the stack would depend on it. A key that can safely be ignored gives a warning.
 /// </summary>
 public static class ComposeReader
 {
-    /// <summary>Stands for the stack's name, as in Compose.</summary>
+    /// <summary>The variable that holds the stack's name, as in Compose.</summary>
     private const string StackVariable = "COMPOSE_PROJECT_NAME";
 
-    /// <summary>For a document, a stack needs no name yet: it is read as if it had the first, and the second stands for the variable.</summary>
+    /// <summary>
+    /// A merged document needs no stack name yet. The stack is read under the first constant, and the second stands in
+    /// for the variable.
+    /// </summary>
     private const string AnyStack = "stack", OpenName = "\uE000";
 
     public static ComposeResult Read(ComposeInput input)
@@ -22,19 +25,25 @@ public static class ComposeReader
         ProblemList problems = new(input.FileName);
         StackSpec? stack = null;
         string? document = null;
+        List<ComposeBuild> builds = [];
         try
         {
-            (stack, document) = Read(input, problems);
+            (stack, document) = Read(input, problems, builds);
         }
         catch (EnoughErrorsException)
         {
-            // They are what there is to say.
+            // The errors collected so far are the result.
         }
 
-        return new ComposeResult(problems.ErrorCount == 0 ? stack : null, document, problems.Errors, problems.Warnings);
+        if (problems.ErrorCount == 0)
+            return new ComposeResult(stack, document, [], problems.Warnings) { Builds = builds };
+        IEnumerable<ComposeProblem> pasted = input.Further.Prepend((FileName: input.FileName, Text: input.Text))
+            .SelectMany(static file => PastedText.Find(file.FileName, file.Text));
+        return new ComposeResult(null, null, [.. pasted, .. problems.Errors], problems.Warnings);
     }
 
-    private static (StackSpec? Stack, string? Document) Read(ComposeInput input, ProblemList problems)
+    private static (StackSpec? Stack, string? Document) Read(
+        ComposeInput input, ProblemList problems, List<ComposeBuild> builds)
     {
         try
         {
@@ -47,8 +56,10 @@ public static class ComposeReader
             bool isWanted = input.Document != DocumentForm.None, isOpen = isWanted && name is null;
             if (isOpen) name = AnyStack;
 
-            // Else most of what follows would only be missing.
-            StackSpec? stack = problems.ErrorCount == 0 ? StackSection.Read(root, input with { StackName = name }, variables, problems) : null;
+            // After an earlier error, most further errors would only be about missing values.
+            StackSpec? stack = problems.ErrorCount == 0
+                ? StackSection.Read(root, input with { StackName = name }, variables, problems, builds)
+                : null;
             if (problems.ErrorCount > 0 || !isWanted) return (stack, null);
             if (isOpen) name = OpenName;
             string document = NormalForm.Of(root, input, new(input, variables), interpolation);
@@ -61,7 +72,7 @@ public static class ComposeReader
         }
     }
 
-    /// <summary>The caller's, then those of <c>.env</c> beside the file.</summary>
+    /// <summary>Looks up the caller's variables first, then those in the <c>.env</c> next to the file.</summary>
     private static Func<string, string?> Variables(ComposeInput input, ProblemList problems)
     {
         string path = Path.GetFullPath(DotEnvFile.UsualName, Path.GetFullPath(input.Directory));

@@ -1,8 +1,14 @@
 namespace Cluster.Compose;
 
-/// <param name="Stack">Null when there is an error.</param>
-/// <param name="Document">What all files say together, where it is wanted and there is no error.</param>
-/// <param name="Errors">All that were found, in the order of the file.</param>
-/// <param name="Warnings">What was read and has no effect, or hardly the one that was meant.</param>
+/// <param name="Stack">Null if there is an error.</param>
+/// <param name="Document">The merged document, if it was requested and there is no error.</param>
+/// <param name="Errors">All errors found, in file order.</param>
+/// <param name="Warnings">Settings that have no effect, or probably not the intended one.</param>
 public sealed record ComposeResult(
-    StackSpec? Stack, string? Document, IReadOnlyList<ComposeProblem> Errors, IReadOnlyList<ComposeProblem> Warnings);
+    StackSpec? Stack, string? Document, IReadOnlyList<ComposeProblem> Errors, IReadOnlyList<ComposeProblem> Warnings)
+{
+    /// <summary>
+    /// The images of services with <c>build</c>. A service comes after the services that it depends on.
+    /// </summary>
+    public IReadOnlyList<ComposeBuild> Builds { get; init; } = [];
+}

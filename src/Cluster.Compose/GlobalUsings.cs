@@ -1,4 +1,4 @@
-// The vocabulary, in which nearly every file here is written.
+// Namespaces that nearly every file of this project uses.
 global using Cluster.Compose.Reading;
 global using Cluster.Model;
 global using Cluster.Model.Parsing;

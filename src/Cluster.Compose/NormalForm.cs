@@ -5,13 +5,13 @@ using Cluster.Compose.Yaml;
 
 namespace Cluster.Compose;
 
-/// <summary>One document that says what all files of a stack say together, for people to look at and for files to be compared.</summary>
+/// <summary>Produces the merged, normalized document of a stack's files, for inspection and comparison.</summary>
 internal static class NormalForm
 {
-    /// <param name="root">With all files in it.</param>
-    /// <param name="input">Says whether variables are replaced.</param>
-    /// <param name="profiles">Services that are for others are left out.</param>
-    /// <param name="variables">What they stand for.</param>
+    /// <param name="root">The document with all files merged.</param>
+    /// <param name="input">Says whether variables are substituted.</param>
+    /// <param name="profiles">The active profiles. Services of other profiles are omitted.</param>
+    /// <param name="variables">The variables' values.</param>
     public static string Of(Field root, ComposeInput input, ActiveProfiles profiles, Interpolation variables)
     {
         string directory = Path.GetFullPath(input.DocumentDirectory ?? input.Directory);
@@ -26,7 +26,9 @@ internal static class NormalForm
         return new YamlWriter(replace).Write(new LongForms(replace).Write(document));
     }
 
-    /// <summary>A dollar sign that is left begins no variable, and is written so that it begins none for whoever reads it again.</summary>
+    /// <summary>
+    /// A remaining dollar sign is literal, and is escaped so that it stays literal when the document is read again.
+    /// </summary>
     private static YamlText Replace(Interpolation variables, YamlText text) =>
         text.Text.Contains('$', StringComparison.Ordinal)
             && (text.Position.Source?.Variables ?? variables).Apply(text.Text, []) is { IsOk: true, Value: var replaced }

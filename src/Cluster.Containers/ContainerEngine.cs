@@ -8,6 +8,7 @@ using Cluster.Containers.Logs.Forwarding;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Registries;
 using Cluster.Containers.Runtime;
+using Cluster.Containers.Snapshots;
 using Cluster.Containers.Spec;
 using Cluster.Model.Objects;
 using Microsoft.Extensions.Logging;
@@ -15,15 +16,16 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers;
 
 /// <summary>
-/// A node's containers: a supervised containerd, its images, and the runtime on it. <see cref="RunAsync"/> must run for all of them; ending
-/// it leaves containerd and the containers running, and the next engine with the same options takes them up again.
+/// A node's container engine: a supervised containerd, its images, and the runtime on top of it. All of them need
+/// <see cref="RunAsync"/> to be running. Stopping it leaves containerd and the containers running, and the next engine
+/// with the same options adopts them.
 /// </summary>
 public sealed class ContainerEngine : IDisposable
 {
     private static readonly TimeSpan AdoptRetryPeriod = TimeSpan.FromSeconds(1);
 
-    /// <summary>Less than callers wait.</summary>
-    private static readonly TimeSpan CheckPatience = TimeSpan.FromSeconds(15);
+    /// <summary>Shorter than the callers' timeout.</summary>
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider _timeProvider;
     private readonly ContainerdPaths _paths;
@@ -34,16 +36,20 @@ public sealed class ContainerEngine : IDisposable
     private readonly ImagePuller _puller;
     private readonly ImageStore _images;
     private readonly VolumeStore _volumes;
-    private readonly LogKeeper _logs;
-    private readonly LogDuty? _duty;
+    private readonly VolumePool _pool;
+    private readonly ContainerFreezer _freezer;
+    private readonly VolumeSnapshots _snapshots;
+    private readonly LogCollector _logs;
+    private readonly LogCollectorLock? _collectorLock;
     private readonly LogForwarders _forwarders;
     private readonly HealthChecker _checker;
     private readonly ContainerdRuntime _runtime;
     private readonly NamespaceCleaner _cleaner;
     private readonly StrayShims _strays;
-    private readonly AbandonedOutput _abandoned;
+    private readonly OutputRescue _rescue;
     private readonly ContainerStreams _streams;
     private readonly ImageBuilder _builder;
+    private readonly VolumeWatchdog _watchdog;
 
     /// <exception cref="ArgumentException">A path is not absolute, or too long for a socket.</exception>
     public ContainerEngine(ContainerEngineOptions options, TimeProvider timeProvider, ILoggerFactory loggers)
@@ -55,7 +61,8 @@ public sealed class ContainerEngine : IDisposable
         _client = new ContainerdClient(_paths.Socket, options.Namespace);
         _supervisor = new ContainerdSupervisor(options, _paths, _client, timeProvider, loggers.CreateLogger<ContainerdSupervisor>());
         HostFacts host = HostFactsReader.Read();
-        // Secrets pass through this process. Without the capability, the cp that fills volumes could not see the directory that it is given.
+        // Secrets pass through this process. Without the capability, forbidding core dumps would keep the cp that fills
+        // volumes from seeing its source directory.
         if (host.Capabilities.Contains("CAP_SYS_PTRACE")) Interop.ForbidCoreDumps();
         BlobStore blobs = new(_client);
         ImageReader reader = new(blobs, host.Architecture);
@@ -71,23 +78,39 @@ public sealed class ContainerEngine : IDisposable
             new ArchiveLoader(blobs, installer, options.ExternalSocket is null ? _paths.ContainerdRoot : null), _puller,
             new ImagePusher(new RegistryUpload(_registry), blobs, reader), new ImageSaver(_client, blobs, installer), remover,
             loggers.CreateLogger<ImageStore>());
-        Sweeper = new ImageSweeper(_client, _images, remover, options, timeProvider, loggers.CreateLogger<ImageSweeper>());
-        _volumes = new VolumeStore(_paths.Volumes, () => Needs());
-        _logs = new LogKeeper(_paths.TaskLogs, timeProvider, loggers.CreateLogger<LogKeeper>());
-        if (options.StandbyProgram is { } standby) _duty = new LogDuty(_paths.TaskLogs, standby, timeProvider, loggers.CreateLogger<LogDuty>());
+        Sweeper = new ImageGarbageCollector(_client, _images, remover, options, timeProvider, loggers.CreateLogger<ImageGarbageCollector>());
+        _volumes = new VolumeStore(_paths.Volumes);
+        _volumes.KeepLeft();
+        _logs = new LogCollector(_paths.TaskLogs, timeProvider, loggers.CreateLogger<LogCollector>());
+        if (options.StandbyProgram is { } standby)
+            _collectorLock = new LogCollectorLock(_paths.TaskLogs, standby, timeProvider, loggers.CreateLogger<LogCollectorLock>());
         _forwarders = new LogForwarders(_logs, host.Hostname, timeProvider, loggers.CreateLogger<LogForwarder>());
-        TaskFiles files = new(_paths.Tasks);
-        MemoryFiles secrets = new(_paths.Secrets);
+        EtcFiles files = new(_paths.Tasks);
+        SecretsTmpfs secrets = new(_paths.Secrets);
         TaskCalls tasks = new(_client, timeProvider);
         Cgroups cgroups = new(options.Namespace, host.IsCgroupV2);
+        _watchdog = new VolumeWatchdog(Path.Combine(options.RunDirectory, "volume-leases"), cgroups.Parents);
+        _pool = new VolumePool(_paths.Volumes, usesImage: true);
+        _freezer = new ContainerFreezer(options.RunDirectory, cgroups.Gate, timeProvider);
+        NamedVolumes named = new(_volumes, _client, static () => []);
+        _snapshots = new VolumeSnapshots(
+            _volumes, _pool, _freezer,
+            async (volume, ct) => [.. (await named.ContainersAsync(volume, ct)).Select(cgroups.FreezerOf).OfType<string>()],
+            timeProvider, loggers.CreateLogger<VolumeSnapshots>());
+        _snapshots.IsPinned = volume => Needs().Any(need => need.Volumes.Contains(volume));
+        _snapshots.Resume();
         TaskInventory inventory = new(_client, tasks, _volumes, files, _logs);
         TaskSnapshots snapshots = new(_client, _images);
-        ImageWorkshop workshop = new(_client, blobs, _images, installer, host.Architecture);
+        BuildImageStore workshop = new(_client, blobs, _images, installer, host.Architecture);
         LayerMaker layers = new(_client, tasks, blobs, _paths.Builds, timeProvider);
+        Build.Mounts.StepMounts.RemoveLeftovers(_paths.Builds, _paths.Secrets);
+        Build.Mounts.CacheDirectories caches = new(Path.Combine(_paths.Builds, "caches"), timeProvider);
+        RunStep runStep =
+            new(workshop, _images, snapshots, layers, caches, (_paths.Builds, _paths.Secrets), timeProvider);
         _builder = new ImageBuilder(
-            blobs, _images, workshop, leases, new RunStep(workshop, _images, snapshots, layers), layers, new StepCache(_client, timeProvider),
+            blobs, _images, workshop, leases, runStep, layers, new StepCache(_client, timeProvider), caches,
             _paths.Builds, timeProvider);
-        MountMaker mounts = new(_volumes, _images, snapshots, new TaskMounts(_paths.Mounts), files);
+        MountMaker mounts = new(_volumes, _snapshots, _images, snapshots, new TaskMounts(_paths.Mounts), files);
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
         ContainerMaker maker = new(
             _paths, _client, _images, snapshots, mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, timeProvider,
@@ -96,40 +119,60 @@ public sealed class ContainerEngine : IDisposable
         _checker = new HealthChecker(_client, tasks, files, cgroups, parallelStarts, timeProvider);
         ShimProcesses shims = new(_paths, options.Namespace);
         CommandRunner commands = new(_client, tasks, files, cgroups, timeProvider);
+        _rescue = new OutputRescue(shims, tasks, _streams, _logs, timeProvider, loggers.CreateLogger<OutputRescue>());
         _runtime = new ContainerdRuntime(
-            _client, _images, maker, mounts, tasks, _checker, commands, inventory, _volumes, files, secrets, _logs, _forwarders, _streams, cgroups,
-            new ContainerRoots(_images, snapshots, mounts, files, tasks, cgroups), shims.Kill, host, parallelStarts, timeProvider,
+            _client, _images, maker, mounts, tasks, _checker, commands, inventory, _volumes, files, secrets, _logs, _forwarders, _streams, _rescue,
+            cgroups, new ContainerRoots(_images, snapshots, mounts, files, tasks, cgroups), shims.Kill, host, parallelStarts, timeProvider,
             loggers.CreateLogger<ContainerdRuntime>());
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
         _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
-        _abandoned = new AbandonedOutput(shims, tasks, _streams, _logs, timeProvider, loggers.CreateLogger<AbandonedOutput>());
     }
 
     public ILocalRuntime Runtime => _runtime;
 
     public IImageStore Images => _images;
 
+    /// <summary>What the agent needs to copy and move volumes.</summary>
+    public VolumeRuntime VolumeRuntime => new(_snapshots, _watchdog, _volumes.Has, _images.EnsureAsync);
+
     public IImageBuilder Builder => _builder;
 
-    public IVolumeStore Volumes => new NamedVolumes(_volumes, _client, () => Needs());
+    public IVolumeStore Volumes => new NamedVolumes(_volumes, _client, () => Needs()) { Snapshots = _snapshots };
 
-    /// <summary>Each of them has a directory of its name there.</summary>
+    /// <summary>The snapshots of volumes, and their files.</summary>
+    public IVolumeFiles Snapshots => _snapshots;
+
+    /// <summary>The way to the snapshots of other nodes. Null if there is none.</summary>
+    public ISnapshotSource? ClusterSnapshots
+    {
+        set => _snapshots.Source = value;
+    }
+
+    /// <summary>The directory in which each volume has a subdirectory with its name.</summary>
     public string VolumeDirectory => _paths.Volumes;
 
-    /// <summary>Of containers that are known elsewhere, and may still have to be made: images and volumes stay for them.</summary>
+    /// <summary>
+    /// Returns the needs of containers that are tracked elsewhere and may not be created yet. Their images and volumes
+    /// are kept.
+    /// </summary>
     public Func<IEnumerable<ContainerNeeds>> Needs { private get; set; } = static () => [];
 
-    /// <summary>There is a new one among <see cref="VolumeNames"/>.</summary>
+    /// <summary>Raised when a volume is added to <see cref="VolumesOfServices"/>.</summary>
     public event Action? VolumesChanged
     {
         add => _volumes.Changed += value;
         remove => _volumes.Changed -= value;
     }
 
-    /// <summary>By name.</summary>
-    public IEnumerable<string> VolumeNames => _volumes.Named().Select(static volume => volume.Name);
+    /// <summary>
+    /// The named volumes, sorted by name, and whether each is external storage rather than a directory that this node
+    /// manages. Anonymous volumes are left out.
+    /// </summary>
+    public IEnumerable<(string Name, bool IsShared)> VolumesOfServices => _volumes.OfServices();
 
-    /// <summary>Where images are looked for before registries, and what opens these; null: nowhere.</summary>
+    /// <summary>
+    /// The source of images that is tried before registries, and of registry credentials. Null if there is none.
+    /// </summary>
     public IClusterImages? ClusterImages
     {
         set => _puller.ClusterImages = value;
@@ -137,27 +180,27 @@ public sealed class ContainerEngine : IDisposable
 
     internal StrayShims Strays => _strays;
 
-    internal AbandonedOutput Abandoned => _abandoned;
+    internal OutputRescue Rescue => _rescue;
 
-    internal ImageSweeper Sweeper { get; }
+    internal ImageGarbageCollector Sweeper { get; }
 
     /// <summary>Completes as soon as containerd answers.</summary>
     public Task WaitReadyAsync(CancellationToken ct) => _supervisor.WaitReadyAsync(ct);
 
-    /// <summary>Returns when a registry takes what is said of it.</summary>
-    /// <exception cref="RuntimeException">It does not, or it cannot be asked.</exception>
+    /// <summary>Verifies that a registry accepts the given settings.</summary>
+    /// <exception cref="RuntimeException">The registry rejects them, or is unreachable.</exception>
     public async Task CheckRegistryAsync(Registry registry, CancellationToken ct)
     {
         using RegistryClient client = new((_, _) => Task.FromResult<Registry?>(registry), _timeProvider);
-        using CancellationTokenSource patience = new(CheckPatience, _timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource timeout = new(CheckTimeout, _timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
             await client.EnterAsync(registry.Name, either.Token);
         }
         catch (RegistryException e)
         {
-            string reason = !e.IsForbidden ? e.Message : registry.User.Length > 0 ? $"{registry.Name} does not take this login of {registry.User}"
+            string reason = !e.IsForbidden ? e.Message : registry.User.Length > 0 ? $"{registry.Name} rejected the login of {registry.User}"
                 : $"{registry.Name} wants a login";
             throw new RuntimeException(reason, e.IsTemporary, e);
         }
@@ -168,18 +211,19 @@ public sealed class ContainerEngine : IDisposable
     }
 
     /// <summary>
-    /// Supervises containerd, stores the containers' output and ends what has lost its owner, until cancelled, or until
-    /// containerd was shut down for good.
+    /// Supervises containerd, collects the containers' output and cleans up orphans, until cancelled or until
+    /// containerd is shut down permanently.
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
-        if (_duty is not null) await _duty.TakeAsync(ct); // before containerd is there for anybody, and containers begin or end
+        _supervisor.HoldCalls(ct);
+        if (_collectorLock is not null) await _collectorLock.TakeAsync(ct); // before containerd is there for anybody, and containers begin or end
         _logs.Resume();
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Task[] parts =
         [
-            _supervisor.RunAsync(ending.Token), KeepLogsAsync(ending.Token), _strays.RunAsync(ending.Token), _abandoned.RunAsync(ending.Token),
-            Sweeper.RunAsync(ending.Token),
+            _supervisor.RunAsync(ending.Token), KeepLogsAsync(ending.Token), _strays.RunAsync(ending.Token), _rescue.RunAsync(ending.Token),
+            Sweeper.RunAsync(ending.Token), _snapshots.RunAsync(ending.Token),
         ];
         await Task.WhenAny(parts);
         await ending.CancelAsync();
@@ -189,25 +233,26 @@ public sealed class ContainerEngine : IDisposable
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested && parts[0].IsCompletedSuccessfully)
         {
-            // Shut down: the logs ended with it.
+            // containerd was shut down, and log collection ended with it.
         }
     }
 
     /// <summary>
-    /// The machine shuts down: stops all containers, each by its own rules, when nobody looks after them any more. Until then <see cref="RunAsync"/>
-    /// must go on.
+    /// Stops all containers for a machine shutdown, each with its own signal and grace period. Call it once their
+    /// controllers have stopped; <see cref="RunAsync"/> must keep running until it completes.
     /// </summary>
     public Task StopAllAsync(CancellationToken ct) => _runtime.StopAllAsync(ct);
 
     /// <summary>
-    /// For tests and benchmarks, which leave nothing behind: removes every container, image, log and volume of this node, and ends a
-    /// containerd of its own with all that it stored. Containerd must answer; ends <see cref="RunAsync"/>.
+    /// Cleans up after tests and benchmarks: removes every container, image, log and volume of this node, and stops a
+    /// supervised containerd and deletes its data. containerd must be responding. Ends <see cref="RunAsync"/>.
     /// </summary>
     public async Task DestroyAsync(CancellationToken ct)
     {
-        _duty?.Abolish();
+        _collectorLock?.Abolish();
         await _cleaner.CleanAsync(ct);
         await _supervisor.ShutDownAsync(ct);
+        _pool.Release(force: true);
         _cleaner.RemoveDirectories();
     }
 
@@ -221,13 +266,18 @@ public sealed class ContainerEngine : IDisposable
         _images.Dispose();
         _unpacker.Dispose();
         _registry.Dispose();
+        _freezer.Dispose();
         _volumes.Dispose();
         _client.Dispose();
-        _duty?.Dispose();
+        _collectorLock?.Dispose();
+        _watchdog.Dispose();
     }
 
-    private async Task<Registry?> FindRegistryAsync(string name, CancellationToken ct) =>
-        _puller.ClusterImages is { } cluster ? await cluster.GetRegistryAsync(name, ct) : null;
+    private async Task<Registry?> FindRegistryAsync(string name, CancellationToken ct)
+    {
+        Registry? known = _puller.ClusterImages is { } cluster ? await cluster.GetRegistryAsync(name, ct) : null;
+        return RequestLogins.Find(name) is { } own ? (known ?? own) with { User = own.User, Password = own.Password } : known;
+    }
 
     private async Task KeepLogsAsync(CancellationToken ct)
     {

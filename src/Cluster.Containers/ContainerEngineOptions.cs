@@ -1,35 +1,51 @@
 namespace Cluster.Containers;
 
-/// <summary>Where this node's containers live. The paths must be absolute; all of them are of this node alone.</summary>
+/// <summary>
+/// The settings of this node's container engine. The paths must be absolute, and must not be shared with another node.
+/// </summary>
 public sealed record ContainerEngineOptions
 {
-    /// <summary>Survives a restart of the machine: images, containers' metadata, logs, volumes. Such as <c>/var/lib/cluster</c>.</summary>
+    /// <summary>
+    /// The directory for data that survives a reboot: images, container metadata, logs and volumes. For example
+    /// <c>/var/lib/cluster</c>.
+    /// </summary>
     public required string StateDirectory { get; init; }
 
-    /// <summary>Need not survive one: sockets, runtime state, small files that are mounted into containers. Such as <c>/run/cluster</c>.</summary>
+    /// <summary>
+    /// The directory for data that need not survive a reboot: sockets, runtime state, and the secrets and configs
+    /// mounted into containers. For example <c>/run/cluster</c>.
+    /// </summary>
     public required string RunDirectory { get; init; }
 
-    /// <summary>containerd's namespace: one per node, where several nodes use one containerd.</summary>
+    /// <summary>The containerd namespace. Nodes that share one containerd each need their own.</summary>
     public string Namespace { get; init; } = "cluster";
 
-    /// <summary>The socket of a containerd that runs already and is left alone; null: one is started and supervised.</summary>
+    /// <summary>
+    /// The socket of an existing containerd, which is not managed. If null, a containerd is started and supervised.
+    /// </summary>
     public string? ExternalSocket { get; init; }
 
-    /// <summary>Name or path of the program.</summary>
+    /// <summary>The name or path of the containerd program.</summary>
     public string ContainerdBinary { get; init; } = "containerd";
 
     /// <summary>
-    /// What keeps the containers' logs within their limits while this process is away: a program that runs <see cref="Logs.StandbyKeeper"/> when its
-    /// arguments say so. Null: nothing does.
+    /// The program that keeps container logs within their limits while this process is down. It must run
+    /// <see cref="Logs.StandbyCollector"/> when its arguments ask for that. Null if there is none.
     /// </summary>
     public string? StandbyProgram { get; init; }
 
-    /// <summary>Containers that are made or started at the same time; more adds latency, not throughput. 0: twice the processors.</summary>
+    /// <summary>
+    /// The number of containers created or started concurrently; more adds latency, not throughput. 0 means twice the
+    /// number of processors.
+    /// </summary>
     public int ParallelStarts { get; init; }
 
-    /// <summary>Where less of the disk is free, images that no container uses go, but those from archives. 0: none goes.</summary>
+    /// <summary>
+    /// When less than this percentage of the disk is free, unused images are deleted, except those loaded from
+    /// archives. 0 disables this.
+    /// </summary>
     public int FreeDiskPercent { get; init; }
 
-    /// <summary>After this time without a container they go anyway; null: never.</summary>
+    /// <summary>Images unused for this long are deleted regardless of free space. Null means never.</summary>
     public TimeSpan? LongestUnusedImage { get; init; }
 }

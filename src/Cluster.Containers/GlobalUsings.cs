@@ -1,4 +1,4 @@
-// The vocabulary, in which nearly every file here is written.
+// The model types, which nearly every file of this project uses.
 global using Cluster.Agent.Runtime;
 global using Cluster.Model.Ids;
 global using Cluster.Model.Specs;

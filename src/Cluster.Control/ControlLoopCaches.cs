@@ -1,17 +1,17 @@
 using System.Globalization;
 using System.Text;
-using Cluster.Control.Orchestration;
-using Cluster.Control.Scheduling;
+using Cluster.Control.Orchestrator;
+using Cluster.Control.Scheduler;
 
 namespace Cluster.Control;
 
 /// <summary>
-/// What the loops would else have to count again and again. Each is a function of the rows alone: applying every change in order
-/// gives the same as reading all rows at the end.
+/// Caches data that the control loops would otherwise recompute repeatedly. Each cache is a function of the records
+/// alone: applying every change in order gives the same result as reading all records at the end.
 /// </summary>
-internal sealed class KernelCaches
+internal sealed class ControlLoopCaches
 {
-    public ClusterLoad Load { get; } = new();
+    public NodeSet Load { get; } = new();
 
     public DelayedStarts Delayed { get; } = new();
 
@@ -20,7 +20,7 @@ internal sealed class KernelCaches
     /// <summary>The services whose last update is not finished.</summary>
     public SortedSet<ServiceId> Updated { get; } = [];
 
-    /// <summary>The services whose slots are the nodes.</summary>
+    /// <summary>The global services, which have one slot per node.</summary>
     public SortedSet<ServiceId> Global { get; } = [];
 
     public SortedSet<ServiceId> Jobs { get; } = [];

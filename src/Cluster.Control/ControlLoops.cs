@@ -1,26 +1,31 @@
 using System.Collections.Immutable;
-using Cluster.Control.Allocation;
-using Cluster.Control.Certificates;
-using Cluster.Control.Members;
-using Cluster.Control.Orchestration;
-using Cluster.Control.Scheduling;
+using Cluster.Control.Allocator;
+using Cluster.Control.CertificateAuthority;
+using Cluster.Control.Csi;
+using Cluster.Control.Membership;
+using Cluster.Control.Orchestrator;
+using Cluster.Control.Routes;
+using Cluster.Control.Scaling;
+using Cluster.Control.Scheduler;
 
 namespace Cluster.Control;
 
 /// <summary>
-/// Turns the desired state into tasks: runs the loops in a fixed order over one working transaction, each seeing what the ones
-/// before it did, until nothing is left to do or the budget is used up. One owner, one thread, no clock.
-///
-/// The owner keeps to this: <see cref="Note"/> for every transaction that is sequenced, in order; <see cref="Run"/> on a
-/// transaction over the newest state; <see cref="Rebuild"/> when leadership begins or speculation was dropped. A kernel that sees by
-/// the versions that it missed something, or that a pass of its own was not sequenced, rebuilds itself.
+/// Turns the desired state into tasks. Runs the control loops in a fixed order on one working transaction, each seeing
+/// the writes of the earlier ones, until no work is left or the budget runs out. One owner calls it on one thread, and
+/// it has no clock. The owner must call <see cref="OnEvent"/> for every sequenced transaction, in order;
+/// <see cref="Run"/> with a transaction on the newest state; and <see cref="Rebuild"/> when leadership begins or
+/// speculative state was dropped. An instance rebuilds itself when the versions show that it missed a transaction or
+/// that one of its passes was not sequenced.
 /// </summary>
-public sealed class Kernel
+public sealed class ControlLoops
 {
     private const int MaxRounds = 4;
 
-    private readonly KernelOptions _options;
-    private readonly KernelCaches _caches = new();
+    private readonly ControlLoopOptions _options;
+    private readonly ControlLoopCaches _caches = new();
+    private readonly ClusterLoad _load = new();
+    private readonly ScalingLoop _scaling = new();
     private readonly LoopState[] _loops;
     private bool _built;
     private ulong _version;
@@ -29,51 +34,64 @@ public sealed class Kernel
     private TaskId? _sweepAfter;
     private ClusterTime? _nextWake;
 
-    public Kernel(KernelOptions? options = null)
+    public ControlLoops(ControlLoopOptions? options = null)
     {
-        _options = options ?? new KernelOptions();
+        _options = options ?? new ControlLoopOptions();
         _loops =
         [
             new(new FeatureLevelLoop(), 0.1),
             new(new NodeNameLoop(), 0.2),
             new(new JobScheduleLoop(_caches), 0.25),
+            new(_scaling, 0.28),
+            new(new VolumeClaimLoop(), 0.3),
+            new(new Volumes.VolumeLoop(_caches), 0.4),
             new(new ServiceOrchestrator(_caches), 0.5),
-            new(new UpdateLoop(_caches), 0.6),
-            new(new RestartLoop(_caches), 0.7),
-            new(new ConstraintEnforcementLoop(), 0.8),
-            new(new AllocatorLoop(), 0.85),
+            new(new Updater(_caches), 0.6),
+            new(new RestartSupervisor(_caches), 0.7),
+            new(new RebalanceLoop(), 0.72),
+            new(new ConstraintEnforcementLoop(), 0.75),
+            new(new DrainLoop(), 0.8),
+            new(new CsiUserLoop(), 0.82),
+            new(new NetworkAllocator(), 0.85),
+            new(new RouteAddressLoop(), 0.9),
             new(new SchedulerLoop(_caches), 0.95),
-            new(new ReaperLoop(_caches), 1.0),
-            new(new FileRevisionLoop(), 1.0),
+            new(new CsiVolumeLoop(), 0.97),
+            new(new TaskReaper(_caches), 1.0),
+            new(new SecretRevisionLoop(), 1.0),
             new(new StackPresenceLoop(), 1.0),
             new(new StackLoop(), 1.0),
             new(new RootRotationLoop(), 1.0),
         ];
     }
 
-    /// <summary>Whether <see cref="Run"/> would find something to look at before the time that the last pass named.</summary>
-    public bool HasWork => !_built || _fullPassWanted || _sweepAfter is not null || _loops.Any(static l => !l.Dirty.IsEmpty);
+    /// <summary>Whether <see cref="Run"/> has work to do before the wake-up time that the last pass returned.</summary>
+    public bool HasWork => !_built || _fullPassWanted || _sweepAfter is not null || _loops.Any(static l => !l.Queue.IsEmpty);
 
-    /// <summary>Whether the caches describe the state of <see cref="Version"/>; else the next pass rebuilds them.</summary>
+    /// <summary>
+    /// Whether the caches describe the state at <see cref="Version"/>. If not, the next pass rebuilds them.
+    /// </summary>
     public bool IsBuilt => _built;
 
     /// <summary>The version of the state that the caches describe.</summary>
     public ulong Version => _version;
 
-    /// <summary>How often the kernel was rebuilt; more than once for each leadership means that it missed transactions.</summary>
+    /// <summary>
+    /// The number of cache rebuilds. More than one per leadership means that the loops missed transactions.
+    /// </summary>
     public int Rebuilds { get; private set; }
 
-    /// <summary>Forgets everything and reads the state anew; every row counts as changed.</summary>
+    /// <summary>Discards all cached state and rereads the store, treating every record as changed.</summary>
     public void Rebuild(StoreView view)
     {
         _caches.Clear();
+        _load.Clear();
         foreach (LoopState loop in _loops)
         {
-            loop.Dirty.Clear();
-            loop.Loop.Forget();
+            loop.Queue.Clear();
+            loop.Loop.Reset();
         }
 
-        // In the order of the tables: templates come before the tasks, whose reservations are theirs.
+        // Table order puts templates before tasks, which take their reservations from them.
         foreach (Table table in StoreView.Tables)
             foreach (object row in view.RowsOf(table)) Written(new Change(table, null, row));
         (_built, _version, _fullPassWanted, _sweepAfter, _nextWake, _nextFullPass) = (true, view.Version, false, null, null, ClusterTime.Zero);
@@ -81,10 +99,10 @@ public sealed class Kernel
     }
 
     /// <summary>
-    /// Takes in the net changes of the transaction that led from <paramref name="previousVersion"/> to <paramref name="version"/>.
-    /// Those of the kernel's own passes are known by their version and skipped.
+    /// Applies the net changes of the transaction that led from <paramref name="previousVersion"/> to
+    /// <paramref name="version"/>. The loops' own passes are recognized by their version and skipped.
     /// </summary>
-    public void Note(ulong previousVersion, ulong version, IReadOnlyList<Change> changes)
+    public void OnEvent(ulong previousVersion, ulong version, IReadOnlyList<Change> changes)
     {
         if (!_built || version <= _version) return;
         if (previousVersion != _version)
@@ -93,29 +111,41 @@ public sealed class Kernel
             return;
         }
 
-        // A task's reservations are those of its template, so templates come before the tasks and go after them.
+        // A task's reservations come from its template, so templates are added before tasks and deleted after them.
         Written(changes, static change => change.Table == Table.Templates && change.After is not null);
         Written(changes, static change => change.Table != Table.Templates);
         Written(changes, static change => change.Table == Table.Templates && change.After is null);
         _version = version;
     }
 
+    /// <summary>Takes a node's report on load. <paramref name="view"/> is the newest state.</summary>
+    public void TakeLoad(StoreView view, NodeId node, Model.Scaling.LoadReport report, ClusterTime now)
+    {
+        foreach (ServiceId service in _load.Take(view, node, report, now))
+            foreach (LoopState loop in _loops) loop.Loop.OnLoad(service, loop.Queue);
+    }
+
+    /// <summary>Says why a service with a range of replicas has its count.</summary>
+    public ScalingExplanation ExplainScaling(StoreView view, ServiceRecord service, ClusterTime now) =>
+        _scaling.Explain(view, service, _load, now);
+
     /// <summary>
-    /// One pass. The transaction's time is the time of all decisions. The answer says whether to run again at once (the budget was
-    /// used up) and when at the latest to run without a change.
+    /// Runs one pass. All decisions use the transaction's time. The result says whether to run again at once (the
+    /// budget ran out) and the latest time to run again if nothing changes.
     /// </summary>
-    public Decision Run(WorkingTransaction transaction, IIdSource ids, Random random)
+    public ReconcileResult Run(WorkingTransaction transaction, IIdSource ids, Random random)
     {
         if (!_built || transaction.Version != _version) Rebuild(transaction);
         ClusterTime now = transaction.Now;
         if (_nextFullPass.IsNone) _nextFullPass = now + _options.FullPassPeriod;
         bool fullPassDue = _fullPassWanted || now >= _nextFullPass;
-        if (!HasWork && !fullPassDue && (_nextWake is not { } wake || now < wake)) return new(false, Decision.Earlier(_nextWake, _nextFullPass), []);
+        if (!HasWork && !fullPassDue && (_nextWake is not { } wake || now < wake))
+            return new(false, ReconcileResult.Earlier(_nextWake, _nextFullPass), []);
 
         if (fullPassDue) BeginFullPass(transaction, now);
         if (_sweepAfter is { } after) Sweep(transaction, after);
 
-        DecisionContext context = new(transaction, ids, random, _options, Written);
+        ReconcileContext context = new(transaction, ids, random, _options, Written) { Load = _load };
         ImmutableArray<Report>.Builder reports = ImmutableArray.CreateBuilder<Report>();
         _nextWake = null;
         for (int round = 0; round < MaxRounds; round++)
@@ -124,23 +154,25 @@ public sealed class Kernel
             foreach (LoopState loop in _loops)
             {
                 context.LimitTo(loop.Share);
-                Decision decision = loop.Loop.Decide(transaction, loop.Dirty, context);
-                roundWake = Decision.Earlier(roundWake, decision.NextWake);
+                ReconcileResult decision = loop.Loop.Reconcile(transaction, loop.Queue, context);
+                roundWake = ReconcileResult.Earlier(roundWake, decision.NextWake);
                 reports.AddRange(decision.Reports);
             }
 
             _nextWake = roundWake;
-            if (_loops.All(static l => l.Dirty.IsEmpty) || !context.HasRoom(1)) break;
+            if (_loops.All(static l => l.Queue.IsEmpty) || !context.HasRoom(1)) break;
         }
 
         if (!transaction.IsEmpty) _version = transaction.NextVersion;
-        return new(HasWork, Decision.Earlier(_nextWake, _nextFullPass), reports.ToImmutable());
+        return new(HasWork, ReconcileResult.Earlier(_nextWake, _nextFullPass), reports.ToImmutable());
     }
 
-    /// <summary>All that the caches hold, as sorted text: equal to that of a kernel rebuilt from the same state.</summary>
+    /// <summary>
+    /// Returns the content of all caches as sorted text. It equals that of loops rebuilt from the same state.
+    /// </summary>
     public string CacheFingerprint() => _caches.Fingerprint();
 
-    /// <summary>Tasks are marked in slices, the rest at once.</summary>
+    /// <summary>Starts a resync. Tasks are enqueued in batches, and everything else at once.</summary>
     private void BeginFullPass(StoreView view, ClusterTime now)
     {
         _fullPassWanted = false;
@@ -153,7 +185,7 @@ public sealed class Kernel
         _sweepAfter = default(TaskId);
     }
 
-    /// <summary>There may be as many claims as tasks, and nobody waits for one that is there.</summary>
+    /// <summary>There may be as many claims as tasks, and nothing waits for a claim that exists.</summary>
     private static bool IsMarkedAtOnce(Table table) => table is not (Table.Tasks or Table.PortClaims or Table.AddressClaims or Table.Requests);
 
     private void Sweep(StoreView view, TaskId after)
@@ -180,20 +212,23 @@ public sealed class Kernel
     private void Written(Change change)
     {
         _caches.Apply(change);
+        _load.Apply(change);
         Mark(change);
 
-        // Settings such as the history limit hold for what is there already.
+        // Settings such as the history limit also apply to existing objects.
         if (change is { Before: ClusterRecord before, After: ClusterRecord after } && before.Spec != after.Spec) _fullPassWanted = true;
     }
 
     private void Mark(Change change)
     {
-        foreach (LoopState loop in _loops) loop.Loop.Note(change, loop.Dirty);
+        foreach (LoopState loop in _loops) loop.Loop.OnEvent(change, loop.Queue);
     }
 
-    /// <summary>A loop with its marks, and the part of the budget that is used up when it has run.</summary>
+    /// <summary>
+    /// A loop with its work queue, and the cumulative share of the budget that may be used by the time it has run.
+    /// </summary>
     private sealed record LoopState(IControlLoop Loop, double Share)
     {
-        public DirtySet Dirty { get; } = new();
+        public WorkQueue Queue { get; } = new();
     }
 }

@@ -1,8 +1,9 @@
-// The vocabulary, in which nearly every file here is written.
+// Namespaces that nearly every file of this project uses.
 global using Cluster.Model;
 global using Cluster.Model.Ids;
 global using Cluster.Model.Objects;
 global using Cluster.Model.Specs;
 global using Cluster.Model.States;
 global using Cluster.Model.Time;
+global using Cluster.Model.Volumes;
 global using Cluster.Store;

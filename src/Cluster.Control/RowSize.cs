@@ -1,9 +1,11 @@
+using Cluster.Model.Csi;
+
 namespace Cluster.Control;
 
-/// <summary>Upper estimates of encoded rows, for the budget of a pass.</summary>
+/// <summary>Upper bounds for the encoded size of records, for the budget of a pass.</summary>
 internal static class RowSize
 {
-    /// <summary>A row without free text.</summary>
+    /// <summary>The size of a record without free text.</summary>
     public const int Typical = 250;
 
     /// <summary>Text is at most three bytes for each UTF-16 unit.</summary>
@@ -13,21 +15,30 @@ internal static class RowSize
 
     private static int Of(GenericResource one) => 20 + 3 * one.Kind.Length + one.Names.Sum(static name => 4 + 3 * name.Length);
 
-    /// <summary>Of any other row.</summary>
+    /// <summary>Returns the size of any other record.</summary>
     public static int Of(object row) => row switch
     {
         RestartHistory history => Typical + 10 * history.Attempts.Count,
         ServiceRecord service => Of(service),
         TaskTemplate template => Of(template.Container),
-        Revision revision => Typical + revision.Services.Sum(static spec => Of(spec.Container) + TextOf(spec.Labels)),
+        Revision revision => Typical + 3 * revision.Outcome.Length
+            + revision.Services.Sum(static spec => Of(spec.Container) + TextOf(spec.Labels)),
+        VolumeRecord volume => (8 + (2 * volume.Holders.Count) + volume.Images.Count) * Typical,
+        CsiVolume volume => Of(volume),
         _ => Typical,
     };
 
-    /// <summary>With the spec that a rollback would go back to.</summary>
+    private static int Of(CsiVolume volume) =>
+        8 * Typical + 80 * volume.Users.Count + 3 * (int)CsiVolumeSpecValidator.LengthOf(volume.Spec) + TextOf(volume.Info?.Context ?? Labels.Empty)
+            + volume.Attachments.Sum(static one => Typical + TextOf(one.Context) + 3 * (one.NodeHandle.Length + one.Problem.Message.Length))
+            + volume.Snapshots.Sum(static one => Typical + 3 * (one.Handle.Length + one.Problem.Message.Length));
+
+    /// <summary>Includes the previous spec, which is kept for rollbacks.</summary>
     private static int Of(ServiceRecord service) =>
         Of(service.Spec.Container) + TextOf(service.Spec.Labels)
             + (service.PreviousSpec is { } previous ? Of(previous.Container) + TextOf(previous.Labels) : 0)
-            + (service.Job?.Runs.Sum(static run => 80 + 3 * run.Message.Length) ?? 0);
+            + (service.Job?.Runs.Sum(static run => 80 + 3 * run.Message.Length) ?? 0)
+            + service.Scaling.Steps.Sum(static step => 30 + 3 * step.Reason.Length);
 
     private static int Of(ContainerSpec container) =>
         4 * Typical + 3 * container.Command.Concat(container.Args).Concat(container.Env).Concat(container.Privileges.Devices)

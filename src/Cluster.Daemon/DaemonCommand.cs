@@ -9,19 +9,19 @@ using Serilog.Events;
 
 namespace Cluster.Daemon;
 
-/// <summary>The options of clusterd.</summary>
+/// <summary>Defines the command line of clusterd.</summary>
 internal static class DaemonCommand
 {
     public static RootCommand Create()
     {
         Option<string> state = new("--state-dir")
         {
-            Description = "What survives a reboot: keys, log, images, container logs, volumes",
+            Description = "Directory for persistent data: keys, log, images, container logs, volumes",
             DefaultValueFactory = _ => "/var/lib/cluster",
         };
         Option<string> run = new("--run-dir")
         {
-            Description = "Sockets, network namespaces and mounts; emptied by a reboot",
+            Description = "Directory for sockets, network namespaces and mounts; emptied by a reboot",
             DefaultValueFactory = _ => "/run/cluster",
         };
         Option<LogEventLevel> level = new("--log-level")
@@ -33,8 +33,8 @@ internal static class DaemonCommand
         Option<string?> containerd = new("--containerd") { Description = "Use the containerd that listens on this socket instead of starting one" };
         Option<string> advertise = new("--advertise-addr")
         {
-            Description = "HOST[:PORT] or DEVICE[:PORT] by which others reach this node, when that is another one than 'cluster node init' or 'join' "
-                + "was told",
+            Description = "HOST[:PORT] or DEVICE[:PORT] at which other nodes reach this node, if it has changed since 'cluster node init' "
+                + "or 'join'",
             DefaultValueFactory = _ => "",
         };
         Option<string> listen = new("--listen-addr")
@@ -44,36 +44,47 @@ internal static class DaemonCommand
         };
         Option<string> dataPath = new("--data-path-addr")
         {
-            Description = "Address or network device of this machine for packets of overlay networks, "
-                + "when that is another one than 'cluster node init' or 'join' was told",
+            Description = "Address or network device for overlay network traffic, "
+                + "if it has changed since 'cluster node init' or 'join'",
             DefaultValueFactory = _ => "",
         };
         Option<bool> noIpvs = new("--no-ipvs")
         {
-            Description = "Spread connections to published ports with nftables also where this node's kernel has IPVS",
+            Description = "Load-balance published ports with nftables even if the kernel has IPVS",
         };
         Option<string> metrics = new("--metrics-addr")
         {
-            Description = "HOST:PORT at which Prometheus, and whoever else asks, gets this node's metrics; such as 0.0.0.0:2378 (default: nowhere)",
+            Description = "HOST:PORT on which to serve Prometheus metrics, without authentication, such as 0.0.0.0:2378 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         Option<string> containers =
             new("--container-namespace") { Description = "The containerd namespace of this node's containers", DefaultValueFactory = _ => "cluster" };
 
+        Option<string> group = new("--group", "-G")
+        {
+            Description = "Members of this group may use the daemon's sockets, which makes them equal to root; if the group does not exist or is '', "
+                + "only root may",
+            DefaultValueFactory = _ => "cluster",
+        };
+        group.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: { Length: > 0 } name }] && UserGroups.Find(name) is null)
+                result.AddError($"--group: this machine has no group '{name}': 'groupadd --system {name}' creates it");
+        });
         Option<string?> docker = new("--docker-socket")
         {
-            Description = "Serve Docker's API on this unix socket, for tools that know no other, such as 'docker -H unix://PATH'",
+            Description = "Serve Docker's API on this unix socket, for Docker tools, such as 'docker -H unix://PATH'",
         };
         Option<string> dockerAddress = new("--docker-addr")
         {
-            Description = "HOST:PORT at which this node, while it is a manager, serves Docker's API over TLS to people with certificates "
-                + "('cluster cert issue') and what their roles allow; such as 0.0.0.0:2376 (default: nowhere)",
+            Description = "HOST:PORT on which a manager serves Docker's API over TLS to users with certificates ('cluster "
+                + "cert issue'), as their roles allow, such as 0.0.0.0:2376 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         Option<string> dashboard = new("--dashboard-addr")
         {
-            Description = "HOST:PORT at which this node, while it is a manager, serves the dashboard over TLS to people with certificates "
-                + "('cluster cert issue --browser') and what their roles allow; such as 0.0.0.0:2379 (default: nowhere)",
+            Description = "HOST:PORT on which a manager serves the dashboard over TLS to users with certificates ('cluster "
+                + "cert issue --browser'), as their roles allow, such as 0.0.0.0:2379 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         foreach (Option<string> address in (Option<string>[])[metrics, dockerAddress, dashboard])
@@ -87,27 +98,27 @@ internal static class DaemonCommand
 
         Option<string[]> allow = new("--allow")
         {
-            Description = "What containers may have of this node, with commas between: privileged (all of it), devices",
+            Description = "Privileges that containers may request on this node, comma-separated: privileged (full access), devices",
         };
         allow.Validators.Add(result =>
         {
-            if (GrantsOf(result.Tokens.Select(token => token.Value)).Except(NodeGrants.All).FirstOrDefault() is { } unknown)
-                result.AddError($"--allow: '{unknown}' is not known; allowed are {string.Join(" and ", NodeGrants.All)}");
+            if (AllowedOf(result.Tokens.Select(token => token.Value)).Except(AllowedPrivileges.All).FirstOrDefault() is { } unknown)
+                result.AddError($"--allow: '{unknown}' is not known; you can use {string.Join(" and ", AllowedPrivileges.All)}");
         });
         Option<string[]> generic = new("--generic-resource")
         {
-            Description = "What this node has for services with --generic-resource: gpu=4, or by name gpu=UUID1,gpu=UUID2",
+            Description = "Resources that this node offers to services with --generic-resource: gpu=4, or by name gpu=UUID1,gpu=UUID2",
         };
         generic.Validators.Add(result =>
         {
             Result<ValueList<GenericResource>> resources = GenericResourceSyntax.ParseNode(result.Tokens.Select(token => token.Value));
-            if ((resources.Refusal ?? GenericResourceValidator.Validate(resources.Value)) is { } wrong)
+            if ((resources.Error ?? GenericResourceValidator.Validate(resources.Value)) is { } wrong)
                 result.AddError($"--generic-resource: {wrong.Message}");
         });
         Option<int> free = new("--keep-free")
         {
-            Description = "Percentage of the disk: where less is free, images that no container uses go, the longest unused first, "
-                + "but for those from archives; 0: none goes",
+            Description = "Delete unused images, least recently used first, when less than this percentage of the disk is free; images "
+                + "loaded from archives are kept; 0: never",
             DefaultValueFactory = _ => 10,
         };
         free.Validators.Add(result =>
@@ -116,33 +127,51 @@ internal static class DaemonCommand
         });
         Option<string?> unused = new("--keep-images")
         {
-            Description = "How long they stay in any case without a container, such as 720h (default: while there is room)",
+            Description = "Delete images that no container has used for this long, such as 720h (default: no limit)",
         };
         unused.Validators.Add(result =>
         {
-            if (result.Tokens is [var longest] && GoDuration.Parse(longest.Value).Refusal is { } wrong)
+            if (result.Tokens is [var longest] && GoDuration.Parse(longest.Value).Error is { } wrong)
                 result.AddError($"--keep-images: {wrong.Message}");
         });
         Option<string?> bridge = new("--bridge-subnet")
         {
-            Description = "IPv4 subnet of the bridge by which containers here reach the world, such as 10.9.0.0/20 (default: one that is free); "
-                + "a change counts from the first start on at which no container is there",
+            Description = "IPv4 subnet of the bridge that gives containers outside access, such as 10.9.0.0/20 (default: a free one); a "
+                + "change takes effect the next time clusterd starts without containers",
         };
         bridge.Validators.Add(result =>
         {
             if (result.Tokens is [var subnet] && NetworkOptions.WhyNoBridgeSubnet(subnet.Value) is { } wrong)
                 result.AddError($"--bridge-subnet: {wrong}");
         });
-        Option<string[]> labels = new("--label") { Description = "key=value, for constraints on engine.labels.KEY" };
+        Option<string?> election = new("--election-timeout")
+        {
+            Description = "How long a manager waits at least for a silent leader, from 500ms to 5s: ten times the "
+                + "round trip between managers that are far apart (default: 500ms)",
+        };
+        election.Validators.Add(result =>
+        {
+            // An election takes up to twice as long, and commands wait 15 s for a leader.
+            if (result.Tokens is [var given]
+                && GoDuration.Parse(given.Value) is not { IsOk: true, Value.TotalSeconds: >= 0.5 and <= 5 })
+                result.AddError($"--election-timeout: '{given.Value}' is not a time from 500ms to 5s");
+        });
+        Option<string?> dnsHook = new("--acme-dns-hook")
+        {
+            Description =
+                "A program with which this manager proves names to an ACME server by DNS: PROGRAM present|cleanup "
+                    + "NAME VALUE",
+        };
+        Option<string[]> labels = new("--label") { Description = "Engine label, key=value, for constraints on engine.labels.KEY" };
         labels.Validators.Add(result =>
         {
-            if (LabelSyntax.Parse(result.Tokens.Select(token => token.Value)).Refusal is { } wrong) result.AddError($"--label: {wrong.Message}");
+            if (LabelSyntax.Parse(result.Tokens.Select(token => token.Value)).Error is { } wrong) result.AddError($"--label: {wrong.Message}");
         });
 
         RootCommand command = new("The daemon of a Cluster node: run it as root, then 'cluster node init' or 'cluster node join'")
         {
-            state, run, level, file, containerd, containers, advertise, listen, dataPath, bridge, noIpvs, metrics, docker, dockerAddress, dashboard,
-            allow, generic, labels, free, unused,
+            state, run, level, file, containerd, containers, advertise, listen, dataPath, bridge, noIpvs, metrics, group, docker, dockerAddress,
+            dashboard, allow, generic, labels, free, unused, election, dnsHook,
         };
         command.SetAction((parsed, ct) => DaemonProgram.RunAsync(
             new DaemonOptions
@@ -157,13 +186,16 @@ internal static class DaemonCommand
                 ListenAddress = parsed.GetValue(listen)!,
                 DataPathAddress = parsed.GetValue(dataPath)!,
                 UsesIpvs = !parsed.GetValue(noIpvs),
-                Grants = [.. GrantsOf(parsed.GetValue(allow) ?? [])],
+                Allowed = [.. AllowedOf(parsed.GetValue(allow) ?? [])],
                 Generic = GenericResourceSyntax.ParseNode(parsed.GetValue(generic) ?? []).Value,
                 Labels = LabelSyntax.Parse(parsed.GetValue(labels) ?? []).Value,
                 FreeDiskPercent = parsed.GetValue(free),
                 LongestUnusedImage = parsed.GetValue(unused) is { } longest ? GoDuration.Parse(longest).Value : null,
+                ElectionTimeout = parsed.GetValue(election) is { } timeout ? GoDuration.Parse(timeout).Value : null,
+                DnsHook = parsed.GetValue(dnsHook) is { Length: > 0 } hook ? Path.GetFullPath(hook) : "",
                 BridgeSubnet = parsed.GetValue(bridge),
                 MetricsAddress = parsed.GetValue(metrics)!,
+                SocketGroup = parsed.GetValue(group) is { Length: > 0 } name ? UserGroups.Find(name) : null,
                 DockerSocket = parsed.GetValue(docker) is { Length: > 0 } path ? Path.GetFullPath(path) : null,
                 DockerAddress = parsed.GetValue(dockerAddress)!,
                 DashboardAddress = parsed.GetValue(dashboard)!,
@@ -172,6 +204,6 @@ internal static class DaemonCommand
         return command;
     }
 
-    private static IEnumerable<string> GrantsOf(IEnumerable<string> given) =>
+    private static IEnumerable<string> AllowedOf(IEnumerable<string> given) =>
         given.SelectMany(static names => names.Split(',')).Distinct().Order(StringComparer.Ordinal);
 }

@@ -3,28 +3,32 @@ using System.Security.Cryptography;
 using Cluster.Agent.Build;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Images;
-using Cluster.Agent.Local;
+using Cluster.Agent.Standalone;
 using Cluster.Agent.Volumes;
 using Cluster.Containers;
 using Cluster.Daemon.Metrics;
 using Cluster.Daemon.Wiring;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Network;
 using Cluster.Node;
+using Cluster.Proxy.Hosting;
 using Cluster.Rpc.Server.Listening;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon;
 
-/// <summary>Puts the parts together and runs them until SIGTERM or SIGINT, or until a part fails.</summary>
+/// <summary>
+/// Wires the daemon's components together, and runs them until SIGTERM or SIGINT, or until one fails.
+/// </summary>
 internal static partial class DaemonProgram
 {
     private const string LogName = "Cluster.Daemon";
 
     /// <summary>
-    /// What has not ended by then hangs, or waits for somebody, and ends with the process. Before containers are stopped the agent must have ended.
+    /// A component that has not stopped by then is hung or blocked, and ends with the process. At machine shutdown, the
+    /// agent must have stopped before the containers are stopped.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), PatienceAtShutdown = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(2), TimeoutAtShutdown = TimeSpan.FromSeconds(10);
 
     public static async Task<int> RunAsync(DaemonOptions options, CancellationToken ct)
     {
@@ -62,6 +66,7 @@ internal static partial class DaemonProgram
             AdvertiseAddress = options.AdvertiseAddress,
             ListenAddress = options.ListenAddress,
             DataPathAddress = options.DataPathAddress,
+            GiveSocket = options.SocketGroup is { } group ? path => UserGroups.Give(path, group) : null,
         };
         using ContainerEngine engine = new(
             new ContainerEngineOptions
@@ -76,21 +81,27 @@ internal static partial class DaemonProgram
             },
             time,
             loggers);
-        using BridgeNetworkPlane network = new(
+        using NetworkDriver network = new(
             new NetworkOptions { RunDirectory = options.RunDirectory, BridgeSubnet = options.BridgeSubnet, UsesIpvs = options.UsesIpvs },
-            loggers.CreateLogger<BridgeNetworkPlane>());
+            loggers.CreateLogger<NetworkDriver>());
+        ProxySupervisor proxy = new(
+            Path.Combine(options.RunDirectory, "proxy"), Environment.ProcessPath!, time,
+            loggers.CreateLogger<ProxySupervisor>());
+        network.Proxy = proxy;
         HeapTrimmer heap = new(time);
-        using LocalContainers containers = new(new LocalContainerOptions
+        using StandaloneContainers containers = new(new StandaloneOptions
         {
             StateDirectory = Path.Combine(options.StateDirectory, "containers"),
             BootMark = Path.Combine(options.RunDirectory, "containers-began"),
             VolumeDirectory = engine.VolumeDirectory,
             Runtime = engine.Runtime,
             Images = engine.Images,
+            Volumes = engine.Volumes,
             Networks = network,
+            BridgeSubnet = () => network.BridgeSubnet,
             Ids = new SystemIds(),
             TimeProvider = time,
-            Logger = loggers.CreateLogger<LocalContainers>(),
+            Logger = loggers.CreateLogger<StandaloneContainers>(),
         });
         engine.Needs = () => containers.Needs;
         DaemonRoles roles = new(options, engine, network, containers, heap, Version, time, loggers);
@@ -98,19 +109,24 @@ internal static partial class DaemonProgram
             node,
             roles,
             [
-                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(engine.Volumes, containers), LocalContainers.Bind(containers),
-                LocalContainers.BindNetworks(containers), BuildServices.Bind(engine.Builder, containers),
+                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(engine.Volumes, containers), StandaloneContainers.Bind(containers),
+                StandaloneContainers.BindNetworks(containers), BuildServices.Bind(engine.Builder, containers),
+                new VolumeRequests(engine.Volumes, engine.Snapshots, containers).Bind(),
             ],
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), time, loggers);
 
-        DockerServers docker = new(node.LocalSocketPath, roles, time, loggers);
+        DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket, roles, time, loggers);
         DashboardServers dashboard = new(node.LocalSocketPath, roles, time, loggers);
-        using NodeMetrics metrics = new(host, roles, containers, docker.Connections, Version, time, loggers.CreateLogger<NodeMetrics>());
+        using NodeMetrics metrics =
+            new(host, roles, containers, docker.Connections, Version, time, loggers.CreateLogger<NodeMetrics>())
+        {
+            Proxy = proxy,
+        };
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct), last = new();
         Task running = engine.RunAsync(last.Token);
         Task[] parts =
         [
-            host.RunAsync(ending.Token), network.RunAsync(ending.Token),
+            host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token),
             RunContainersAsync(engine, containers, ending.Token), heap.RunAsync(ending.Token),
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
@@ -119,26 +135,29 @@ internal static partial class DaemonProgram
         ];
         Task first = await Task.WhenAny([running, .. parts]);
         await ending.CancelAsync();
-        bool isShutdown = ct.IsCancellationRequested && await MachineShutdown.HasBegunAsync(time);
-        await EndAsync(isShutdown ? PatienceAtShutdown : Patience, parts);
+        bool isShutdown = ct.IsCancellationRequested
+            && (File.Exists(Path.Combine(options.RunDirectory, "removing")) // left by the Debian package's prerm
+                || await MachineShutdown.HasBegunAsync(time));
+        await EndAsync(isShutdown ? TimeoutAtShutdown : WaitTimeout, parts);
+        if (isShutdown) proxy.Dismiss();
         if (isShutdown) await engine.StopAllAsync(CancellationToken.None); // behind the parts: nobody notes that they end, or starts others
         await last.CancelAsync(); // until then somebody keeps the logs: containers write on
-        await EndAsync(Patience, running);
+        await EndAsync(WaitTimeout, running);
         await first;
 
-        Task EndAsync(TimeSpan patience, params Task[] ended) =>
-            Task.WhenAny(Task.WhenAll(ended), Task.Delay(patience, time, CancellationToken.None));
+        Task EndAsync(TimeSpan timeout, params Task[] ended) =>
+            Task.WhenAny(Task.WhenAll(ended), Task.Delay(timeout, time, CancellationToken.None));
 
-        // The cluster's own duties do not wait for these. Empty: not wanted.
+        // The cluster's own work does not wait for these optional servers. An empty address disables one.
         Task ServeAsync(string option, string address, Func<string, CancellationToken, Task> runAsync) => address.Length == 0
             ? Task.Delay(Timeout.InfiniteTimeSpan, time, ending.Token)
-            : SpareServer.RunAsync(
+            : OptionalServer.RunAsync(
                 token => runAsync(address, token),
-                reason => LogNotServed(loggers.CreateLogger(LogName), option, address, reason, SpareServer.RetryPeriod.TotalSeconds),
+                reason => LogNotServed(loggers.CreateLogger(LogName), option, address, reason, OptionalServer.RetryPeriod.TotalSeconds),
                 time, ending.Token);
     }
 
-    private static async Task RunContainersAsync(ContainerEngine engine, LocalContainers containers, CancellationToken ct)
+    private static async Task RunContainersAsync(ContainerEngine engine, StandaloneContainers containers, CancellationToken ct)
     {
         await engine.WaitReadyAsync(ct);
         await containers.RunAsync(ct);
@@ -149,6 +168,6 @@ internal static partial class DaemonProgram
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Nothing is served at {Option} {Address}, all else goes on: {Reason} (tried again every {Seconds} s)")]
+        Message = "clusterd cannot serve {Option} {Address}: {Reason} (it tries again every {Seconds} s)")]
     private static partial void LogNotServed(ILogger logger, string option, string address, string reason, double seconds);
 }

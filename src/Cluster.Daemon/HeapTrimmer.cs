@@ -1,40 +1,49 @@
 namespace Cluster.Daemon;
 
 /// <summary>
-/// Gives memory back after a busy time. One collection does, that stops the daemon while all that is alive is moved: some milliseconds for each ten
-/// megabytes. A leader's followers do not wait for long, so where much is alive the runtime gives back step by step: at its collections, what some
-/// twenty of them found unused. A daemon at rest would have too few.
+/// Returns memory to the system when the daemon is idle. One compacting collection does that, but pauses it while
+/// all live objects move: a few milliseconds per ten megabytes. A leader's followers tolerate only short pauses, so
+/// with a large live heap the runtime instead releases memory gradually, once about twenty collections have found it
+/// unused. An idle daemon would not have that many collections on its own.
 /// </summary>
 internal sealed class HeapTrimmer(TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    /// <summary>Allocated in a period: less is rest.</summary>
+    /// <summary>The daemon counts as idle if it allocates at most this much in a period.</summary>
     private const long MostBytesAtRest = 8 << 20;
 
-    /// <summary>Alive, for all to be moved at once.</summary>
+    /// <summary>The largest live heap that is compacted in one pause.</summary>
     private const long MostBytesToMove = 48 << 20;
 
-    /// <summary>Free memory that is worth a stop.</summary>
+    /// <summary>The smallest gain that is worth a pause.</summary>
     private const long LeastBytesToGain = 4 << 20;
+
+    /// <summary>
+    /// An idle daemon makes garbage too, and the runtime would let tens of megabytes of it pile up. A larger heap may
+    /// have a quarter of its size, since its collections take longer.
+    /// </summary>
+    private const long MostGarbageAtRest = 2 << 20;
 
     private const int CollectionsAfterWork = 30;
 
-    /// <summary>Work that was under way at the first still had what was dropped.</summary>
+    /// <summary>
+    /// Several are needed, because work in progress during the first may still have held the dropped data.
+    /// </summary>
     private const int CollectionsToForget = 3;
 
     private volatile bool _mustForget;
 
     /// <summary>
-    /// What was dropped before this call, such as secrets, is to go from freed memory too. Stops the daemon for some milliseconds, once a period at
-    /// most, however often it is called. Any thread.
+    /// Erases data that was dropped before this call, such as secrets, from freed memory too. Pauses the daemon for a
+    /// few milliseconds, at most once per period however often it is called. Thread-safe.
     /// </summary>
     public void Forget() => _mustForget = true;
 
     public async Task RunAsync(CancellationToken ct)
     {
         using PeriodicTimer timer = new(Period, time);
-        (int due, int forgetting, long before) = (0, 0, 0);
+        (int due, int forgetting, long before, long collectAt) = (0, 0, 0, 0);
         while (await timer.WaitForNextTickAsync(ct))
         {
             if (_mustForget) (_mustForget, forgetting) = (false, CollectionsToForget);
@@ -49,15 +58,29 @@ internal sealed class HeapTrimmer(TimeProvider time)
             before = allocated;
             if (!rests) due = CollectionsAfterWork;
             else if (due > 0) due = Continue(due);
+            else if (allocated >= collectAt) collectAt = allocated + Math.Max(MostGarbageAtRest, CollectAtRest() / 4);
         }
     }
 
-    /// <summary>What is alive moves together, and the rest goes back to the system with all that is written there.</summary>
+    /// <summary>Compacts the live objects, and returns the remaining memory with its contents to the system.</summary>
     private static void Compact() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
-    /// <summary>Everything is collected in the background first: only then it is known how much is alive. What is young is little at rest.</summary>
-    /// <param name="due">Collections that are still to come.</param>
-    /// <returns>How many are after this one.</returns>
+    /// <summary>Only full collections make the pools of buffers drop what has not been used for a minute.</summary>
+    /// <returns>The size of the heap afterwards.</returns>
+    private static long CollectAtRest()
+    {
+        if (GC.GetTotalMemory(forceFullCollection: false) > MostBytesToMove) GC.Collect(0);
+        else Compact();
+        NativeHeap.Trim();
+        return GC.GetTotalMemory(forceFullCollection: false);
+    }
+
+    /// <summary>
+    /// Starts with a full background collection, since only then is the live size known. The young generation is small
+    /// when idle.
+    /// </summary>
+    /// <param name="due">The number of remaining collections.</param>
+    /// <returns>The number remaining after this one.</returns>
     private static int Continue(int due)
     {
         long alive = GC.GetTotalMemory(forceFullCollection: false);

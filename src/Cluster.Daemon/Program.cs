@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Cluster.Containers.Logs;
 using Cluster.Daemon;
+using Cluster.Proxy.Hosting;
 
-if (args is [StandbyKeeper.Option, var logs]) return await StandbyKeeper.RunAsync(logs);
+if (args is [StandbyCollector.Option, var logs]) return await StandbyCollector.RunAsync(logs);
+if (args is [ProxyProgram.Option, var directory, var program]) return await ProxyProgram.RunAsync(directory, program);
 
-// How long an end may take is the daemon's to say: it is long where containers end with it.
+// The daemon controls its own shutdown timeout, which is long when containers stop with it.
 InvocationConfiguration patient = new() { ProcessTerminationTimeout = Timeout.InfiniteTimeSpan };
 return await DaemonCommand.Create().Parse(args).InvokeAsync(patient);

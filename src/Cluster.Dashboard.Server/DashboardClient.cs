@@ -1,9 +1,12 @@
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Cluster.Api.Calls;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Model.Certificates;
+using Cluster.Model.Ids;
+using Cluster.Rpc;
 using Cluster.Rpc.Server;
 using Cluster.Rpc.Server.Listening;
 using Grpc.Core;
@@ -14,38 +17,40 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.Dashboard.Server;
 
 /// <summary>
-/// Who is at the other end of a TLS connection, for as long as it is open. Whatever the page asks for is called with their certificate, so that the
-/// cluster judges each call as theirs; others get nothing but a page that says how to get one.
+/// The client of one TLS connection, for as long as it is open. Every call for the page carries the client's
+/// certificate, so that the cluster authorizes it as that user. Unauthenticated clients get only a page that explains
+/// how to obtain a certificate.
 /// </summary>
-internal sealed class Visitor : IDisposable
+internal sealed class DashboardClient : IDisposable
 {
     private readonly PageSite? _site;
-    private readonly Func<PersonalConnection>? _connect;
-    private readonly string _refusal = "Your browser has shown no certificate of a person of this cluster.";
+    private readonly Func<DelegatedConnection>? _connect;
+    private readonly string _refusal = "Your browser sent no user certificate of this cluster.";
     private readonly Action? _leave;
 
-    /// <summary>What is sent to change something is held in memory: of each connection's one at a time.</summary>
+    /// <summary>A change request's body is held in memory, so each connection gets one at a time.</summary>
     private readonly SemaphoreSlim _changes = new(1, 1);
 
-    /// <param name="certificate">That the handshake has proved to be theirs, whatever it is worth; null: they have shown none.</param>
-    /// <param name="remote">Where they are.</param>
-    /// <param name="book">Knows how many connections they have.</param>
-    /// <param name="options">Of the server.</param>
-    public Visitor(X509Certificate2? certificate, IPEndPoint remote, GuestBook book, DashboardOptions options)
+    /// <param name="certificate">The certificate whose key the client proved in the handshake, not yet validated. Null
+    /// if it presented none.</param>
+    /// <param name="remote">The client's address.</param>
+    /// <param name="book">Counts the connections per certificate.</param>
+    /// <param name="options">The server's options.</param>
+    public DashboardClient(X509Certificate2? certificate, IPEndPoint remote, ClientConnectionLimit book, DashboardOptions options)
     {
-        if (certificate is null || certificate.RawDataMemory.Length > VouchedPeer.MaxCertificateBytes) return;
+        if (certificate is null || certificate.RawDataMemory.Length > DelegatedIdentity.MaxCertificateBytes) return;
         if (UserIdentity.TryRead(certificate) is not { } person) return;
         string thumbprint = certificate.Thumbprint;
         if (!book.TryEnter(thumbprint))
         {
             _refusal = string.Create(CultureInfo.InvariantCulture,
-                $"{GuestBook.MaxEach} connections are open with your certificate: close some pages.");
+                $"{ClientConnectionLimit.MaxEach} connections are open with your certificate: close some pages.");
             return;
         }
 
         _leave = () => book.Leave(thumbprint);
-        Metadata caller = VouchedPeer.ToHeaders(certificate, remote);
-        _connect = () => new PersonalConnection(options.NodeSocketPath, caller, options.TimeProvider, options.Ids);
+        Metadata caller = DelegatedIdentity.ToHeaders(certificate, remote);
+        _connect = () => new DelegatedConnection(options.NodeSocketPath, caller, options.TimeProvider, options.Ids);
         _site = new PageSite(options.TimeProvider, _connect, static e => e is RpcException failure ? RpcErrorText.Of(failure) : null, person);
     }
 
@@ -53,14 +58,14 @@ internal sealed class Visitor : IDisposable
     {
         KestrelExchange exchange = new(http);
         string path = (http.Request.Path.Value ?? "").TrimStart('/');
-        if (await WhyStrangerAsync(ct) is { } reason)
+        if (await FindDenialAsync(ct) is { } reason)
         {
             http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose(); // others want to come in
-            await StrangerPage.AnswerAsync(exchange, path, reason, ct);
+            await AccessDeniedPage.AnswerAsync(exchange, path, reason, ct);
             return;
         }
 
-        Stranger.Recognise(http);
+        UnauthenticatedConnection.Recognise(http);
         bool isChange = exchange.Method == "POST";
         if (isChange) await _changes.WaitAsync(ct);
         try
@@ -79,11 +84,14 @@ internal sealed class Visitor : IDisposable
         _changes.Dispose();
     }
 
-    /// <summary>Null: the cluster knows them, or cannot say now, and the page tells why.</summary>
-    private async Task<string?> WhyStrangerAsync(CancellationToken ct)
+    /// <summary>
+    /// Returns why the client is denied. Null if the cluster accepts it, or cannot answer now; the page then shows that
+    /// error.
+    /// </summary>
+    private async Task<string?> FindDenialAsync(CancellationToken ct)
     {
         if (_connect is null) return _refusal;
-        using PersonalConnection node = _connect();
+        using DelegatedConnection node = _connect();
         try
         {
             await node.Managers.DescribeManagerAsync(new DescribeManagerRequest(), node.Soon(ct));
@@ -91,11 +99,26 @@ internal sealed class Visitor : IDisposable
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
         {
-            return $"The cluster does not take your browser's certificate: {e.Status.Detail}.";
+            return $"The cluster rejects your browser's certificate: {e.Status.Detail}.";
         }
         catch (RpcException)
         {
             return null;
         }
     }
+}
+
+/// <summary>A connection to the public API over the node's own socket, on behalf of a remote user.</summary>
+/// <param name="socket">The node's socket.</param>
+/// <param name="caller">The <see cref="Rpc.Server.DelegatedIdentity"/> headers that identify the user on every
+/// call.</param>
+/// <param name="time">The clock.</param>
+/// <param name="ids">The source of request ids.</param>
+internal sealed class DelegatedConnection(string socket, Metadata caller, TimeProvider time, IIdSource ids) : ClusterConnection(time, ids)
+{
+    private readonly RpcChannel _channel = new(new RpcChannelOptions { Address = RpcAddress.Unix(socket), DefaultMetadata = caller });
+
+    protected override ChannelBase Channel => _channel;
+
+    protected override void Close() => _channel.Dispose();
 }

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Security;
+using Cluster.Model.Ids;
 using Cluster.Rpc.Server.Listening;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
@@ -9,11 +12,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Dashboard.Server;
 
-/// <summary>The dashboard over TLS, for people with certificates: each sees and changes what their role allows.</summary>
+/// <summary>
+/// Serves the dashboard over TLS to users with certificates. Each user can see and change what their role allows.
+/// </summary>
 public sealed partial class DashboardServer : IAsyncDisposable
 {
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(1);
-    private static readonly (TimeSpan Handshake, TimeSpan Admission) Patience = (TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(30));
+    private static readonly (TimeSpan Handshake, TimeSpan Admission) Timeout = (TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(30));
 
     private readonly DashboardOptions _options;
     private readonly WebApplication _application;
@@ -22,17 +26,14 @@ public sealed partial class DashboardServer : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options;
-        GuestBook guests = new();
-        WebApplicationBuilder builder = UnattendedServer.CreateBuilder(StopGrace);
+        ClientConnectionLimit guests = new();
+        WebApplicationBuilder builder = EmbeddedServer.CreateBuilderForClients();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.MinResponseDataRate = null; // the cluster may be silent for long
-
-            // Of HTTP/1 browsers open six connections at most, and each page keeps one or two.
-            new GuestListener<Visitor>(
+            // Over HTTP/1, browsers open at most six connections, and each page holds one or two.
+            new ClientListener<DashboardClient>(
                 options.Address, HttpProtocols.Http1AndHttp2, options.CertificateAsync,
-                (remote, shown) => new Visitor(shown, remote, guests, options), Patience, options.TimeProvider)
+                (remote, shown) => new DashboardClient(shown, remote, guests, options), Timeout, options.TimeProvider)
                 .AddTo(kestrel);
         });
         _application = builder.Build();
@@ -40,7 +41,7 @@ public sealed partial class DashboardServer : IAsyncDisposable
     }
 
     /// <summary>Serves until the token is cancelled.</summary>
-    /// <exception cref="IOException">Something else listens there.</exception>
+    /// <exception cref="IOException">The address is in use.</exception>
     public async Task RunAsync(CancellationToken ct)
     {
         await StartAsync(ct);
@@ -58,14 +59,14 @@ public sealed partial class DashboardServer : IAsyncDisposable
 
     private async Task AnswerAsync(HttpContext http)
     {
-        Visitor visitor = (Visitor)http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[typeof(Visitor)]!;
+        DashboardClient client = (DashboardClient)http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[typeof(DashboardClient)]!;
         try
         {
-            await visitor.AnswerAsync(http, http.RequestAborted);
+            await client.AnswerAsync(http, http.RequestAborted);
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
-            // The browser has gone: there is nobody to tell.
+            // The browser has disconnected, so there is no client to report to.
         }
         catch (Exception e) when (e is not Microsoft.AspNetCore.Http.BadHttpRequestException)
         {
@@ -79,4 +80,25 @@ public sealed partial class DashboardServer : IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Method} {Path} of the dashboard failed unexpectedly")]
     private static partial void LogUnhandled(ILogger logger, string method, string? path, Exception error);
+}
+
+public sealed record DashboardOptions
+{
+    public required IPEndPoint Address { get; init; }
+
+    /// <summary>
+    /// Returns the certificate for a browser that reached this local address. Null if no client can be served now; the
+    /// connection is then closed.
+    /// </summary>
+    public required Func<IPAddress, CancellationToken, Task<SslStreamCertificateContext?>> CertificateAsync { get; init; }
+
+    /// <summary>The daemon's own socket, to which all work is delegated.</summary>
+    public required string NodeSocketPath { get; init; }
+
+    /// <summary>The source of request ids.</summary>
+    public required IIdSource Ids { get; init; }
+
+    public required TimeProvider TimeProvider { get; init; }
+
+    public required ILogger Logger { get; init; }
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Cluster.Dashboard.Server;
 
-/// <summary>A request that the daemon's server has taken.</summary>
+/// <summary>A request received by the daemon's Kestrel server.</summary>
 internal sealed class KestrelExchange(HttpContext http) : PageExchange
 {
     public override string Method => http.Request.Method;

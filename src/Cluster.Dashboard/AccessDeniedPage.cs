@@ -3,15 +3,17 @@ using System.Text;
 
 namespace Cluster.Dashboard;
 
-/// <summary>What somebody sees whom the cluster does not know: why, and how that changes.</summary>
-public static class StrangerPage
+/// <summary>
+/// The page for a client that the cluster does not recognize. It explains why, and how to get access.
+/// </summary>
+public static class AccessDeniedPage
 {
     private const string File = "stranger.html";
 
-    /// <param name="exchange">With the browser.</param>
-    /// <param name="path">Below the page's address.</param>
-    /// <param name="reason">A sentence.</param>
-    /// <param name="ct">The server ends, or the browser has gone.</param>
+    /// <param name="exchange">The browser's request and its response.</param>
+    /// <param name="path">The path below the dashboard's address.</param>
+    /// <param name="reason">The reason, as a sentence.</param>
+    /// <param name="ct">Cancelled when the server stops or the browser disconnects.</param>
     public static Task AnswerAsync(PageExchange exchange, string path, string reason, CancellationToken ct)
     {
         if (exchange.Method != "GET") return exchange.RefuseAsync(HttpStatusCode.Unauthorized, reason, ct);

@@ -5,8 +5,11 @@ using Grpc.Core;
 
 namespace Cluster.Dashboard;
 
-/// <summary>Who changed what, as far back as managers keep it. What tasks did stands with their services.</summary>
-internal static class ChangeHistory
+/// <summary>
+/// The history of changes and their authors, as far back as the managers keep it. Task events are shown with their
+/// services instead.
+/// </summary>
+internal static class ChangeFeed
 {
     private const int Longest = 300;
 
@@ -37,7 +40,7 @@ internal static class ChangeHistory
         return new JsonArray([.. last.Select(Of)]);
     }
 
-    /// <summary>Managers and nodes also write what nobody needs to know, such as how often something was tried.</summary>
+    /// <summary>Filters out bookkeeping that managers and nodes write, such as attempt counts.</summary>
     public static bool IsWorthTelling(ClusterEvent one) =>
         one.Type != "task" && (one.Action != "update" || IsByPerson(one) || one.Attributes.Any(told => told.Key is not ("name" or "subnet")));
 
@@ -50,7 +53,7 @@ internal static class ChangeHistory
         ["action"] = one.Action,
         ["id"] = one.Id,
         ["name"] = one.Attribute("name"),
-        ["details"] = JsonText.Of(one.Attributes.Where(told => told.Key != "name")),
+        ["details"] = DifferenceJson.WithoutPasswords(JsonText.Of(one.Attributes.Where(told => told.Key != "name"))),
     };
 
     private static bool IsByPerson(ClusterEvent one) =>

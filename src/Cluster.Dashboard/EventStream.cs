@@ -1,28 +1,29 @@
+using System.IO.Compression;
 using System.Text;
 
 namespace Cluster.Dashboard;
 
 /// <summary>
-/// Server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). The browser asks again when they end. Several may send at the
-/// same time.
+/// A stream of server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). The browser
+/// reconnects when it ends. Several callers may send concurrently.
 /// </summary>
 internal sealed class EventStream(Func<ReadOnlyMemory<byte>, CancellationToken, Task> write, TimeProvider time)
 {
-    /// <summary>Whether the browser is still there shows only when something is sent.</summary>
+    /// <summary>A disconnected browser is detected only when something is sent.</summary>
     private static readonly TimeSpan BeatPeriod = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _turn = new(1);
 
     public Task SendAsync(string name, JsonNode data, CancellationToken ct) => WriteAsync($"event: {name}\ndata: {JsonText.Compact(data)}\n\n", ct);
 
-    /// <summary>Until the work ends, or the browser has gone.</summary>
+    /// <summary>Runs until the work ends or the browser disconnects.</summary>
     public async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         await RunUntilOneEndsAsync([work(ending.Token), BeatAsync(ending.Token)], ending);
     }
 
-    /// <summary>The first that ends, or fails, ends the others.</summary>
+    /// <summary>Cancels the other parts when the first one ends or fails.</summary>
     public static async Task RunUntilOneEndsAsync(IReadOnlyList<Task> parts, CancellationTokenSource ending)
     {
         Task first = await Task.WhenAny(parts);
@@ -51,5 +52,29 @@ internal sealed class EventStream(Func<ReadOnlyMemory<byte>, CancellationToken, 
         {
             _turn.Release();
         }
+    }
+}
+
+/// <summary>Compresses a stream in parts, each of which the browser can unpack as soon as it arrives.</summary>
+internal sealed class GzipChunks : IDisposable
+{
+    private readonly MemoryStream _packed = new();
+    private readonly GZipStream _gzip;
+
+    public GzipChunks() => _gzip = new GZipStream(_packed, CompressionLevel.Optimal);
+
+    public byte[] Pack(ReadOnlySpan<byte> content)
+    {
+        _gzip.Write(content);
+        _gzip.Flush();
+        byte[] chunk = _packed.ToArray();
+        _packed.SetLength(0);
+        return chunk;
+    }
+
+    public void Dispose()
+    {
+        _gzip.Dispose();
+        _packed.Dispose();
     }
 }

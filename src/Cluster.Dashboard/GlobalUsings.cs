@@ -1,4 +1,4 @@
-// What the page is told, and asks for, is JSON.
+// The page's requests and responses are JSON.
 global using System.Text.Json.Nodes;
 global using Cluster.Api.Calls;
 global using Cluster.Api.Codec;

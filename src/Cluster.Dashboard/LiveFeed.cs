@@ -6,13 +6,16 @@ using UserRole = Cluster.Model.Certificates.UserRole;
 
 namespace Cluster.Dashboard;
 
-/// <summary>The whole state, then each change as it commits, and who leads.</summary>
-/// <param name="daemon">With the rights of whoever looks.</param>
-/// <param name="events">To the browser.</param>
-/// <param name="viewer">Who looks; null: root.</param>
-internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, UserIdentity? viewer)
+/// <summary>Streams the cluster's whole state, then each change as it commits, and the current leader.</summary>
+/// <param name="daemon">A connection with the viewer's permissions.</param>
+/// <param name="events">The stream to the browser.</param>
+/// <param name="viewer">The viewing user. Null means root.</param>
+/// <param name="asColumns">False for a page of an older version that has stayed open across an upgrade.</param>
+internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, UserIdentity? viewer, bool asColumns)
 {
-    /// <summary>Who leads, and which managers follow, is no change of the state: nobody tells of it.</summary>
+    /// <summary>
+    /// The leader and its followers are polled: they are not part of the state, so no watch reports them.
+    /// </summary>
     private static readonly TimeSpan ManagersPeriod = TimeSpan.FromSeconds(3);
 
     public async Task RunAsync(CancellationToken ct)
@@ -25,7 +28,8 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
     {
         using AsyncServerStreamingCall<WatchBatch> watch = daemon.Watch.Watch(new WatchRequest { WithPrevious = true }, cancellationToken: ct);
 
-        // The first batch says that the watch has begun. What is listed from here on is as new as that, and what changes meanwhile comes again.
+        // The first batch confirms that the watch has started. Lists from here on are at least as new, and changes made
+        // meanwhile arrive again through the watch.
         if (!await watch.ResponseStream.MoveNext(ct)) return;
         EventReader reader = await EventReader.OfAsync(daemon, ct);
         await events.SendAsync("state", await ListAsync(ct), ct);
@@ -35,7 +39,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
             JsonObject changes = new()
             {
                 ["changes"] = new JsonArray([.. batch.Events.Select(ObjectJson.Of).OfType<JsonObject>()]),
-                ["events"] = new JsonArray([.. reader.Read(batch).Where(ChangeHistory.IsWorthTelling).Select(ChangeHistory.Of)]),
+                ["events"] = new JsonArray([.. reader.Read(batch).Where(ChangeFeed.IsWorthTelling).Select(ChangeFeed.Of)]),
             };
             await events.SendAsync("changes", changes, ct);
         }
@@ -43,18 +47,38 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
 
     private async Task<JsonObject> ListAsync(CancellationToken ct) => new()
     {
-        ["viewer"] = new JsonObject { ["name"] = viewer?.Name ?? "root", ["mayChange"] = viewer is not { Role: UserRole.Reader } },
+        ["viewer"] = new JsonObject
+        {
+            ["name"] = viewer?.Name ?? "root",
+            ["role"] = ObjectJson.Word(viewer?.Role ?? UserRole.Administrator),
+            ["mayChange"] = viewer is not { Role: UserRole.Reader },
+        },
         ["node"] = new JsonArray([.. (await daemon.ListNodesAsync(ct)).Select(node => ObjectJson.Of(node.ToModel()))]),
         ["service"] = new JsonArray([.. (await daemon.ListServicesAsync(ct)).Select(row => ObjectJson.Of(row.Service.ToModel()))]),
-        ["task"] = new JsonArray([.. (await daemon.ListTasksAsync(serviceId: "", nodeId: "", ct)).Select(ObjectJson.Of)]),
+
+        // Similar tasks stand together, so that they compress well.
+        ["task"] = Pack((await daemon.ListTasksAsync(serviceId: "", nodeId: "", ct))
+            .OrderBy(static task => task.ServiceId).ThenBy(static task => task.Slot).Select(ObjectJson.Of)),
         ["stack"] = new JsonArray([.. (await daemon.ListStacksAsync(ct)).Select(row => ObjectJson.Of(row.Stack.ToModel()))]),
         ["network"] = new JsonArray([.. (await daemon.ListNetworksAsync(ct)).Select(ObjectJson.Of)]),
         ["file"] = new JsonArray(
         [
-            .. (await daemon.ListFilesAsync(Model.States.FileKind.Secret, ct)).Select(ObjectJson.Of),
-            .. (await daemon.ListFilesAsync(Model.States.FileKind.Config, ct)).Select(ObjectJson.Of),
+            .. (await daemon.ListSecretsAsync(Model.States.SecretKind.Secret, ct)).Select(ObjectJson.Of),
+            .. (await daemon.ListSecretsAsync(Model.States.SecretKind.Config, ct)).Select(ObjectJson.Of),
         ]),
     };
+
+    /// <summary>
+    /// Columns are a list of values for each field. That is a third smaller than objects, even compressed.
+    /// </summary>
+    private JsonNode Pack(IEnumerable<JsonObject> rows)
+    {
+        if (!asColumns) return new JsonArray([.. rows]);
+        JsonObject columns = [];
+        foreach ((string field, JsonNode? value) in rows.SelectMany(static row => row))
+            ((JsonArray)(columns[field] ??= new JsonArray())).Add(value?.DeepClone());
+        return columns;
+    }
 
     private async Task FollowManagersAsync(CancellationToken ct)
     {
@@ -75,7 +99,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
 
     private static JsonObject Of(DescribeManagerResponse raft)
     {
-        // Only the leader knows who follows.
+        // Only the leader knows which followers are active.
         bool isLeader = raft.LeaderMemberId == raft.RaftMemberId;
         return new JsonObject
         {

@@ -1,17 +1,22 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
 using Cluster.Model.Objects;
+using Cluster.Model.Routes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Time;
+using JobRun = Cluster.Model.Objects.JobRun;
 using JobStatus = Cluster.Model.Objects.JobStatus;
+using PortSpec = Cluster.Model.Specs.PortSpec;
 using UpdateStatus = Cluster.Model.Objects.UpdateStatus;
 
 namespace Cluster.Dashboard;
 
-/// <summary>Objects as the page knows them: words for states, milliseconds since 1970 for times.</summary>
+/// <summary>Converts objects to the page's JSON: states are words, and times are milliseconds since 1970.</summary>
 internal static class ObjectJson
 {
-    /// <summary>Null: the page does not show what has changed.</summary>
+    /// <summary>Returns null if the page does not show the changed object.</summary>
     public static JsonObject? Of(WatchEvent change)
     {
         (string kind, JsonObject? changed) = change.ObjectCase switch
@@ -42,6 +47,9 @@ internal static class ObjectJson
         json["platform"] = $"{node.Description.Os}/{node.Description.Architecture}";
         json["engine"] = node.Description.EngineVersion;
         json["labels"] = JsonText.Of(node.Spec.Labels.Items);
+        json["hostname"] = node.Description.Hostname;
+        json["clockSkew"] = (long)node.Status.ClockSkew.TotalMilliseconds;
+        json["featureLevel"] = node.Manager?.FeatureLevel;
         return json;
     }
 
@@ -51,17 +59,38 @@ internal static class ObjectJson
         json["mode"] = PolicyNames.Of(service.Spec.Mode);
         json["replicas"] = service.Spec.Replicas;
         json["image"] = service.Spec.Container.Image;
-        json["ports"] = JsonText.Of(ServiceJson.PortsOf(service).Select(PortSyntax.Format));
+        json["portList"] = new JsonArray([.. ServiceJson.PortsOf(service).Select(Of)]);
+        json["hasRoutes"] = !service.Spec.Routes.IsEmpty;
+        json["revision"] = service.Revision.Number;
+        json["schedule"] = service.Spec.Schedule is { } schedule
+            ? $"{schedule.Cron} {schedule.TimeZone}".TrimEnd() : null;
+        json["files"] = JsonText.Of(
+            service.Spec.Container.Secrets.Select(file => $"{SecretReferenceSyntax.Name(file.Kind)} {file.Name}"));
+        json["routeFiles"] = JsonText.Of(service.Spec.Routes
+            .SelectMany(static route => new[] { SiteFile.NameOf(route.Host), route.Certificate, route.Key })
+            .Where(static name => name is not ("" or SiteFile.Prefix)).Distinct());
         json["networks"] = JsonText.Of(service.Spec.Networks.Select(network => network.Name));
-        json["constraints"] = JsonText.Of(service.Spec.Placement.Constraints);
         json["dependsOn"] = JsonText.Of(service.Spec.DependsOn.Select(dependency => dependency.Service));
         json["stack"] = service.Spec.Labels.Items.FirstOrDefault(label => label.Key == StackRecord.Label).Value;
         json["template"] = service.Template.ToString();
-        json["hasHealthCheck"] = service.Spec.Container.HealthCheck is not null;
         json["canGoBack"] = service.PreviousSpec is not null;
         json["isRemoving"] = service.Removing;
-        json["update"] = service.Update is { } update ? Of(update) : null;
+        json["update"] = service.Update is { } update ? Of(update, service.Spec.Update) : null;
+        json["scaling"] = service.Spec.Scaling is not { } scaling ? null : new JsonObject
+        {
+            ["min"] = scaling.Min,
+            ["max"] = scaling.Max,
+            ["steps"] = new JsonArray([.. service.Scaling.Steps.Select(static step => new JsonObject
+            {
+                ["at"] = Milliseconds(step.At), ["from"] = step.From, ["to"] = step.To, ["reason"] = step.Reason,
+            })]),
+        };
         json["job"] = service.Job is { } job ? Of(job) : null;
+
+        // A page of the last release needs these, if it stays open across an upgrade.
+        json["ports"] = JsonText.Of(ServiceJson.PortsOf(service).Select(PortSyntax.Format));
+        json["constraints"] = JsonText.Of(service.Spec.Placement.Constraints);
+        json["hasHealthCheck"] = service.Spec.Container.HealthCheck is not null;
         return json;
     }
 
@@ -81,6 +110,7 @@ internal static class ObjectJson
         ["message"] = task.Status.Message,
         ["error"] = task.Status.Error,
         ["waits"] = task.WaitsForOthers,
+        ["endedBefore"] = task.EndedBefore,
         ["startAfter"] = Milliseconds(task.StartAfter),
     };
 
@@ -90,14 +120,17 @@ internal static class ObjectJson
         json["subnet"] = network.Subnet.ToString();
         json["isEncrypted"] = network.Spec.IsEncrypted;
         json["isInternal"] = network.Spec.IsInternal;
+        json["isIngress"] = network.IsIngress;
+        json["isAttachable"] = network.Spec.IsAttachable;
+        json["stack"] = network.Spec.Labels.Get(StackRecord.Label);
         return json;
     }
 
-    /// <summary>Without its content.</summary>
-    public static JsonObject Of(FileRecord file)
+    /// <summary>The content is omitted.</summary>
+    public static JsonObject Of(SecretRecord file)
     {
         JsonObject json = Of(file.Id.ToString(), file.Meta, file.Name);
-        json["kind"] = FileReferenceSyntax.Name(file.Kind);
+        json["kind"] = SecretReferenceSyntax.Name(file.Kind);
         json["revision"] = file.Revision;
         return json;
     }
@@ -106,11 +139,38 @@ internal static class ObjectJson
     {
         JsonObject json = Of(stack.Id.ToString(), stack.Meta, stack.Name);
         json["isRemoving"] = stack.Removing;
+        json["revision"] = stack.Revision.Number;
+        json["deployedAt"] = Milliseconds(stack.Revision.At);
+        json["by"] = stack.Revision.By;
         return json;
     }
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Returns null if there is none.</summary>
     public static long? Milliseconds(ClusterTime time) => time.IsNone ? null : (time.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond;
+
+    public static long? Milliseconds(long ticks) => Milliseconds(new ClusterTime(ticks));
+
+    /// <summary>Returns the validity and the fingerprint of a certificate, or null if there is none.</summary>
+    public static JsonObject? OfCertificate(ReadOnlySpan<byte> der)
+    {
+        if (der.IsEmpty) return null;
+        using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(der);
+        return new JsonObject
+        {
+            ["from"] = Milliseconds(certificate.NotBefore.ToUniversalTime().Ticks),
+            ["until"] = Milliseconds(certificate.NotAfter.ToUniversalTime().Ticks),
+            ["fingerprint"] = Convert.ToHexStringLower(SHA256.HashData(der)),
+        };
+    }
+
+    private static JsonObject Of(PortSpec port) => new()
+    {
+        ["published"] = port.PublishedPort,
+        ["target"] = port.TargetPort,
+        ["protocol"] = PortSyntax.Name(port.Protocol),
+        ["isHost"] = port.Mode == Model.States.PublishMode.Host,
+        ["isLoopback"] = port.IsLoopbackOnly,
+    };
 
     private static JsonObject Of(string id, ObjectMeta meta, string name) => new()
     {
@@ -121,11 +181,18 @@ internal static class ObjectJson
         ["updatedAt"] = Milliseconds(meta.UpdatedAt),
     };
 
-    private static JsonObject Of(UpdateStatus update) => new()
+    private static JsonObject Of(UpdateStatus update, Model.Specs.UpdatePolicy policy) => new()
     {
         ["state"] = PolicyNames.Of(update.State).Replace('_', ' '),
         ["isGoingOn"] = update.IsGoingOn,
         ["isPaused"] = update.IsPaused,
+        ["hasFailed"] = update.IsPaused && update.Message != UpdateStatus.PausedOnRequest,
+        ["trial"] = update.Trial is not { } trial ? null : new JsonObject
+        {
+            ["isCanary"] = trial.Strategy == Model.States.UpdateStrategy.Canary,
+            ["share"] = trial.Share,
+            ["goesOnAt"] = Milliseconds(trial.EndOfPause(policy)),
+        },
         ["startedAt"] = Milliseconds(update.StartedAt),
         ["completedAt"] = Milliseconds(update.CompletedAt),
         ["message"] = update.Message,
@@ -137,7 +204,19 @@ internal static class ObjectJson
         ["startedAt"] = Milliseconds(job.StartedAt),
         ["nextAt"] = Milliseconds(job.NextAt),
         ["message"] = job.Message,
+        ["runs"] = new JsonArray([.. job.Runs.Select(Of)]),
     };
 
-    private static string Word<T>(T state) where T : struct, Enum => state.ToString().ToLowerInvariant();
+    private static JsonObject Of(JobRun run) => new()
+    {
+        ["state"] = Word(run.State),
+        ["dueAt"] = Milliseconds(run.DueAt),
+        ["startedAt"] = Milliseconds(run.StartedAt),
+        ["endedAt"] = Milliseconds(run.EndedAt),
+        ["succeeded"] = run.Succeeded,
+        ["failed"] = run.Failed,
+        ["message"] = run.Message,
+    };
+
+    public static string Word<T>(T state) where T : struct, Enum => state.ToString().ToLowerInvariant();
 }

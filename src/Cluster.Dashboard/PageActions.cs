@@ -3,13 +3,15 @@ using Cluster.Api.V1;
 
 namespace Cluster.Dashboard;
 
-/// <summary>Carries out an action with what the page has given for it, and says what the page is to tell.</summary>
+/// <summary>Performs an action with the arguments from the page, and returns what the page should display.</summary>
 internal delegate Task<JsonNode> PageAction(ClusterConnection daemon, JsonObject given, CancellationToken ct);
 
-/// <summary>What the page can change: by the same calls as the commands, each with a request id.</summary>
+/// <summary>
+/// The changes that the page can make. They use the same calls as the CLI commands, each with a request id.
+/// </summary>
 internal static class PageActions
 {
-    /// <summary>Null: there is no such action.</summary>
+    /// <summary>Returns null if there is no such action.</summary>
     public static PageAction? Find(string name) => name switch
     {
         "change" => ServiceForm.ChangeAsync,
@@ -17,10 +19,17 @@ internal static class PageActions
             ServiceChange.ScaleAsync(daemon, Get(given, "service"), Replicas(Get(given, "replicas")), ct)),
         "restart" => static (daemon, given, ct) => Silently(
             ServiceChange.UpdateAsync(daemon, Get(given, "service"), spec => spec with { ForceUpdate = spec.ForceUpdate + 1 }, ct)),
-
-        // The same spec again lets a paused update go on.
-        "continue" => static (daemon, given, ct) => Silently(ServiceChange.UpdateAsync(daemon, Get(given, "service"), spec => spec, ct)),
-        "rollback" => static (daemon, given, ct) => Silently(ServiceChange.RollBackAsync(daemon, Get(given, "service"), revision: 0, ct)),
+        "continue" => static (daemon, given, ct) => Silently(ResumeAsync(daemon, Get(given, "service"), ct)),
+        "pause" => Steer(UpdateAction.Pause),
+        "advance" => Steer(UpdateAction.Continue),
+        "abort" => Steer(UpdateAction.Abort),
+        "rollback" => static (daemon, given, ct) => Silently(
+            ServiceChange.RollBackAsync(daemon, Get(given, "service"), Revision(given), ct)),
+        "check" => StackEditor.CheckAsync,
+        "deploy" => StackEditor.DeployAsync,
+        "rollback-stack" => static (daemon, given, ct) => Silently(
+            RollBackStackAsync(daemon, Get(given, "stack"), Revision(given), ct)),
+        "remove-stack" => static (daemon, given, ct) => Silently(RemoveStackAsync(daemon, Get(given, "stack"), ct)),
         "remove" => static (daemon, given, ct) => Silently(RemoveAsync(daemon, Get(given, "service"), ct)),
         "availability" => static (daemon, given, ct) => Silently(ChangeAsync(daemon, Get(given, "node"), Availability(Get(given, "to")), ct)),
         _ => null,
@@ -29,17 +38,47 @@ internal static class PageActions
     public static string Get(JsonObject given, string name) =>
         given[name] is JsonValue value && value.TryGetValue(out string? text) && text.Length > 0
             ? text
-            : throw new PageRefusal($"the page did not say which {name}: load it again");
+            : throw new PageError($"the page did not send the {name}: reload it");
 
-    /// <summary>What is done is seen in what changes.</summary>
+    /// <summary>Returns an empty response; the result shows up in the live changes.</summary>
     private static async Task<JsonNode> Silently(Task change)
     {
         await change;
         return new JsonObject();
     }
 
+    private static PageAction Steer(UpdateAction action) =>
+        (daemon, given, ct) => Silently(ServiceChange.SteerAsync(daemon, Get(given, "service"), action, ct));
+
+    /// <summary>The same spec resumes an update that a failure has paused. A second click skips no step.</summary>
+    private static async Task ResumeAsync(ClusterConnection daemon, string service, CancellationToken ct)
+    {
+        var present = await ServiceChange.UpdateAsync(daemon, service, static spec => spec, ct);
+        if (present.ToModel().Update is { IsPausedOnRequest: true })
+            await ServiceChange.SteerAsync(daemon, service, UpdateAction.Continue, ct);
+    }
+
     private static Task RemoveAsync(ClusterConnection daemon, string service, CancellationToken ct) => daemon.ChangeAsync(
         id => daemon.Control.RemoveServiceAsync(new RemoveServiceRequest { RequestId = id, ServiceId = service }, daemon.Soon(ct)), ct);
+
+    private static Task RemoveStackAsync(ClusterConnection daemon, string stack, CancellationToken ct) =>
+        daemon.ChangeAsync(
+            id => daemon.Control.RemoveStackAsync(new() { RequestId = id, StackId = stack }, daemon.Soon(ct)), ct);
+
+    private static Task RollBackStackAsync(ClusterConnection daemon, string stack, int revision,
+        CancellationToken ct) =>
+        daemon.ChangeAsync(
+            id => daemon.Control.RollbackStackAsync(
+                new() { RequestId = id, StackId = stack, Revision = revision }, daemon.Soon(ct)),
+            ct);
+
+    /// <summary>0 means the previous revision.</summary>
+    private static int Revision(JsonObject given) => given["revision"] switch
+    {
+        null => 0,
+        JsonValue value when value.TryGetValue(out int revision) && revision > 0 => revision,
+        _ => throw new PageError("the page sent an invalid revision: reload it"),
+    };
 
     private static Task ChangeAsync(ClusterConnection daemon, string node, NodeAvailability availability, CancellationToken ct) =>
         NodeChange.ApplyAsync(
@@ -56,13 +95,13 @@ internal static class PageActions
     private static int Replicas(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int replicas)
             ? replicas
-            : throw new PageRefusal($"'{text}' is not a number of replicas");
+            : throw new PageError($"'{text}' is not a number of replicas");
 
     private static NodeAvailability Availability(string text) => text switch
     {
         "active" => NodeAvailability.Active,
         "pause" => NodeAvailability.Pause,
         "drain" => NodeAvailability.Drain,
-        _ => throw new PageRefusal($"availability '{text}' is not known: allowed are active, pause and drain"),
+        _ => throw new PageError($"availability '{text}' is not known: you can use active, pause and drain"),
     };
 }

@@ -6,8 +6,8 @@ using Grpc.Core;
 namespace Cluster.Dashboard;
 
 /// <summary>
-/// What people change of a service in one form, as texts, a line for each thing. Only what they have changed is changed, in the newest spec, and what
-/// is refused is said at its field.
+/// The form in which users edit a service, as text with one line per item. Only the edited fields are applied, to the
+/// newest spec, and each error is shown at its field.
 /// </summary>
 internal static class ServiceForm
 {
@@ -18,7 +18,7 @@ internal static class ServiceForm
         new(
             Image,
             static spec => WithoutDigest(spec.Container.Image),
-            static (spec, text) => ImageReference.Parse(text).Refusal is { } refusal ? refusal : spec.WithImage(text)),
+            static (spec, text) => ImageReference.Parse(text).Error is { } error ? error : spec.WithImage(text)),
         new("environment", static spec => string.Join('\n', spec.Container.Env.Where(IsOneLine)), WithEnvironment),
         new("ports", static spec => string.Join('\n', spec.Ports.Select(PortSyntax.Write)), WithPorts),
     ];
@@ -31,12 +31,13 @@ internal static class ServiceForm
         return form;
     }
 
-    /// <param name="daemon">With the rights of whoever changes it.</param>
-    /// <param name="given">For each field what it <c>was</c> and what it is to be; <c>renew</c>: ask what the image's name stands for now.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="daemon">A connection with the editing user's permissions.</param>
+    /// <param name="given">Each field's new value, and its previous value under <c>was</c>. <c>renew</c> resolves the
+    /// image name again.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public static async Task<JsonNode> ChangeAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct)
     {
-        JsonObject before = given["was"] as JsonObject ?? throw new PageRefusal("the page did not say what it has shown: load it again");
+        JsonObject before = given["was"] as JsonObject ?? throw new PageError("the page did not send the earlier values: reload it");
         bool isRenewed = given.ContainsKey("renew");
         Field[] changed = [.. Fields.Where(field => Text(given, field) != Text(before, field) || (isRenewed && field.Name == Image))];
         List<string> warnings = [];
@@ -44,7 +45,7 @@ internal static class ServiceForm
         if (changed.Any(static field => field.Name == Image))
         {
             string image = Text(given, Fields[0]);
-            if (ImageReference.Parse(image).Refusal is { } wrong) throw new PageRefusal(wrong.Message, Image);
+            if (ImageReference.Parse(image).Error is { } wrong) throw new PageError(wrong.Message, Image);
             pins = await ImagePins.GetAsync(daemon, warnings.Add, [image], preferKnown: false, ct);
         }
 
@@ -61,7 +62,7 @@ internal static class ServiceForm
         catch (RpcException e) when (
             changed.Length == 1 && e.StatusCode is StatusCode.InvalidArgument or StatusCode.FailedPrecondition or StatusCode.AlreadyExists)
         {
-            throw new PageRefusal(e.Status.Detail, changed[0].Name);
+            throw new PageError(e.Status.Detail, changed[0].Name);
         }
 
         return new JsonObject { ["warnings"] = JsonText.Of(warnings) };
@@ -70,17 +71,17 @@ internal static class ServiceForm
     private static ServiceSpec Apply(ServiceSpec spec, Field field, string before, string wanted)
     {
         if (field.Read(spec) != before)
-            throw new PageRefusal("somebody else has changed this at the same time: close the form and look at it first", field.Name);
+            throw new PageError("somebody else has changed this meanwhile: close the form, and open it again", field.Name);
         Result<ServiceSpec> changed = field.Write(spec, wanted);
-        return (changed.Refusal ?? ServiceSpecValidator.Validate(changed.Value)) is { } refusal
-            ? throw new PageRefusal(refusal.Message, field.Name)
+        return (changed.Error ?? ServiceSpecValidator.Validate(changed.Value)) is { } error
+            ? throw new PageError(error.Message, field.Name)
             : changed.Value;
     }
 
     private static Result<ServiceSpec> WithEnvironment(ServiceSpec spec, string text)
     {
         Result<ValueList<string>> variables = EnvironmentSyntax.Parse(LinesOf(text), lookup: static _ => null);
-        if (variables.Refusal is { } refusal) return refusal;
+        if (variables.Error is { } error) return error;
         return spec with
         {
             Container = spec.Container with { Env = [.. variables.Value, .. spec.Container.Env.Where(static variable => !IsOneLine(variable))] },
@@ -93,18 +94,18 @@ internal static class ServiceForm
         foreach (string line in LinesOf(text))
         {
             Result<ValueList<PortSpec>> parsed = PortSyntax.Parse(line.Trim());
-            if (parsed.Refusal is { } refusal) return refusal;
+            if (parsed.Error is { } error) return error;
             ports.AddRange(parsed.Value);
         }
 
         return spec with { Ports = ports.ToValueList() };
     }
 
-    /// <summary>A text box cannot show others; they stay as they are.</summary>
+    /// <summary>A text box cannot show multi-line variables, so they are left unchanged.</summary>
     private static bool IsOneLine(string variable) => !variable.AsSpan().ContainsAny('\r', '\n');
 
-    /// <summary>People write names; the cluster adds what they stand for.</summary>
-    private static string WithoutDigest(string image) =>
+    /// <summary>Users write names; the cluster adds the digests.</summary>
+    public static string WithoutDigest(string image) =>
         ImageReference.Parse(image) is { IsOk: true, Value.Tag: not null } ? image.Split('@')[0] : image;
 
     private static IEnumerable<string> LinesOf(string text) => text.Split('\n').Where(static line => !string.IsNullOrWhiteSpace(line));
@@ -112,7 +113,7 @@ internal static class ServiceForm
     private static string Text(JsonObject given, Field field) =>
         given[field.Name] is JsonValue value && value.TryGetValue(out string? text)
             ? text.Replace("\r\n", "\n", StringComparison.Ordinal)
-            : throw new PageRefusal($"the page did not say which {field.Name}: load it again", field.Name);
+            : throw new PageError($"the page did not send the {field.Name}: reload it", field.Name);
 
     private sealed record Field(string Name, Func<ServiceSpec, string> Read, Func<ServiceSpec, string, Result<ServiceSpec>> Write);
 }

@@ -5,17 +5,20 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Cluster.DockerApi;
 
-/// <summary>Connections of Docker's clients: those that are open, and those that ended without a request, as half-open ones do. Any thread.</summary>
+/// <summary>
+/// Counts Docker client connections: the open ones, and those that closed without a request, as half-open ones do.
+/// Thread-safe.
+/// </summary>
 public sealed class ConnectionCounts
 {
     private long _open, _silent;
 
     public long Open => Interlocked.Read(ref _open);
 
-    /// <summary>Since the start.</summary>
+    /// <summary>The number of connections that closed without a request since startup.</summary>
     public long Silent => Interlocked.Read(ref _silent);
 
-    /// <summary>Before anything else looks at the listener's connections.</summary>
+    /// <summary>Must be installed before any other handler of the listener's connections.</summary>
     internal void Count(ListenOptions listener) => listener.Use(next => async connection =>
     {
         Interlocked.Increment(ref _open);
@@ -30,7 +33,7 @@ public sealed class ConnectionCounts
         }
     });
 
-    /// <summary>The connection has had a request.</summary>
+    /// <summary>Records that the connection has had a request.</summary>
     internal static void Note(HttpContext http) =>
         http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[typeof(ConnectionCounts)] = true;
 }

@@ -5,22 +5,34 @@ namespace Cluster.DockerApi;
 
 public sealed record DockerApiOptions
 {
-    /// <summary>Where Docker's clients of root's find it; null: nowhere.</summary>
+    /// <summary>The socket for root's Docker clients. Null disables it.</summary>
     public string? SocketPath { get; init; }
 
-    /// <summary>For people with certificates, each with their own rights; null: not for them.</summary>
+    /// <summary>
+    /// Gives the socket to the group whose members may use it as root does. If null, it stays with the process's owner.
+    /// </summary>
+    public Action<string>? GiveSocket { get; init; }
+
+    /// <summary>
+    /// The TLS endpoint for users with certificates, each with their own permissions. Null disables it.
+    /// </summary>
     public DockerTlsOptions? Tls { get; init; }
 
-    /// <summary>The daemon's own socket, which does all the work.</summary>
+    /// <summary>The daemon's own socket, to which all work is delegated.</summary>
     public required string NodeSocketPath { get; init; }
 
-    /// <summary>For request ids.</summary>
+    /// <summary>The node's directory: Docker's root directory, and the place for the output of builds.</summary>
+    public string StateDirectory { get; init; } = Path.GetTempPath();
+
+    /// <summary>The source of request ids.</summary>
     public required IIdSource Ids { get; init; }
 
-    /// <summary>How long a connection may say nothing, between two requests or within one that is not a stream; then it is closed.</summary>
+    /// <summary>
+    /// How long a connection may be idle, between requests or within a non-streaming one, before it is closed.
+    /// </summary>
     public TimeSpan LongestSilence { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Hears of all connections.</summary>
+    /// <summary>Counts all connections.</summary>
     public ConnectionCounts Connections { get; init; } = new();
 
     public required TimeProvider TimeProvider { get; init; }

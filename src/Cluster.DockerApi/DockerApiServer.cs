@@ -3,10 +3,10 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.DockerApi.Build;
 using Cluster.DockerApi.Containers;
-using Cluster.DockerApi.Files;
 using Cluster.DockerApi.Machine;
 using Cluster.DockerApi.Networks;
 using Cluster.DockerApi.Nodes;
+using Cluster.DockerApi.Secrets;
 using Cluster.DockerApi.Services;
 using Cluster.DockerApi.Streams;
 using Cluster.DockerApi.Swarm;
@@ -16,6 +16,7 @@ using Cluster.Model.States;
 using Cluster.Rpc.Server.Listening;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -25,28 +26,29 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.DockerApi;
 
 /// <summary>
-/// Docker's HTTP API for tools that know no other: on a unix socket of root's, or over TLS for people with certificates. Each request becomes calls
-/// of the public API, as whoever sent it; nothing is kept between two requests.
+/// Serves Docker's HTTP API to tools that support no other, on root's Unix socket or over TLS for users with
+/// certificates. Each request becomes calls to the public API on behalf of its sender. No state is kept between
+/// requests.
 /// </summary>
 public sealed partial class DockerApiServer : IAsyncDisposable
 {
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
-    /// <summary>As Docker has it: some clients say in the address all that is in the body, such as the content of a secret.</summary>
+    /// <summary>
+    /// The same limit as in Docker. Some clients repeat the whole body in the URL, such as a secret's content.
+    /// </summary>
     private const int MostAddressBytes = 1 << 20;
 
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(1);
-
-    /// <summary>For the beginning of a connection, that of a request, and the first bytes of its body.</summary>
-    private static readonly TimeSpan HandshakePatience = TimeSpan.FromSeconds(30), HeaderPatience = TimeSpan.FromSeconds(30),
-        BodyPatience = TimeSpan.FromSeconds(30);
+    /// <summary>The timeouts for the handshake, a request's headers, and the first bytes of its body.</summary>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30), HeaderTimeout = TimeSpan.FromSeconds(30),
+        BodyTimeout = TimeSpan.FromSeconds(30);
 
     private const double SlowestBytesPerSecond = 240;
 
     private readonly DockerApiOptions _options;
     private readonly NodeConnection _node;
     private readonly Router _router;
-    private readonly GuestBook _guests = new();
+    private readonly ClientConnectionLimit _clients = new();
     private readonly WebApplication _application;
 
     public DockerApiServer(DockerApiOptions options)
@@ -55,18 +57,17 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         _options = options;
         _node = Connect(caller: null);
         _router = RoutesOver(_node);
-        WebApplicationBuilder builder = UnattendedServer.CreateBuilder(StopGrace);
+        new BuildKit.BuildKitRoutes(_node).AddTo(_router); // only connections of the socket can be taken over
+        WebApplicationBuilder builder = EmbeddedServer.CreateBuilderForClients();
         builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = endPoint => endPoint is UnixDomainSocketEndPoint
-            ? UnixListener.Bind(options.SocketPath!, Mode)
+            ? UnixListener.Bind(options.SocketPath!, Mode, options.GiveSocket)
             : SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint));
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.MinResponseDataRate = null; // logs and events may be silent for long
             kestrel.Limits.MaxRequestLineSize = MostAddressBytes;
             kestrel.Limits.KeepAliveTimeout = options.LongestSilence;
-            kestrel.Limits.RequestHeadersTimeout = Shorter(HeaderPatience);
-            kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(SlowestBytesPerSecond, Shorter(BodyPatience));
+            kestrel.Limits.RequestHeadersTimeout = Shorter(HeaderTimeout);
+            kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(SlowestBytesPerSecond, Shorter(BodyTimeout));
             if (options.SocketPath is { } path) kestrel.ListenUnixSocket(path, listener =>
             {
                 listener.Protocols = HttpProtocols.Http1;
@@ -74,8 +75,8 @@ public sealed partial class DockerApiServer : IAsyncDisposable
                 RawConnection.Allow(listener);
             });
             if (options.Tls is { } tls)
-                new GuestListener<Guest>(
-                    tls.Address, HttpProtocols.Http1, tls.CertificateAsync, Receive, (Shorter(HandshakePatience), Shorter(HeaderPatience)),
+                new ClientListener<DockerTlsClient>(
+                    tls.Address, HttpProtocols.Http1, tls.CertificateAsync, Receive, (Shorter(HandshakeTimeout), Shorter(HeaderTimeout)),
                     options.TimeProvider)
                     .AddTo(kestrel, options.Connections.Count);
         });
@@ -84,7 +85,7 @@ public sealed partial class DockerApiServer : IAsyncDisposable
     }
 
     /// <summary>Serves until the token is cancelled.</summary>
-    /// <exception cref="IOException">Something else listens on the socket.</exception>
+    /// <exception cref="IOException">Another process listens on the socket.</exception>
     public async Task RunAsync(CancellationToken ct)
     {
         await StartAsync(ct);
@@ -105,11 +106,15 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         _node.Dispose();
     }
 
-    private NodeConnection Connect(Metadata? caller) => new(_options.NodeSocketPath, _options.TimeProvider, _options.Ids, caller);
+    private NodeConnection Connect(Metadata? caller) =>
+        new(_options.NodeSocketPath, _options.TimeProvider, _options.Ids, caller)
+        {
+            StateDirectory = _options.StateDirectory,
+        };
 
-    private Guest Receive(IPEndPoint remote, X509Certificate2? certificate) => new(certificate, remote, _guests, Connect, RoutesOver);
+    private DockerTlsClient Receive(IPEndPoint remote, X509Certificate2? certificate) => new(certificate, remote, _clients, Connect, RoutesOver);
 
-    private TimeSpan Shorter(TimeSpan patience) => patience < _options.LongestSilence ? patience : _options.LongestSilence;
+    private TimeSpan Shorter(TimeSpan timeout) => timeout < _options.LongestSilence ? timeout : _options.LongestSilence;
 
     internal static Router RoutesOver(NodeConnection node)
     {
@@ -128,13 +133,13 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         new ProcessRoutes(node).AddTo(router);
         new LogRoutes(node).AddTo(router);
         new EventRoutes(node).AddTo(router);
-        new FileRoutes(node, FileKind.Secret).AddTo(router);
-        new FileRoutes(node, FileKind.Config).AddTo(router);
+        new SecretRoutes(node, SecretKind.Secret).AddTo(router);
+        new SecretRoutes(node, SecretKind.Config).AddTo(router);
         new NetworkRoutes(node).AddTo(router);
         new EndpointRoutes(node).AddTo(router);
         new VolumeRoutes(node).AddTo(router);
-        new ImageRoutes(node, logins).AddTo(router);
-        new BuildRoutes(node, logins).AddTo(router);
+        new ImageRoutes(node).AddTo(router);
+        new BuildRoutes(node).AddTo(router);
         new ImageChangeRoutes(node).AddTo(router);
         return router;
     }
@@ -150,23 +155,26 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         Router router = _router;
         try
         {
-            if (Guest.Of(http) is { } guest)
+            if (DockerTlsClient.Of(http) is { } client)
             {
                 CheckNoPage(http.Request);
-                (node, router) = await guest.AdmitAsync(http.RequestAborted);
-                Stranger.Recognise(http);
+                (node, router) = await client.AdmitAsync(http.RequestAborted);
+                UnauthenticatedConnection.Recognise(http);
             }
 
-            // Some clients write the names of images so, and this is all that the server leaves as it was.
+            // Some clients escape the slashes in image names, and this is the only escape that the server does not
+            // decode.
             string asked = (http.Request.Path.Value ?? "/").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
             (ApiVersion version, string path) = ApiVersion.Split(asked);
             if (!router.TryFind(http.Request.Method, path, out Func<ApiCall, Task>? answer, out IReadOnlyDictionary<string, string> names))
                 throw MissingPaths.Of(http.Request.Method, path);
             await answer(new ApiCall(http, version, names));
         }
-        catch (Exception) when (http.RequestAborted.IsCancellationRequested)
+        catch (Exception e) when (http.RequestAborted.IsCancellationRequested
+            // before the token knows
+            || e.GetBaseException() is ConnectionAbortedException || e is ConnectionResetException)
         {
-            // The client has gone: there is nobody to tell.
+            // The client has gone, so no error can be sent.
         }
         catch (ApiException e)
         {
@@ -174,7 +182,7 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         }
         catch (RpcException e)
         {
-            await RefuseAsync(http, await Refusals.ExplainAsync(e, node, http.RequestAborted));
+            await RefuseAsync(http, await RpcErrors.ExplainAsync(e, node, http.RequestAborted));
         }
         catch (Exception e) when (e is not Microsoft.AspNetCore.Http.BadHttpRequestException)
         {
@@ -184,22 +192,22 @@ public sealed partial class DockerApiServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// A browser may have a person's certificate, for the dashboard, and sends it along with what any page asks of this address. It says so; no
-    /// client of Docker's does.
+    /// Rejects browser requests. A browser may hold a user's certificate for the dashboard, and would send it with any
+    /// page's request to this address. Browsers identify themselves in a way that no Docker client does.
     /// </summary>
     private static void CheckNoPage(HttpRequest request)
     {
         if (request.Headers.Origin.Count > 0 || request.Headers.ContainsKey("Sec-Fetch-Site"))
-            throw new ApiException(403, "this is for Docker's clients, not for web pages: 'cluster dashboard' tells where to look at the cluster");
+            throw new ApiException(403, "this is for Docker's clients, not for web pages: 'cluster dashboard' prints the address of the dashboard");
     }
 
-    /// <summary>A stream that has begun can only be cut: its client sees that it is not whole.</summary>
-    private static async Task RefuseAsync(HttpContext http, ApiException refusal)
+    /// <summary>A response that has begun can only be aborted, so that its client sees that it is incomplete.</summary>
+    private static async Task RefuseAsync(HttpContext http, ApiException error)
     {
-        if (refusal.Status is 401 or 429 && !http.Response.HasStarted) http.Response.Headers.Connection = "close"; // others want to come in
+        if (error.Status is 401 or 429 && !http.Response.HasStarted) http.Response.Headers.Connection = "close"; // others want to come in
         if (http.Response.HasStarted) http.Abort();
         else await new ApiCall(http, ApiVersion.Newest, new Dictionary<string, string>(StringComparer.Ordinal)).ReplyAsync(
-            new JsonObject { ["message"] = refusal.Message }, refusal.Status);
+            new JsonObject { ["message"] = error.Message }, error.Status);
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Docker's API is at {Address}")]

@@ -3,11 +3,14 @@ using System.Net.Security;
 
 namespace Cluster.DockerApi;
 
-/// <summary>Where Docker's API is served to people, who come with the certificates that the cluster has given them.</summary>
+/// <summary>The settings for serving Docker's API to users with certificates issued by the cluster.</summary>
 public sealed record DockerTlsOptions
 {
     public required IPEndPoint Address { get; init; }
 
-    /// <summary>What to show to a client that has reached this address of the machine; null: nobody is served now, and it is sent away.</summary>
+    /// <summary>
+    /// Returns the server certificate for a client that connected to this local address. Null means that no client is
+    /// served now, and the connection is closed.
+    /// </summary>
     public required Func<IPAddress, CancellationToken, Task<SslStreamCertificateContext?>> CertificateAsync { get; init; }
 }

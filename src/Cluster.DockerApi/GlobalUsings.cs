@@ -1,4 +1,4 @@
-// What every path is answered with.
+// Namespaces that every route uses.
 global using System.Text.Json.Nodes;
 global using Cluster.Api.Codec;
 global using Cluster.DockerApi.Connection;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>Durations as Docker says them (docker/go-units): <c>About a minute</c>.</summary>
+/// <summary>Formats durations as Docker does (docker/go-units): <c>About a minute</c>.</summary>
 public static class DurationText
 {
     public static string Of(TimeSpan duration)

@@ -7,7 +7,7 @@ public static class GenericResourceJson
 {
     private const string Named = "NamedResourceSpec", Discrete = "DiscreteResourceSpec";
 
-    /// <summary>Adds the key where there are any.</summary>
+    /// <summary>Adds the key if there are any resources.</summary>
     public static void AddTo(JsonObject json, ValueList<GenericResource> resources)
     {
         if (!resources.IsEmpty) json["GenericResources"] = new JsonArray([.. resources.SelectMany(Entries)]);

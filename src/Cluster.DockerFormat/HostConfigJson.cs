@@ -3,25 +3,27 @@ using Cluster.Model.States;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>What a container has of its machine, in the shape of Docker's HostConfig: who creates one from that gets an equal one.</summary>
+/// <summary>
+/// Formats a container's host settings as Docker's HostConfig. Creating a container from the result gives an equal one.
+/// </summary>
 public static class HostConfigJson
 {
     private const string SharedMemory = "/dev/shm";
 
-    /// <summary>Of <see cref="SharedMemory"/>, also where nobody says so.</summary>
+    /// <summary>The default size of <see cref="SharedMemory"/>.</summary>
     private const long SharedMemoryBytes = 64 << 20;
 
-    /// <summary>How a mode begins that is to share what another container has.</summary>
+    /// <summary>The prefix of a mode that shares another container's namespace.</summary>
     public const string OtherContainer = "container:";
 
     private const string Binds = "Binds", Mounts = "Mounts", Tmpfs = "Tmpfs", ShmSize = "ShmSize", Volumes = "Volumes";
 
-    /// <summary>Null: the container has what all have.</summary>
-    /// <param name="bytes">The most that is wanted; 0: nobody says.</param>
+    /// <summary>Returns null if the container has the default size.</summary>
+    /// <param name="bytes">The requested maximum size, or 0 if it is unset.</param>
     public static Mount? SharedMemoryOf(long bytes) =>
         bytes is 0 or SharedMemoryBytes ? null : new Mount { Type = MountType.Tmpfs, Target = SharedMemory, TmpfsSizeBytes = bytes };
 
-    public static JsonObject Of(LocalContainerSpec spec)
+    public static JsonObject Of(StandaloneSpec spec)
     {
         ContainerSpec container = spec.Container;
         Privileges privileges = container.Privileges;
@@ -29,14 +31,15 @@ public static class HostConfigJson
         ILookup<string, Mount> mounts = MountsOf(spec);
         return new JsonObject
         {
-            [Binds] = JsonText.Of(mounts[Binds].Select(TextOf)),
+            [Binds] = JsonText.Of(mounts[Binds].Select(mount => SentTextOf(spec, mount) ?? TextOf(mount))),
             [Mounts] = new JsonArray([.. mounts[Mounts].Select(TemplateJson.MountOf)]),
-            [Tmpfs] = JsonText.Of(mounts[Tmpfs].Select(static mount => KeyValuePair.Create(mount.Target, string.Join(',', MemoryOptions(mount))))),
+            [Tmpfs] = JsonText.Of(mounts[Tmpfs].Select(static mount =>
+                KeyValuePair.Create(mount.Target, string.Join(',', TmpfsSyntax.OptionsOf(mount))))),
             [ShmSize] = mounts[ShmSize].FirstOrDefault()?.TmpfsSizeBytes ?? SharedMemoryBytes,
             ["VolumesFrom"] = JsonText.Of(spec.VolumesFrom),
             ["NetworkMode"] = NetworkModeOf(spec),
             ["Links"] = JsonText.Of(spec.Links.Select(link => $"/{link.Container}:/{spec.Name}/{link.Alias}")),
-            ["PortBindings"] = LocalContainerJson.PortsOf(spec),
+            ["PortBindings"] = spec.SentPorts.IsEmpty ? LocalContainerJson.PortsOf(spec) : SentPortsOf(spec),
             ["PublishAllPorts"] = spec.PublishesAll,
             ["RestartPolicy"] = new JsonObject { ["Name"] = LocalRestartSyntax.Name(spec.Restart), ["MaximumRetryCount"] = spec.RestartAttempts },
             ["AutoRemove"] = spec.IsRemovedAtEnd,
@@ -82,17 +85,38 @@ public static class HostConfigJson
         };
     }
 
-    public static string NetworkModeOf(LocalContainerSpec spec) => spec.NetworkOf.Length > 0 ? OtherContainer + spec.NetworkOf
+    public static string NetworkModeOf(StandaloneSpec spec) => spec.NetworkOf.Length > 0 ? OtherContainer + spec.NetworkOf
         : spec.Networks.IsEmpty ? spec.Network.ToString().ToLowerInvariant()
         : spec.Networks[0].Name;
 
-    /// <summary>Those without a name stand in Docker's Config.</summary>
-    public static JsonObject VolumesOf(LocalContainerSpec spec) =>
+    /// <summary>Anonymous volumes belong in Docker's Config.</summary>
+    public static JsonObject VolumesOf(StandaloneSpec spec) =>
         new(MountsOf(spec)[Volumes].Select(static mount => KeyValuePair.Create(mount.Target, (JsonNode?)new JsonObject())));
 
-    /// <summary>By the field that says all of them, the shortest there is.</summary>
-    private static ILookup<string, Mount> MountsOf(LocalContainerSpec spec) => spec.Container.Mounts.ToLookup(mount => mount switch
+    /// <summary>The ports that were chosen since stand in NetworkSettings.</summary>
+    private static JsonObject SentPortsOf(StandaloneSpec spec)
     {
+        JsonObject json = [];
+        foreach (string text in spec.SentPorts)
+        {
+            if (text.Split(' ') is not [var target, var address, var port]) continue;
+            JsonNode binding = new JsonObject { ["HostIp"] = address, ["HostPort"] = port };
+            (json[target] ??= new JsonArray()).AsArray().Add(binding);
+        }
+
+        return json;
+    }
+
+    /// <summary>The text in Binds that a client sent for this mount; null: it sent none.</summary>
+    internal static string? SentTextOf(StandaloneSpec spec, Mount mount) => spec.SentBinds.FirstOrDefault(
+        text => VolumeSyntax.Parse(text) is { IsOk: true, Value: var sent } && sent == mount);
+
+    /// <summary>By the field in which a client sent them, or else the shortest that says all of them.</summary>
+    private static ILookup<string, Mount> MountsOf(StandaloneSpec spec) => spec.Container.Mounts.ToLookup(mount => mount switch
+    {
+        { Type: MountType.Tmpfs, TmpfsOptions.IsEmpty: false } => Tmpfs,
+        _ when spec.SentMountTargets.Contains(mount.Target) => Mounts,
+        _ when SentTextOf(spec, mount) is not null => Binds,
         { Type: MountType.Tmpfs, Target: SharedMemory, ReadOnly: false, TmpfsMode: null, TmpfsSizeBytes: not (0 or SharedMemoryBytes) } => ShmSize,
         { Type: MountType.Tmpfs } => Tmpfs,
         _ when VolumeSyntax.Parse(TextOf(mount)) is not { IsOk: true, Value: var said } || said != mount => Mounts,
@@ -100,7 +124,7 @@ public static class HostConfigJson
         _ => Binds,
     });
 
-    private static JsonArray RatesOf(LocalContainerSpec spec, DeviceRateKind kind) => new([.. spec.Cgroup.DeviceRates
+    private static JsonArray RatesOf(StandaloneSpec spec, DeviceRateKind kind) => new([.. spec.Cgroup.DeviceRates
         .Where(rate => rate.Kind == kind)
         .Select(rate => (JsonNode)new JsonObject { ["Path"] = rate.Device, [kind == DeviceRateKind.Weight ? "Weight" : "Rate"] = rate.Rate })]);
 
@@ -111,13 +135,6 @@ public static class HostConfigJson
     }
 
     private static string Join(char separator, params string[] parts) => string.Join(separator, parts.Where(static part => part.Length > 0));
-
-    private static IEnumerable<string> MemoryOptions(Mount mount)
-    {
-        if (mount.TmpfsSizeBytes > 0) yield return $"size={mount.TmpfsSizeBytes}";
-        if (mount.TmpfsMode is { } mode) yield return $"mode={Convert.ToString(mode, 8)}";
-        if (mount.ReadOnly) yield return "ro";
-    }
 
     private static IEnumerable<string> SecurityOf(Privileges privileges)
     {
@@ -133,7 +150,7 @@ public static class HostConfigJson
         return new JsonObject { ["PathOnHost"] = device.Host, ["PathInContainer"] = device.Container, ["CgroupPermissions"] = device.Access };
     }
 
-    /// <summary>As the Container Device Interface has them.</summary>
+    /// <summary>Returns the devices that have Container Device Interface names.</summary>
     private static JsonArray NamedDevices(Privileges privileges)
     {
         string[] names = [.. privileges.Devices.Where(DeviceSyntax.IsNamed)];

@@ -3,7 +3,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>How an image came to be, as <c>docker history</c> shows it: the newest first.</summary>
+/// <summary>An image's build steps as <c>docker history</c> shows them, newest first.</summary>
 public static class ImageHistory
 {
     private const string Missing = "<missing>";
@@ -12,7 +12,7 @@ public static class ImageHistory
     {
         JsonNode?[] steps = [.. JsonNode.Parse(image.Config.Span)!["history"] as JsonArray ?? []];
 
-        // Who made the lowest layers may have said nothing of them.
+        // The lowest layers may have no history entries.
         int untold = Math.Max(0, image.LayerSizes.Count - steps.Count(IsLayer)), layer = untold;
         List<JsonObject> rows = [.. image.LayerSizes.Take(untold).Select(static size => Row(null, size))];
         foreach (JsonNode? step in steps) rows.Add(Row(step, IsLayer(step) && layer < image.LayerSizes.Count ? image.LayerSizes[layer++] : 0));

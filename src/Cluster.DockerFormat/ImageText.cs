@@ -1,12 +1,12 @@
 namespace Cluster.DockerFormat;
 
-/// <summary>What is said of images in words.</summary>
+/// <summary>Builds messages about images.</summary>
 public static class ImageText
 {
-    /// <summary>It is called by its id: people have given it no name, or it has none any more.</summary>
+    /// <summary>Whether the reference is an image id, because the image never had a name or has lost it.</summary>
     public static bool IsId(string reference) => ImageReference.Parse(reference) is { IsOk: true, Value: { IsName: false, Digest: null } };
 
-    /// <summary>Of one that an archive had, by its name or its id.</summary>
+    /// <summary>Returns the message for an image loaded from an archive, with its name or id.</summary>
     public static string Loaded(string reference) =>
         IsId(reference) ? $"Loaded image ID: {reference}" : $"Loaded image: {reference}";
 }

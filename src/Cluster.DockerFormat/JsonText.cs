@@ -4,7 +4,7 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>JSON for people and programs: in the order of the fields, with no more escapes than needed.</summary>
+/// <summary>Writes JSON for users and programs, in field order and with minimal escaping.</summary>
 public static class JsonText
 {
     private const long NanosecondsPerTick = 100;
@@ -30,10 +30,10 @@ public static class JsonText
 
     public static JsonArray Of(IEnumerable<string> list) => [.. list.Select(item => (JsonNode?)JsonValue.Create(item))];
 
-    /// <summary>As RFC 3339 has it; null: none.</summary>
+    /// <summary>Formats a time as RFC 3339, or returns null if it is none.</summary>
     public static JsonNode? Of(ClusterTime time) => time.IsNone ? null : time.ToString();
 
-    /// <summary>In nanoseconds, or as many as there can be.</summary>
+    /// <summary>Converts a duration to nanoseconds, saturating at the maximum.</summary>
     public static JsonNode Of(TimeSpan duration) =>
         duration.Ticks > long.MaxValue / NanosecondsPerTick ? long.MaxValue : duration.Ticks * NanosecondsPerTick;
 }

@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>A command in a container of a machine, in the shape of Docker's API.</summary>
+/// <summary>An exec in a standalone container, in the shape of Docker's API.</summary>
 public static class LocalCommandJson
 {
     public static JsonObject Of(LocalCommand command) => new()

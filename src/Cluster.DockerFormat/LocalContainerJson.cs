@@ -1,25 +1,34 @@
 using Cluster.Api.V1;
+using Cluster.Model.Addresses;
+using Cluster.Model.Ids;
 using Cluster.Model.Time;
 using ContainerSpec = Cluster.Model.Specs.ContainerSpec;
-using LocalContainerSpec = Cluster.Model.Specs.LocalContainerSpec;
+using StandaloneSpec = Cluster.Model.Specs.StandaloneSpec;
 using Mount = Cluster.Model.Specs.Mount;
 using MountType = Cluster.Model.States.MountType;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>A container of a machine as <c>inspect</c> shows it, in the shape of Docker's API.</summary>
+/// <summary>A standalone container as <c>inspect</c> shows it, in the shape of Docker's API.</summary>
 public static class LocalContainerJson
 {
-    /// <summary>Docker's word for a time that is none, which its clients parse.</summary>
+    /// <summary>Docker's value for an unset time, which its clients parse.</summary>
     private const string Never = "0001-01-01T00:00:00Z";
+
+    /// <summary>Adds the container's size, for clients that request it.</summary>
+    public static void AddSize(JsonObject container, ContainerSize size)
+    {
+        container["SizeRw"] = size.WrittenBytes;
+        container["SizeRootFs"] = size.WrittenBytes + size.ImageBytes;
+    }
 
     public static JsonObject Of(LocalContainer container) => Of(container, []);
 
-    /// <param name="container">What is shown.</param>
-    /// <param name="ofImage">Ports that its image listens on, such as <c>80/tcp</c>.</param>
+    /// <param name="container">The container to show.</param>
+    /// <param name="ofImage">The ports that its image exposes, such as <c>80/tcp</c>.</param>
     public static JsonObject Of(LocalContainer container, IEnumerable<string> ofImage)
     {
-        LocalContainerSpec spec = container.Spec.ToModel();
+        StandaloneSpec spec = container.Spec.ToModel();
         JsonObject ports = PortsOf(spec);
         string[] exposed = [.. spec.ExposedPorts.Concat(ofImage).Distinct().Where(port => !ports.ContainsKey(port))];
         string[] process = [.. LocalContainerText.Process(container)];
@@ -41,8 +50,8 @@ public static class LocalContainerJson
         };
     }
 
-    /// <summary>The networks that it is on, as lists show them too.</summary>
-    public static JsonObject NetworksOf(LocalContainer container, LocalContainerSpec spec)
+    /// <summary>Returns the container's networks, in the form that lists also use.</summary>
+    public static JsonObject NetworksOf(LocalContainer container, StandaloneSpec spec)
     {
         JsonObject json = [];
         if (spec.NetworkOf.Length > 0) return json;
@@ -51,42 +60,75 @@ public static class LocalContainerJson
             string address = container.NetworkAddresses.FirstOrDefault(own => own.NetworkId == network.Id)?.Address ?? "";
             JsonObject chosen = new(spec.Addresses.Where(own => own.Network == network.Name)
                 .Select(static own => KeyValuePair.Create("IPv4Address", (JsonNode?)own.Address.ToString())));
-            json[network.Name] = new JsonObject
-            {
-                ["IPAMConfig"] = chosen.Count > 0 ? chosen : null,
-                ["NetworkID"] = network.Id,
-                ["EndpointID"] = container.Id,
-                ["Aliases"] = JsonText.Of(network.Aliases),
-                ["IPAddress"] = container.Status.State == LocalContainerState.Running ? address : "",
-            };
+            JsonObject endpoint = EndpointOf(container, network.Id, address);
+            endpoint["IPAMConfig"] = chosen.Count > 0 ? chosen : null;
+            endpoint["Aliases"] = JsonText.Of(network.Aliases);
+            endpoint["DNSNames"] =
+                JsonText.Of(network.Aliases.Prepend(spec.Name).Append(ShortIdOf(container.Id)).Distinct());
+            json[network.Name] = endpoint;
         }
 
-        if (json.Count == 0)
-            json[HostConfigJson.NetworkModeOf(spec)] = new JsonObject { ["IPAddress"] = container.Status.Addresses.FirstOrDefault() ?? "" };
+        if (json.Count > 0) return json;
+        string mode = HostConfigJson.NetworkModeOf(spec);
+        json[mode] = EndpointOf(container, networkId: "", container.Status.Addresses.FirstOrDefault() ?? "");
+        json[mode]!["NetworkID"] = mode;
         return json;
     }
 
-    /// <summary>Also what it has of others.</summary>
-    public static IEnumerable<JsonNode> MountsOf(LocalContainer container, LocalContainerSpec spec)
+    /// <summary>
+    /// The container's interface on a network, or without an id on the node's bridge. The gateway is always that of the
+    /// bridge: the default route leads there, and the node answers there.
+    /// </summary>
+    private static JsonObject EndpointOf(LocalContainer container, string networkId, string address)
     {
-        Mount[] shared = [.. container.SharedMounts.Select(static mount => mount.ToModel())];
-        return spec.Container.Mounts.Where(own => shared.All(other => other.Target != own.Target)).Concat(shared)
-            .Select(mount => MountOf(mount, container.VolumeDirectory));
+        if (container.Status.State != LocalContainerState.Running) address = "";
+        _ = NetworkAddress.TryParse(address, out NetworkAddress own);
+        ContainerSubnet? known =
+            own.IsNone ? null : container.Subnets.FirstOrDefault(one => one.NetworkId == networkId);
+        _ = Subnet.TryParse(known?.Subnet, out Subnet subnet);
+        _ = Subnet.TryParse(known?.Ipv6Subnet, out Subnet ipv6);
+        _ = Subnet.TryParse(
+            container.Subnets.FirstOrDefault(static one => one.NetworkId.Length == 0)?.Subnet, out Subnet bridge);
+        return new JsonObject
+        {
+            ["NetworkID"] = networkId,
+            ["EndpointID"] = container.Id,
+            ["Gateway"] = own.IsNone || bridge.IsNone ? "" : bridge.At(1).ToString(),
+            ["IPAddress"] = address,
+            ["IPPrefixLen"] = subnet.PrefixLength,
+            ["MacAddress"] = NetworkJson.MacAddressOf(address),
+            ["IPv6Gateway"] = "",
+            ["GlobalIPv6Address"] = ipv6.IsNone ? "" : ipv6.AddressOf(own).ToString(),
+            ["GlobalIPv6PrefixLen"] = ipv6.PrefixLength,
+            ["GwPriority"] = 0,
+        };
     }
 
-    private static JsonNode MountOf(Mount mount, string volumes) => new JsonObject
+    /// <summary>The host name of a container that was given none, and one of its names on networks.</summary>
+    private static string ShortIdOf(string id) =>
+        TaskId.TryParse(id, out TaskId known) ? known.ShortText : id;
+
+    /// <summary>Includes mounts from other containers, and anonymous volumes.</summary>
+    public static IEnumerable<JsonNode> MountsOf(LocalContainer container, StandaloneSpec spec)
+    {
+        Mount[] shared = [.. container.SharedMounts.Select(static mount => mount.ToModel())];
+        return spec.Container.Mounts.Where(own => shared.All(other => other.Target.TrimEnd('/') != own.Target.TrimEnd('/'))).Concat(shared)
+            .Select(mount => MountOf(mount, container.VolumeDirectory, HostConfigJson.SentTextOf(spec, mount)));
+    }
+
+    private static JsonNode MountOf(Mount mount, string volumes, string? sent) => new JsonObject
     {
         ["Type"] = mount.Type.ToString().ToLowerInvariant(),
         ["Name"] = mount.Type == MountType.Volume ? mount.Source : "",
         ["Source"] = mount.Type != MountType.Volume ? mount.Source : SourceOf(mount.Source, volumes),
         ["Destination"] = mount.Target,
         ["Driver"] = mount.Type == MountType.Volume ? VolumeJson.Driver : "",
-        ["Mode"] = "",
+        ["Mode"] = sent?.Split(':') is [_, _, var options] ? options : "",
         ["RW"] = !mount.ReadOnly,
         ["Propagation"] = mount.Propagation ?? "",
     };
 
-    /// <summary>A volume's directory; empty for one without a name, and where nobody has said where volumes are.</summary>
+    /// <summary>Returns a volume's directory. Empty for an unnamed volume, or if the volume root is unknown.</summary>
     private static string SourceOf(string volume, string volumes) =>
         volume.Length > 0 && volumes.Length > 0 ? Path.Join(volumes, volume) : "";
 
@@ -124,12 +166,14 @@ public static class LocalContainerJson
         })]),
     };
 
-    private static JsonObject Config(LocalContainerSpec spec, string id, IEnumerable<string> ports)
+    private static JsonObject Config(StandaloneSpec spec, string id, IEnumerable<string> ports)
     {
         ContainerSpec container = spec.Container;
         JsonObject json = new()
         {
-            ["Hostname"] = container.Hostname ?? id,
+            ["Hostname"] = container.Hostname
+                ?? (spec.Network == Model.Specs.NetworkMode.Host ? Environment.MachineName : ShortIdOf(id)),
+            ["Domainname"] = spec.DomainName,
             ["User"] = container.User ?? "",
             ["AttachStdout"] = spec.IsAttached,
             ["AttachStderr"] = spec.IsAttached,
@@ -151,12 +195,21 @@ public static class LocalContainerJson
         return json;
     }
 
-    private static JsonObject Networks(LocalContainer container, LocalContainerSpec spec, string[] exposed) => new()
+    private static JsonObject Networks(LocalContainer container, StandaloneSpec spec, string[] exposed)
     {
-        ["IPAddress"] = container.Status.Addresses.FirstOrDefault() ?? "",
-        ["Ports"] = container.Status.State == LocalContainerState.Running ? WithExposed(PortsOf(spec), exposed) : new JsonObject(),
-        ["Networks"] = NetworksOf(container, spec),
-    };
+        JsonObject networks = NetworksOf(container, spec);
+        JsonObject json = new()
+        {
+            ["IPAddress"] = container.Status.Addresses.FirstOrDefault() ?? "",
+            ["Ports"] = container.Status.State == LocalContainerState.Running
+                ? WithExposed(PortsOf(spec), exposed)
+                : new JsonObject(),
+            ["Networks"] = networks,
+        };
+        foreach (string name in (string[])["Gateway", "IPPrefixLen", "MacAddress"])
+            if (networks.FirstOrDefault().Value?[name] is { } first) json[name] = first.DeepClone();
+        return json;
+    }
 
     private static JsonObject WithExposed(JsonObject ports, IEnumerable<string> exposed)
     {
@@ -164,8 +217,8 @@ public static class LocalContainerJson
         return ports;
     }
 
-    /// <summary>By the port in the container.</summary>
-    internal static JsonObject PortsOf(LocalContainerSpec spec)
+    /// <summary>Returns the ports, keyed by container port.</summary>
+    internal static JsonObject PortsOf(StandaloneSpec spec)
     {
         JsonObject ports = [];
         foreach (IGrouping<string, Model.Specs.LocalPort> port in

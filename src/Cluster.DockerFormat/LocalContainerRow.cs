@@ -1,15 +1,15 @@
 using Cluster.Api.V1;
 using Cluster.Model.Time;
-using LocalContainerSpec = Cluster.Model.Specs.LocalContainerSpec;
+using StandaloneSpec = Cluster.Model.Specs.StandaloneSpec;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>A container of a machine as lists of Docker's API have it.</summary>
+/// <summary>A standalone container as it appears in the lists of Docker's API.</summary>
 public static class LocalContainerRow
 {
     public static JsonObject Of(LocalContainer container, ClusterTime now)
     {
-        LocalContainerSpec spec = container.Spec.ToModel();
+        StandaloneSpec spec = container.Spec.ToModel();
         return new JsonObject
         {
             ["Id"] = container.Id,
@@ -22,6 +22,11 @@ public static class LocalContainerRow
             ["Labels"] = JsonText.Of(spec.Container.Labels.Items),
             ["State"] = LocalContainerText.State(container),
             ["Status"] = LocalContainerText.Status(container, now),
+            ["Health"] = new JsonObject
+            {
+                ["Status"] = LocalContainerText.Health(container),
+                ["FailingStreak"] = container.Status.Health?.Failures ?? 0,
+            },
             ["HostConfig"] = new JsonObject { ["NetworkMode"] = HostConfigJson.NetworkModeOf(spec) },
             ["NetworkSettings"] = new JsonObject { ["Networks"] = LocalContainerJson.NetworksOf(container, spec) },
             ["Mounts"] = new JsonArray([.. LocalContainerJson.MountsOf(container, spec)]),

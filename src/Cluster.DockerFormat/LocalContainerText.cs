@@ -3,10 +3,10 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>What lists say of a container of a machine, in Docker's words.</summary>
+/// <summary>Formats a standalone container's list columns with Docker's wording.</summary>
 public static class LocalContainerText
 {
-    /// <summary>One that somebody has just asked for is where it was before.</summary>
+    /// <summary>A container that is still starting is shown as created.</summary>
     public static string State(LocalContainer container) => container.Status.State switch
     {
         LocalContainerState.Created or LocalContainerState.Starting => "created",
@@ -16,7 +16,7 @@ public static class LocalContainerText
         _ => "exited",
     };
 
-    /// <summary>Such as <c>Up 5 minutes</c>.</summary>
+    /// <summary>Returns a status such as <c>Up 5 minutes</c>.</summary>
     public static string Status(LocalContainer container, ClusterTime now) => State(container) switch
     {
         "running" => $"Up {DurationText.Of(Since(container.Status.StartedAtTicks, now))}{HealthNote(container)}",
@@ -27,7 +27,7 @@ public static class LocalContainerText
         _ => "Created",
     };
 
-    /// <summary>In Docker's words; none: nobody checks it.</summary>
+    /// <summary>Returns Docker's health state, which is "none" without a health check.</summary>
     public static string Health(LocalContainer container) => container.Status.Health?.State switch
     {
         null => "none",
@@ -36,17 +36,23 @@ public static class LocalContainerText
         _ => "starting",
     };
 
-    /// <summary>Such as <c>127.0.0.1:3000->3000/tcp</c>; of one that does not run: none.</summary>
+    /// <summary>Returns ports such as <c>127.0.0.1:3000->3000/tcp</c>. Empty if the container is not running.</summary>
     public static string Ports(LocalContainer container) => container.Status.State != LocalContainerState.Running ? ""
         : string.Join(", ", container.Spec.Ports.Select(static port =>
             $"{AddressOf(port)}:{port.PublishedPort}->{port.TargetPort}/{PortSyntax.Name(port.Protocol.ToModel("protocol"))}"));
 
-    /// <summary>All addresses have one that stands for them.</summary>
+    /// <summary>A port bound to all addresses is shown with the wildcard address.</summary>
     public static string AddressOf(LocalPort port) => port.Address.Length > 0 ? port.Address : "0.0.0.0";
+
+    /// <summary>Formats the size as lists do, such as <c>2kB (virtual 4.2MB)</c>.</summary>
+    public static string Size(ContainerSize size, Func<long, string> text) =>
+        $"{text(size.WrittenBytes)} (virtual {text(size.WrittenBytes + size.ImageBytes)})";
 
     public static string Command(LocalContainer container) => string.Join(' ', Process(container));
 
-    /// <summary>What it runs. Of a task only what somebody has said: the rest is the image's.</summary>
+    /// <summary>
+    /// Returns the container's command. For a task it has only the parts from the spec; the rest comes from the image.
+    /// </summary>
     public static IEnumerable<string> Process(LocalContainer container) =>
         container.Process.Count > 0 ? container.Process : container.Spec.Container.Command.Concat(container.Spec.Container.Args);
 

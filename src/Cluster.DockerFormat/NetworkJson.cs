@@ -12,13 +12,13 @@ public static class NetworkJson
 {
     public const string Driver = "overlay";
 
-    /// <summary>Of networks that somebody made on one machine.</summary>
+    /// <summary>The driver name of networks that a user created on one machine.</summary>
     public const string LocalDriver = "bridge";
 
-    /// <summary>All nodes.</summary>
+    /// <summary>The scope of networks that span all nodes.</summary>
     public const string Scope = "swarm";
 
-    /// <summary>One machine.</summary>
+    /// <summary>The scope of networks on one machine.</summary>
     public const string LocalScope = "local";
 
     public static string DriverOf(NetworkRecord network) => network.IsLocal ? LocalDriver : Driver;
@@ -41,7 +41,7 @@ public static class NetworkJson
         ["Labels"] = JsonText.Of(network.Spec.Labels.Items),
     };
 
-    /// <summary>What somebody wants of a network, in the fields of the network that there is then.</summary>
+    /// <summary>Formats a network spec with the fields of the resulting network.</summary>
     public static JsonObject Of(NetworkSpec spec)
     {
         JsonObject network = Of(new NetworkRecord { Id = default, Spec = spec, Vni = 0, Subnet = spec.Subnet, Ipv6Subnet = spec.Ipv6Subnet });
@@ -50,7 +50,7 @@ public static class NetworkJson
         return json;
     }
 
-    /// <summary>Those of a machine's containers that are on a network of it and run, by their ids.</summary>
+    /// <summary>Returns a machine's running containers on one of its local networks, keyed by id.</summary>
     public static JsonObject ContainersOn(NetworkRecord network, IEnumerable<Api.V1.LocalContainer> containers)
     {
         JsonObject json = [];
@@ -65,7 +65,7 @@ public static class NetworkJson
         return json;
     }
 
-    /// <summary>Those that people run on nodes, beside tasks, on a network of the cluster, by their ids.</summary>
+    /// <summary>Returns the nodes' standalone containers on a cluster network, keyed by id.</summary>
     public static JsonObject ContainersOn(NetworkRecord network, IEnumerable<Api.V1.Node> nodes)
     {
         JsonObject json = [];
@@ -83,11 +83,11 @@ public static class NetworkJson
         return json;
     }
 
-    /// <summary>Whether the service has something to do with the network.</summary>
+    /// <summary>Whether the service uses the network.</summary>
     public static bool HasOn(NetworkRecord network, ServiceRecord service) =>
         network.IsIngress ? !service.PublishedPorts.IsEmpty : service.Spec.Networks.Any(attachment => attachment.Id == network.Id);
 
-    /// <summary>A service with its own address there, and those of its tasks that have not ended.</summary>
+    /// <summary>Formats a service with its virtual IP on the network, and its tasks that have not terminated.</summary>
     public static JsonObject Of(NetworkRecord network, ServiceRecord service, IEnumerable<TaskRecord> tasks) => new()
     {
         ["VIP"] = AddressOn(network, service.Addresses),
@@ -103,11 +103,18 @@ public static class NetworkJson
             })]),
     };
 
-    /// <summary>An address as those who are on a network have it: with the length of the subnet's prefix.</summary>
+    /// <summary>Formats an endpoint's address with the subnet's prefix length.</summary>
     public static string AddressOn(NetworkRecord network, AttachedAddress address) =>
         string.Create(CultureInfo.InvariantCulture, $"{address.Address}/{network.Subnet.PrefixLength}");
 
-    /// <summary>That a task is on a network, as its row tells it.</summary>
+    /// <summary>The MAC address of a container's interface follows from its IPv4 address; empty without one.</summary>
+    public static string MacAddressOf(string address) =>
+        NetworkAddress.TryParse(address, out NetworkAddress parsed) && parsed.IsV4
+            ? "02:42:" + string.Join(':', parsed.ToIPAddress().GetAddressBytes()
+                .Select(static part => part.ToString("x2", CultureInfo.InvariantCulture)))
+            : "";
+
+    /// <summary>Formats a task's network attachment from its record.</summary>
     public static JsonObject Attachment(NetworkRecord network, AttachedAddress address) => new()
     {
         ["Network"] = new JsonObject
@@ -133,7 +140,9 @@ public static class NetworkJson
         ["Name"] = name,
         ["EndpointID"] = id,
         ["IPv4Address"] = AddressOn(network, address),
-        ["IPv6Address"] = Ipv6AddressOn(network, [address]),
+        ["IPv6Address"] = network.Ipv6Subnet.IsNone ? "" : string.Create(
+            CultureInfo.InvariantCulture, $"{Ipv6AddressOn(network, [address])}/{network.Ipv6Subnet.PrefixLength}"),
+        ["MacAddress"] = MacAddressOf(address.Address.ToString()),
     };
 
     private static JsonArray AddressesOf(NetworkRecord network)
@@ -144,7 +153,7 @@ public static class NetworkJson
         if (!network.Spec.AuxiliaryAddresses.IsEmpty)
             json["AuxiliaryAddresses"] = JsonText.Of(
                 network.Spec.AuxiliaryAddresses.Select(auxiliary => KeyValuePair.Create(auxiliary.Name, auxiliary.Address.ToString())));
-        // Not with brackets: they add each by a way that native code does not know.
+        // Avoid collection expressions, which add items through a method that native code does not support.
         return network.Ipv6Subnet.IsNone ? new JsonArray(json) : new JsonArray(json, new JsonObject { ["Subnet"] = network.Ipv6Subnet.ToString() });
     }
 
@@ -163,7 +172,7 @@ public static class NetworkJson
         return address.ToString();
     }
 
-    /// <summary>Empty where the network has none.</summary>
+    /// <summary>Returns an empty string if the network has no IPv6.</summary>
     private static string Ipv6AddressOn(NetworkRecord network, ValueList<AttachedAddress> addresses)
     {
         NetworkAddress address = addresses.FirstOrDefault(attached => attached.NetworkId == network.Id).Address;

@@ -45,6 +45,8 @@ public static class NodeJson
             },
         };
         GenericResourceJson.AddTo((JsonObject)json["Description"]!["Resources"]!, node.Description.Generic);
+        if (!node.Description.CsiDrivers.IsEmpty)
+            json["Description"]!["CSIInfo"] = new JsonArray([.. node.Description.CsiDrivers.Select(CsiVolumeJson.Of)]);
         if (node.Manager is { } manager)
         {
             json["ManagerStatus"] = new JsonObject

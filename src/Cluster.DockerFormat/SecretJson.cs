@@ -5,15 +5,15 @@ using Cluster.Model.States;
 namespace Cluster.DockerFormat;
 
 /// <summary>A secret, or a config with its content in base64, as <c>inspect</c> shows it, in the shape of Docker's API.</summary>
-public static class FileJson
+public static class SecretJson
 {
     /// <summary>The content's field, in the spec.</summary>
     public const string Data = "Data";
 
-    public static JsonObject Of(FileRecord file)
+    public static JsonObject Of(SecretRecord file)
     {
         JsonObject spec = WithoutContent(file);
-        if (file.Kind == FileKind.Config) spec[Data] = Convert.ToBase64String(file.Content.AsSpan());
+        if (file.Kind == SecretKind.Config) spec[Data] = Convert.ToBase64String(file.Content.AsSpan());
         return new JsonObject
         {
             ["ID"] = file.Id.ToString(),
@@ -25,11 +25,11 @@ public static class FileJson
         };
     }
 
-    /// <summary>Its spec, but for what is in it.</summary>
-    public static JsonObject WithoutContent(FileRecord file)
+    /// <summary>Returns the spec without its content.</summary>
+    public static JsonObject WithoutContent(SecretRecord file)
     {
         JsonObject spec = new() { ["Name"] = file.Name, ["Labels"] = JsonText.Of(file.Labels.Items) };
-        if (file.IsTemplate) spec["Templating"] = new JsonObject { ["Name"] = FileSpec.TemplateDriver };
+        if (file.IsTemplate) spec["Templating"] = new JsonObject { ["Name"] = SecretSpec.TemplateDriver };
         return spec;
     }
 }

@@ -1,5 +1,7 @@
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
+using Cluster.Model.Routes;
+using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
@@ -8,8 +10,8 @@ namespace Cluster.DockerFormat;
 /// <summary>A service as <c>inspect</c> shows it, in the shape of Docker's API.</summary>
 public static class ServiceJson
 {
-    /// <param name="service">What is shown.</param>
-    /// <param name="networks">Those that it is on, by id, so that its addresses are told with the length of their subnets' prefixes.</param>
+    /// <param name="service">The service to show.</param>
+    /// <param name="networks">Its networks by id, which supply the prefix lengths of its addresses.</param>
     public static JsonObject Of(ServiceRecord service, IReadOnlyDictionary<NetworkId, NetworkRecord>? networks = null)
     {
         JsonObject json = new()
@@ -51,6 +53,7 @@ public static class ServiceJson
             ["RollbackConfig"] = Of(spec.Rollback),
             ["EndpointSpec"] = EndpointSpec(spec),
         };
+        if (!spec.Routes.IsEmpty) json["Routes"] = JsonText.Of(spec.Routes.Select(RouteSyntax.Format));
         if (!spec.DependsOn.IsEmpty)
             json["DependsOn"] = new JsonObject(spec.DependsOn.Select(
                 dependency => KeyValuePair.Create(dependency.Service, (JsonNode?)PolicyNames.Of(dependency.Condition))));
@@ -73,6 +76,20 @@ public static class ServiceJson
                 ["TimeZone"] = schedule.TimeZone,
                 ["Overlap"] = PolicyNames.Of(schedule.Overlap),
                 ["Missed"] = PolicyNames.Of(schedule.Missed),
+            };
+        }
+
+        if (spec.Scaling is { } scaling)
+        {
+            details["Scaling"] = new JsonObject
+            {
+                ["Min"] = scaling.Min,
+                ["Max"] = scaling.Max,
+                ["Targets"] = ScalingSyntax.Format(scaling.Targets),
+                ["Schedule"] = JsonText.Of(scaling.Schedule.Select(ScalingSyntax.Format)),
+                ["TimeZone"] = scaling.TimeZone,
+                ["DownDelay"] = JsonText.Of(scaling.DownDelay),
+                ["IdleTime"] = JsonText.Of(scaling.IdleTime),
             };
         }
 
@@ -100,6 +117,9 @@ public static class ServiceJson
             ["Order"] = PolicyNames.Of(policy.Order),
         };
         if (policy.ProgressDeadline is { } deadline) json["ProgressDeadline"] = JsonText.Of(deadline);
+        if (policy.Strategy != UpdateStrategy.Rolling) json["Strategy"] = PolicyNames.Of(policy.Strategy);
+        if (!policy.Steps.IsEmpty) json["Steps"] = PolicyNames.OfSteps(policy.Steps);
+        if (policy.Pause is { } pause) json["Pause"] = JsonText.Of(pause);
         return json;
     }
 
@@ -108,6 +128,12 @@ public static class ServiceJson
         JsonObject json = new() { ["State"] = PolicyNames.Of(update.State), ["StartedAt"] = JsonText.Of(update.StartedAt) };
         if (!update.CompletedAt.IsNone) json["CompletedAt"] = JsonText.Of(update.CompletedAt);
         json["Message"] = update.Message;
+        if (update.Trial is not { } trial) return json;
+        json["Trial"] = new JsonObject
+        {
+            ["Strategy"] = PolicyNames.Of(trial.Strategy), ["Share"] = trial.Share, ["Target"] = trial.Target,
+        };
+        if (!trial.ReachedAt.IsNone) json["Trial"]!["ReachedAt"] = JsonText.Of(trial.ReachedAt);
         return json;
     }
 
@@ -131,7 +157,7 @@ public static class ServiceJson
         ["Ports"] = new JsonArray([.. spec.Ports.Select(Of)]),
     };
 
-    /// <summary>What the cluster gave it: ports with their numbers, and its own addresses.</summary>
+    /// <summary>Formats the service's allocations: its published ports and its virtual IPs.</summary>
     private static JsonObject Endpoint(ServiceRecord service, IReadOnlyDictionary<NetworkId, NetworkRecord>? networks) => new()
     {
         ["Spec"] = EndpointSpec(service.Spec),
@@ -146,7 +172,9 @@ public static class ServiceJson
             })]),
     };
 
-    /// <summary>As they were given where the managers have chosen numbers, else as they were asked for.</summary>
+    /// <summary>
+    /// Returns the allocated ports where the managers have assigned numbers, and otherwise the requested ones.
+    /// </summary>
     public static IEnumerable<PortSpec> PortsOf(ServiceRecord service) =>
         service.PublishedPorts.IsEmpty
             ? service.Spec.Ports
@@ -163,6 +191,7 @@ public static class ServiceJson
         };
         if (port.KeepsClients) json["Affinity"] = PortSyntax.ClientAffinity;
         if (port.IsLocalOnly) json["Policy"] = PortSyntax.LocalPolicy;
+        if (port.IsLoopbackOnly) json["HostIp"] = PortSyntax.Loopback;
         return json;
     }
 }

@@ -7,7 +7,9 @@ public static class TaskJson
 {
     public static JsonObject Of(TaskRecord task, TaskTemplate? template)
     {
-        JsonObject container = new() { ["PID"] = task.Status.Pid };
+        // On its node, a task is the container with the same id.
+        string containerId = task.NodeId.IsNone ? "" : task.Id.ToString();
+        JsonObject container = new() { ["ContainerID"] = containerId, ["PID"] = task.Status.Pid };
         if (task.Status.ExitCode is { } code) container["ExitCode"] = code;
         JsonObject json = new()
         {
@@ -27,7 +29,7 @@ public static class TaskJson
                 ["ContainerStatus"] = container,
                 ["PortStatus"] = new JsonObject { ["Ports"] = new JsonArray([.. task.HostPorts.Select(Port)]) },
             },
-            ["DesiredState"] = task.DesiredState.ToString().ToLowerInvariant(),
+            ["DesiredState"] = task.ShownDesiredState.ToString().ToLowerInvariant(),
         };
         if (!task.Status.DrainingSince.IsNone) json["DrainingSince"] = JsonText.Of(task.Status.DrainingSince);
         if (task.SlotNode.IsNone) json["Slot"] = task.Slot;

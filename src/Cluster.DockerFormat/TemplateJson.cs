@@ -4,7 +4,7 @@ using Cluster.Model.States;
 
 namespace Cluster.DockerFormat;
 
-/// <summary>What a task is made from, in the shape of Docker's TaskSpec; what is not set is left out.</summary>
+/// <summary>A task template in the shape of Docker's TaskSpec. Unset fields are omitted.</summary>
 public static class TemplateJson
 {
     public static JsonObject Of(
@@ -59,16 +59,19 @@ public static class TemplateJson
         if (!container.Ulimits.IsEmpty) json["Ulimits"] = UlimitsOf(container);
         if (container.OomScoreAdj != 0) json["OomScoreAdj"] = container.OomScoreAdj;
         if (container.Privileges != new Privileges()) json["Privileges"] = PrivilegesOf(container.Privileges);
-        Files(json, container.Files, FileKind.Secret);
-        Files(json, container.Files, FileKind.Config);
+        Secrets(json, container.Secrets, SecretKind.Secret);
+        Secrets(json, container.Secrets, SecretKind.Config);
         if (container.HealthCheck is { } check) json["Healthcheck"] = HealthCheckOf(check);
+        foreach (AddedField added in container.AddedFields()) json[added.Name] = added.Value;
         return json;
     }
 
     internal static JsonArray UlimitsOf(ContainerSpec container) =>
         [.. container.Ulimits.Select(static u => (JsonNode?)new JsonObject { ["Name"] = u.Name, ["Soft"] = u.Soft, ["Hard"] = u.Hard })];
 
-    /// <summary>By id as Docker; a network that the managers have not looked up yet by its name.</summary>
+    /// <summary>
+    /// Refers to the network by id, as Docker does, or by name if the managers have not resolved it yet.
+    /// </summary>
     private static JsonNode NetworkOf(NetworkAttachment network)
     {
         JsonObject json = new() { ["Target"] = network.Id.IsNone ? network.Name : network.Id.ToString() };
@@ -76,11 +79,11 @@ public static class TemplateJson
         return json;
     }
 
-    /// <summary>As in /etc/hosts: the address first.</summary>
+    /// <summary>Formats a host as in /etc/hosts, with the address first.</summary>
     private static string HostsLine(string host) =>
         host.IndexOf(':', StringComparison.Ordinal) is > 0 and var colon ? $"{host[(colon + 1)..]} {host[..colon]}" : host;
 
-    private static void Files(JsonObject json, ValueList<FileReference> files, FileKind kind)
+    private static void Secrets(JsonObject json, ValueList<SecretReference> files, SecretKind kind)
     {
         JsonArray list = new([.. files.Where(file => file.Kind == kind).Select(file => new JsonObject
         {
@@ -141,8 +144,11 @@ public static class TemplateJson
         if (BindOptions(mount) is { Count: > 0 } bind) json["BindOptions"] = bind;
         if (mount.Type == MountType.Volume && VolumeOptions(mount) is { Count: > 0 } options) json["VolumeOptions"] = options;
         if (mount.Type == MountType.Image && mount.Subpath.Length > 0) json["ImageOptions"] = new JsonObject { ["Subpath"] = mount.Subpath };
-        if (mount.TmpfsSizeBytes > 0 || mount.TmpfsMode is not null)
+        if (mount.TmpfsSizeBytes > 0 || mount.TmpfsMode is not null || !mount.TmpfsOptions.IsEmpty)
             json["TmpfsOptions"] = new JsonObject { ["SizeBytes"] = mount.TmpfsSizeBytes, ["Mode"] = mount.TmpfsMode ?? 0x3FF };
+        if (!mount.TmpfsOptions.IsEmpty)
+            json["TmpfsOptions"]!["Options"] = new JsonArray([.. mount.TmpfsOptions.Select(
+                static option => new JsonArray([.. option.Split('=').Select(static part => (JsonNode)part)]))]);
         return json;
     }
 

@@ -1,3 +1,5 @@
-// The vocabulary, in which nearly every file here is written.
+// Namespaces that nearly every file of this project uses.
 global using Cluster.Model;
 global using Cluster.Model.Ids;
+global using RaftMembership = Cluster.Raft.Members.Membership;
+global using V1 = Cluster.Api.V1;

@@ -1,16 +1,19 @@
+using System.Net;
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
-using Cluster.Manager.Hosting;
+using Cluster.Control.Api;
 using Cluster.Model.Objects;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Storage;
+using Cluster.Rpc;
+using Cluster.Store.Sequencing;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Manager;
 
-/// <summary>The start: of a new cluster, of a member that was there before, of one that joins.</summary>
+/// <summary>Starts the manager role: for a new cluster, for an existing member, or for a joining one.</summary>
 public sealed partial class ManagerRole
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
@@ -18,12 +21,18 @@ public sealed partial class ManagerRole
     private static readonly TimeSpan JoinPoll = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// Returns when the port is open and: a new cluster is committed; a new manager votes in its cluster; the only manager leads. One of
-    /// several that is started again returns at once, and answers when a majority of them sees each other.
+    /// Returns once the port is open and, depending on the case, a new cluster is committed, a new manager is a voter,
+    /// or a sole manager leads. A restarted manager that is one of several returns at once, and serves requests when a
+    /// quorum is connected.
     /// </summary>
-    public static async Task<ManagerRole> StartAsync(ManagerRoleOptions options, CancellationToken ct)
+    public static Task<ManagerRole> StartAsync(ManagerRoleOptions options, CancellationToken ct) =>
+        StartAsync(options, new SequencerOptions(), ct);
+
+    /// <summary>Starts a manager with other limits for changes that are under way.</summary>
+    public static async Task<ManagerRole> StartAsync(
+        ManagerRoleOptions options, SequencerOptions limits, CancellationToken ct)
     {
-        ManagerRole role = Create(options);
+        ManagerRole role = Create(options, await RpcAddress.Parse(options.ListenAddress).ResolveAsync(ct), limits);
         try
         {
             await role.StartAsync(ct);
@@ -36,11 +45,12 @@ public sealed partial class ManagerRole
         }
     }
 
-    private static ManagerRole Create(ManagerRoleOptions options)
+    private static ManagerRole Create(ManagerRoleOptions options, IPEndPoint listen, SequencerOptions limits)
     {
         if (options.IsStartedAgain && !FileRaftStorage.Exists(options.LogDirectory)) throw new InvalidOperationException(
-            $"there is no log in {options.LogDirectory}, but this manager was a member before: restore it from a backup, "
-                + "or leave with --force and join again");
+            $"there is no log in {options.LogDirectory}, where this manager had one: is a disk not mounted? Put it back, and the manager starts "
+                + "automatically. If it is lost permanently, another manager can remove this node, and a "
+                + "cluster without another manager needs a backup");
         FileRaftStorage storage = FileRaftStorage.Open(
             options.LogDirectory,
             new StorageIdentity(options.ClusterId.Value, options.Incarnation, new MemberId(options.RaftMemberId)),
@@ -48,7 +58,7 @@ public sealed partial class ManagerRole
             new FileRaftStorageOptions());
         try
         {
-            return new ManagerRole(options, storage);
+            return new ManagerRole(options, listen, limits, storage);
         }
         catch
         {
@@ -62,14 +72,14 @@ public sealed partial class ManagerRole
         _running = RunAsync(_stopping.Token);
         if (IsAlone)
         {
-            // Nobody else can lead, so there is no election to wait for.
+            // No other member can lead, so there is no election to wait for.
             await _raft.PostAsync(core => core.Campaign(), ct);
             await UntilLeadingAsync(ct);
-            if (_options.Foundation is { } foundation) await FoundAsync(foundation.Cluster, foundation.Node, ct);
+            if (_options.Bootstrap is { } foundation) await BootstrapAsync(foundation.Cluster, foundation.Node, ct);
         }
 
         await Server.StartAsync(ct);
-        LogListening(_logger, _options.ListenAddress.ToString());
+        LogListening(_logger, _options.ListenAddress);
         if (!_options.JoinThrough.IsEmpty) await JoinAsync(ct);
     }
 
@@ -81,20 +91,22 @@ public sealed partial class ManagerRole
 
     private bool IsAlone => _raft.Membership.Voters is [var only] && only == _raft.Self;
 
-    /// <summary>Until this manager has the cluster's state and counts for its quorum. As long as it gets on, that may take any time.</summary>
+    /// <summary>
+    /// Waits until this manager has the cluster's state and is a voter. There is no time limit while it makes progress.
+    /// </summary>
     private async Task JoinAsync(CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(JoinTimeout, _options.TimeProvider);
-        using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(ct, patience.Token);
+        using CancellationTokenSource timeout = new(JoinTimeout, _options.TimeProvider);
+        using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
             _options.JoinBegins();
-            await _announcer.JoinAsync(_options.JoinThrough, giveUp.Token);
+            await _registration.JoinAsync(_options.JoinThrough, giveUp.Token);
             ulong reached = 0;
             while (!_raft.CommittedMembership.IsVoter(_raft.Self) || _control.Committed.Current.GetNode(_options.NodeId) is null)
             {
                 if (_running.IsCompleted) await _running;
-                if (_snapshotReceiver.Received is var received && received != reached) patience.CancelAfter(JoinTimeout);
+                if (_snapshotReceiver.Received is var received && received != reached) timeout.CancelAfter(JoinTimeout);
                 reached = received;
                 await Task.Delay(JoinPoll, _options.TimeProvider, giveUp.Token);
             }
@@ -107,7 +119,7 @@ public sealed partial class ManagerRole
         }
     }
 
-    private async Task FoundAsync(ClusterRecord cluster, NodeRecord node, CancellationToken ct)
+    private async Task BootstrapAsync(ClusterRecord cluster, NodeRecord node, CancellationToken ct)
     {
         ClusterInit init = new()
         {
@@ -123,20 +135,8 @@ public sealed partial class ManagerRole
             Description = node.Description,
             Manager = node.Manager!,
         };
-        while (true)
-        {
-            try
-            {
-                Result<ClusterRecord> result = await _control.SubmitAsync("init", tx => ClusterCommands.Init(tx, init), ct);
-                Invariant.Check(result.IsOk, $"a new cluster's first change was refused: {result.Refusal?.Message}");
-                return;
-            }
-            catch (LeadershipLostException)
-            {
-                // A leader whose disk stands still resigns, and is elected again when it goes on. The change may be made twice.
-                await UntilLeadingAsync(ct);
-            }
-        }
+        Result<ClusterRecord> result = await _control.SubmitAsync("init", tx => ClusterCommands.Init(tx, init), ct);
+        Invariant.Check(result.IsOk, $"a new cluster's first change was refused: {result.Error?.Message}");
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Manager listening on {Address}")]

@@ -1,55 +1,55 @@
+using System.Net;
 using System.Security.Cryptography;
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
-using Cluster.Control.Dispatch;
-using Cluster.Control.Turns;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Exec;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Images;
-using Cluster.Manager.Leading;
-using Cluster.Manager.LogRelaying;
-using Cluster.Manager.Members;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.EventLoop;
+using Cluster.Manager.Api;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.Csi;
+using Cluster.Manager.Dispatcher;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Membership;
 using Cluster.Manager.Metrics;
-using Cluster.Manager.Peers;
-using Cluster.Manager.Security;
-using Cluster.Manager.Services;
-using Cluster.Manager.Sessions;
-using Cluster.Manager.Supervision;
+using Cluster.Manager.NodeRelay;
+using Cluster.Manager.Raft;
+using Cluster.Manager.Routes;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Storage;
 using Cluster.Rpc.Server;
-using Cluster.Manager.Usage;
 using Cluster.Store;
+using Cluster.Store.Sequencing;
 using Cluster.Store.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Manager;
 
-/// <summary>Who is told of what: the parts of a manager, put together.</summary>
+/// <summary>Creates the parts of a manager and connects their events.</summary>
 public sealed partial class ManagerRole
 {
-    private ManagerRole(ManagerRoleOptions options, FileRaftStorage storage)
+    private ManagerRole(ManagerRoleOptions options, IPEndPoint listen, SequencerOptions limits, FileRaftStorage storage)
     {
         (_options, _storage) = (options, storage);
         _logger = options.Loggers.CreateLogger<ManagerRole>();
         MemberId self = new(options.RaftMemberId);
         RecoveredLog recovered = _storage.Recovered;
 
-        // A log in which nothing was written yet is that of a member that was stopped while it joined: it has promised nothing.
+        // An empty log belongs to a member that was stopped while joining, and so has promised nothing.
         _isStillJoining = recovered.IsEmpty && options.IsStartedAgain;
-        if (recovered.IsEmpty && options.Foundation is not null) recovered = RaftBootstrap.Initialize(_storage, Membership.OfVoters(self));
+        if (recovered.IsEmpty && options.Bootstrap is not null) recovered = RaftBootstrap.Initialize(_storage, RaftMembership.OfVoters(self));
 
         SystemIds ids = new();
         Random random = new(RandomNumberGenerator.GetInt32(int.MaxValue));
         AgentSessions sessions = new(ids, random);
         AssignmentMessages assignments = new();
-        _control = new ControlThread(
-            LoadState(recovered), recovered.Snapshot?.Index ?? 0, options.Sequencer, ids, random, options.TimeProvider,
-            options.Loggers.CreateLogger<ControlThread>());
+        _control = new ManagerEventLoop(
+            LoadState(recovered), recovered.Snapshot?.Index ?? 0, limits, ids, random, options.TimeProvider,
+            options.Loggers.CreateLogger<ManagerEventLoop>());
         Authorizer authorizer = new(
             options.Trust, options.NodeId, () => _control.Committed.Current, () => _control.IsCurrent, () => _control.IsLeading);
-        _standing = new StandingKeeper(_control, options.Trust, options.TimeProvider);
+        _trust = new TrustRefresher(_control, options.Trust, options.TimeProvider);
         _external = new ExternalSigner(options.ServerCertificate, options.TimeProvider);
         CertificateSigner signer = new(_external, options.TimeProvider);
         _addressed = new AddressedCertificate(
@@ -59,33 +59,43 @@ public sealed partial class ManagerRole
         PeerOptions peerOptions = PeerOptionsOf(options, self, new Random(random.Next()));
         PeerBook peers = new(new PeerBookFile(options.LogDirectory, peerOptions, options.Loggers.CreateLogger<PeerBookFile>()));
         _peers = new PeerTransport(peerOptions, peers, _storage, options.Loggers);
-        _raft = new RaftHost(self, _storage, recovered, new Random(random.Next()), _peers, options.TimeProvider, _control.RaftProgressed);
+        _raft = new RaftHost(
+            self, _storage, recovered, new Random(random.Next()), _peers, options.TimeProvider, _control.RaftProgressed,
+            options.ElectionTimeout is { } timeout ? RaftHost.OptionsFor(timeout) : null);
         _peers.Attach(_raft);
         PeerAdmission admission = new(peerOptions, peers, _raft, authorizer);
         _snapshotReceiver = new SnapshotReceiver(admission, _storage, _raft, options.Loggers.CreateLogger<SnapshotReceiver>());
         _channels = new ManagerChannels(address => PeerChannels.Open(peerOptions, address));
-        LeaderCalls leader = new(_control.Leadership, peers.AddressOf, _channels, options.TimeProvider);
-        _announcer = new Announcer(options, peerOptions, _control, leader, options.Loggers.CreateLogger<Announcer>());
-        _quorum = new QuorumKeeper(_raft, _control, options.TimeProvider, options.Loggers.CreateLogger<QuorumKeeper>());
+        LeaderClient leader = new(_control.Leadership, peers.AddressOf, _channels, options.TimeProvider);
+        _registration = new ManagerRegistration(options, peerOptions, _control, leader, options.Loggers.CreateLogger<ManagerRegistration>());
+        _membership = new MembershipReconciler(_raft, _control, options.TimeProvider, options.Loggers.CreateLogger<MembershipReconciler>());
         _reports = new NodeReports(_control, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());
         NodeReportsClient leaderReports = new(leader, _reports, options.NodeId);
-        _sessions = new SessionReporter(_control, sessions, leaderReports, options.TimeProvider, options.Loggers.CreateLogger<SessionReporter>());
+        _load = new LoadRelay(sessions, leaderReports, options.TimeProvider);
+        _sessions = new SessionReporter(
+            _control, _raft, sessions, leaderReports, options.TimeProvider, options.Loggers.CreateLogger<SessionReporter>());
         _snapshots = new SnapshotSaver(_raft, recovered.Snapshot?.Index ?? 0, options.Loggers.CreateLogger<SnapshotSaver>());
         FailedTasks failed = new();
         _metrics = new ManagerMetrics(
-            _raft, _control, sessions, assignments, new KernelMeter(_control.Core, options.TimeProvider), failed, options);
-        Subscribe(_control.Core, peers, sessions, new LockTeller(options.LockChanged), failed);
+            _raft, _control, sessions, assignments, new ControlLoopMeter(_control.Core, options.TimeProvider), failed,
+            options.LogDirectory, limits.MaxRequests);
+        Subscribe(_control.Core, peers, sessions, new AutolockNotifier(options.LockChanged), failed);
 
         LogBroker broker = new(_control, sessions, ids);
         ControlService control = new(
             _control, _raft, authorizer, signer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider),
-            options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, options.TimeProvider);
+            options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids,
+                options.TimeProvider) { Reports = _reports };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
         LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider);
         ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
         NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, options.Loggers.CreateLogger<ExecService>());
+        NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
+        _sites = new SiteCertifier(_control, proxies, options.DnsHook, ids, options.TimeProvider,
+            options.Loggers.CreateLogger<SiteCertifier>());
+        _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         WatchService watch = new(_control, options.TimeProvider);
         HealthService health = new(_control);
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
@@ -95,29 +105,38 @@ public sealed partial class ManagerRole
         {
             Endpoints =
             [
-                RpcEndpoint.Tcp(options.ListenAddress, new RpcServerTls
+                RpcEndpoint.Tcp(listen, new RpcServerTls
                 {
                     Certificate = options.ServerCertificate,
                     ClientCertificate = RpcClientCertificateMode.Optional,
 
-                    // Judged by the authoriser with each call, which can say why.
+                    // The authorizer validates the certificate on each call, where it can return a reason.
                     ValidateClient = static (_, _, _, _) => true,
                 }),
             ],
             Services =
             [
-                Api.V1.Control.BindService(control),
+                V1.Control.BindService(control),
                 Logs.BindService(logs),
-                Api.V1.Exec.BindService(exec),
+                V1.Exec.BindService(exec),
                 Watch.BindService(watch),
+                RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),
+                CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
                 Grpc.Health.V1.Health.BindService(health),
                 Managers.BindService(managers),
-                CertificateAuthority.BindService(authority),
-                Dispatcher.BindService(new DispatcherService(_control, sessions, leaderReports, assignments, authorizer, options.TimeProvider)),
+                V1.CertificateAuthority.BindService(authority),
+                V1.Dispatcher.BindService(new DispatcherService(
+                    _control, sessions, leaderReports, assignments, authorizer, _load, options.TimeProvider)),
                 LogRelay.BindService(new LogRelayService(broker, authorizer)),
                 ExecRelay.BindService(new ExecRelayService(execBroker, authorizer)),
                 ImageRelay.BindService(new ImageRelayService(nodeExec, _control.Committed, authorizer)),
-                Api.V1.Usage.BindService(new UsageService(nodeExec, _control.Committed, options.TimeProvider)),
+                VolumeRelay.BindService(new VolumeRelayService(nodeExec, _control.Committed, authorizer)),
+                VolumeData.BindService(new VolumeDataService(
+                    nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider,
+                    options.Loggers.CreateLogger<VolumeDataService>())),
+                V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
+                V1.Insight.BindService(
+                    new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
                 RaftPeers.BindService(new PeerService(_snapshotReceiver)),
             ],
             Protocols = [new PeerStreamService(admission, _raft, options.TimeProvider).Protocol],
@@ -126,29 +145,30 @@ public sealed partial class ManagerRole
             IdentityOf = authorizer.AccountOf,
             MaxBodyBytesOf = method => MethodRule.Of(method).MaxBodyBytes,
             MaxMessageBytesOf = method => MethodRule.Of(method).MaxMessageBytes,
-            Unary = new LeaderHandover(leader, authorizer),
+            Unary = new LeaderForwarding(leader, authorizer),
             OnUnhandled = (method, error) => LogUnhandled(_logger, method, error),
             StopGrace = TimeSpan.FromSeconds(1),
         });
     }
 
     /// <summary>
-    /// Who hears of what is committed, on the control thread. First what calls are judged by, roots and members; then the agents, who may
-    /// call at once when they hear of it.
+    /// Subscribes the parts to commits, on the event loop. Roots and members, which authorization uses, are updated
+    /// first. Agents come afterwards, because they may call as soon as they are notified.
     /// </summary>
-    private void Subscribe(ControlCore core, PeerBook peers, AgentSessions sessions, LockTeller lockTeller, FailedTasks failed)
+    private void Subscribe(EventLoopCore core, PeerBook peers, AgentSessions sessions, AutolockNotifier lockTeller, FailedTasks failed)
     {
         core.LeadershipChanged += leads =>
         {
-            _standing.Changed(_control.Committed.Current);
+            _trust.Changed(_control.Committed.Current);
             _reports.LeadershipChanged(leads);
         };
         core.BatchCommitted += (state, changes) =>
         {
-            _standing.Committed(state, changes);
+            _trust.Committed(state, changes);
             peers.Follow(changes);
             _reports.Committed(changes);
             sessions.Committed(state, changes);
+            _load.Committed(state, changes);
             lockTeller.Follow(state, changes);
             failed.Committed(changes);
         };
@@ -163,9 +183,10 @@ public sealed partial class ManagerRole
 
         void FollowAll(StoreSnapshot state)
         {
-            _standing.Changed(state);
+            _trust.Changed(state);
             peers.Follow(state);
             sessions.Restored(state);
+            _load.Follow(state);
             lockTeller.Follow(state);
         }
     }
@@ -186,6 +207,6 @@ public sealed partial class ManagerRole
     {
         if (recovered.Snapshot is not { } snapshot) return StoreSnapshot.Empty;
         using Stream content = _storage.OpenSnapshot(snapshot);
-        return SnapshotReader.Read(content, CancellationToken.None);
+        return StateReader.Read(content, CancellationToken.None);
     }
 }

@@ -1,14 +1,16 @@
 using System.Collections.Immutable;
 using System.Net.Security;
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Members;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.Csi;
+using Cluster.Manager.Dispatcher;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Membership;
 using Cluster.Manager.Metrics;
-using Cluster.Manager.Peers;
-using Cluster.Manager.Security;
-using Cluster.Manager.Sessions;
-using Cluster.Manager.Supervision;
+using Cluster.Manager.Raft;
+using Cluster.Manager.Routes;
 using Cluster.Metrics;
 using Cluster.Raft;
 using Cluster.Raft.Members;
@@ -20,7 +22,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.Manager;
 
 /// <summary>
-/// The manager role of a node: log, Raft, control thread, sessions and the services on port 2377. Started and stopped once.
+/// The manager role of a node: log, Raft, event loop, sessions and the services on port 2377. An instance is started
+/// and stopped once.
 /// </summary>
 public sealed partial class ManagerRole : IAsyncDisposable
 {
@@ -32,59 +35,70 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly FileRaftStorage _storage;
     private readonly RaftHost _raft;
-    private readonly ControlThread _control;
+    private readonly ManagerEventLoop _control;
     private readonly ManagerChannels _channels;
-    private readonly Announcer _announcer;
-    private readonly QuorumKeeper _quorum;
+    private readonly ManagerRegistration _registration;
+    private readonly MembershipReconciler _membership;
+    private readonly CsiCallRunner _csi;
     private readonly NodeReports _reports;
     private readonly SessionReporter _sessions;
+    private readonly LoadRelay _load;
     private readonly SnapshotSaver _snapshots;
     private readonly PeerTransport _peers;
     private readonly SnapshotReceiver _snapshotReceiver;
-    private readonly StandingKeeper _standing;
+    private readonly TrustRefresher _trust;
     private readonly ExternalSigner _external;
     private readonly AddressedCertificate _addressed;
     private readonly OwnCertificate _own;
+    private readonly SiteCertifier _sites;
     private readonly ManagerMetrics _metrics;
     private readonly bool _isStillJoining;
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Completes when the role has ended, with the error when it failed.</summary>
+    /// <summary>Completes when the role has ended, and faults if it failed.</summary>
     public Task Completion => _running;
 
-    /// <summary>On port 2377. The daemon's local socket hands on to it what root on this machine calls.</summary>
+    /// <summary>
+    /// The server on port 2377. The daemon's local socket forwards the calls of this machine's root user to it.
+    /// </summary>
     public RpcServer Server { get; }
 
-    /// <summary>Seals what is written of log and snapshots from now on under another key, which the caller has stored. Any thread.</summary>
+    /// <summary>
+    /// Encrypts future log and snapshot writes with another key, which the caller has already stored. Safe on any
+    /// thread.
+    /// </summary>
     public void UseDataKey(ImmutableArray<byte> dataKey) => _storage.UseDataKey(dataKey.AsSpan());
 
-    /// <summary>Whether a file of log or snapshots is sealed under this key. Any thread.</summary>
+    /// <summary>Whether any log or snapshot file is encrypted with this key. Safe on any thread.</summary>
     public bool NeedsDataKey(ImmutableArray<byte> dataKey) => _storage.NeedsDataKey(dataKey.AsSpan());
 
-    /// <summary>Writes a snapshot of all that is committed here, and lets go of the log before it.</summary>
+    /// <summary>Writes a snapshot of the committed state and discards the log before it.</summary>
     public async Task SaveSnapshotAsync(CancellationToken ct) =>
         await _snapshots.SaveNowAsync(await _control.AskAsync(() => _control.Core.State, ct), ct);
 
-    /// <summary>Writes what this manager measures, of itself and of the cluster. Any thread.</summary>
+    /// <summary>Writes this manager's metrics about itself and the cluster. Safe on any thread.</summary>
     public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => _metrics.WriteAsync(text, ct);
 
     /// <summary>
-    /// A certificate of this manager for servers beside its own port, whose clients compare names and addresses: with these, and with those that the
-    /// cluster knows of this node. Any thread.
+    /// Returns a certificate for this manager's other servers, whose clients check names and addresses. It contains the
+    /// given addresses and those that the cluster knows for this node. Safe on any thread.
     /// </summary>
     public Task<Result<SslStreamCertificateContext>> CertifyAsync(IReadOnlyCollection<string> addresses, CancellationToken ct) =>
         _addressed.GetAsync(addresses, ct);
 
     /// <summary>
-    /// A short certificate for this manager's own key, of what it holds itself, for when its own has ended: with it, it can ask for a usual one. The
-    /// certificate first, then what leads to roots of before; DER. Any thread.
+    /// Issues a short-lived certificate for this manager's key from its local state, so that it can request a regular
+    /// one after its own has expired. Returns the certificate followed by the chain to former roots, in DER. Safe on
+    /// any thread.
     /// </summary>
     public Task<Result<ImmutableArray<ImmutableArray<byte>>>> CertifyItselfAsync(CancellationToken ct) => _own.IssueAsync(ct);
 
-    /// <summary>The cluster's nodes, for who wants to ask each for its metrics. Any thread.</summary>
+    /// <summary>Lists the cluster's nodes as targets for metrics scraping. Safe on any thread.</summary>
     public IReadOnlyList<ScrapedNode> ListNodes() => ScrapedNode.List(_control.Committed.Current);
 
-    /// <summary>A leader hands leadership to another member first, so that nobody waits for an election.</summary>
+    /// <summary>
+    /// Stops the role. A leader first transfers leadership, so that the cluster need not wait for an election.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await HandOverAsync();
@@ -96,7 +110,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // It was told to stop.
+            // The role was asked to stop.
         }
         catch (Exception e)
         {
@@ -108,7 +122,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
         await _snapshots.DisposeAsync();
         _snapshotReceiver.Dispose();
         await _control.DisposeAsync();
-        _standing.Stop();
+        _trust.Stop();
         _addressed.Dispose();
         _external.Dispose();
         _storage.Dispose();
@@ -118,18 +132,18 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private async Task HandOverAsync()
     {
         if (!_control.IsLeading || _running.IsCompleted) return;
-        using CancellationTokenSource patience = new(HandOverTimeout, _options.TimeProvider);
+        using CancellationTokenSource timeout = new(HandOverTimeout, _options.TimeProvider);
         try
         {
-            RaftStatus status = await _raft.DescribeAsync(patience.Token);
+            RaftStatus status = await _raft.DescribeAsync(timeout.Token);
             MemberId successor = status.Members.Where(member => member.IsActive && status.Membership.IsVoter(member.Id))
                 .OrderByDescending(member => member.Match).Select(member => member.Id).FirstOrDefault();
-            if (successor.IsNone || !await _raft.AskAsync(core => core.TransferLeadership(successor), patience.Token)) return;
-            await _control.Leadership.WhenAsync(leadership => leadership.Leader != _raft.Self, patience.Token);
+            if (successor.IsNone || !await _raft.AskAsync(core => core.TransferLeadership(successor), timeout.Token)) return;
+            await _control.Leadership.WhenAsync(leadership => leadership.Leader != _raft.Self, timeout.Token);
         }
         catch (Exception e) when (e is OperationCanceledException or InvalidOperationException)
         {
-            // The others elect one.
+            // The other managers will elect a leader.
         }
     }
 
@@ -141,11 +155,15 @@ public sealed partial class ManagerRole : IAsyncDisposable
         [
             Task.Run(() => _control.RunAsync(_raft, together.Token), CancellationToken.None),
             _raft.RunAsync(together.Token),
-            Task.Run(() => _quorum.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _sessions.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _load.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => AnnounceUntilEndAsync(together.Token), CancellationToken.None),
-            Task.Run(() => _standing.RunAsync(Server.JudgeAgain, together.Token), CancellationToken.None),
+            Task.Run(() => _trust.RunAsync(Server.Reauthorize, together.Token), CancellationToken.None),
+            Task.Run(() => _sites.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => CatchUpAsync(together.Token), CancellationToken.None),
+            Task.Run(() => TellOfRoomAsync(together.Token), CancellationToken.None),
         ];
         Task first = await Task.WhenAny(parts);
         await together.CancelAsync();
@@ -156,12 +174,14 @@ public sealed partial class ManagerRole : IAsyncDisposable
 
     private async Task AnnounceUntilEndAsync(CancellationToken ct)
     {
-        if (_isStillJoining) await _announcer.JoinAgainAsync(_options.Managers, ct);
-        await _announcer.RefreshAsync(ct);
+        if (_isStillJoining) await _registration.JoinAgainAsync(_options.Managers, ct);
+        await _registration.RefreshAsync(ct);
         await Task.Delay(Timeout.InfiniteTimeSpan, _options.TimeProvider, ct);
     }
 
-    /// <summary>Asks a leader once for all that was committed, so that this manager knows what it does not know.</summary>
+    /// <summary>
+    /// Catches up with a leader once, so that this manager can tell a missing record from one that has not arrived yet.
+    /// </summary>
     private async Task CatchUpAsync(CancellationToken ct)
     {
         while (!_control.IsCurrent)
@@ -172,11 +192,22 @@ public sealed partial class ManagerRole : IAsyncDisposable
             }
             catch (NoLeaderException)
             {
-                // There will be one.
+                // Retry until there is a leader.
             }
         }
 
         await Task.Delay(Timeout.InfiniteTimeSpan, _options.TimeProvider, ct);
+    }
+
+    private async Task TellOfRoomAsync(CancellationToken ct)
+    {
+        while (true)
+        {
+            await _raft.Room.WhenAsync(static room => room.Obstacle is not null, ct);
+            LogNoRoom(_logger, _raft.Room.Current.Obstacle);
+            await _raft.Room.WhenAsync(static room => room.Obstacle is null, ct);
+            LogRoomAgain(_logger);
+        }
     }
 
     private void TickSessions()
@@ -187,6 +218,12 @@ public sealed partial class ManagerRole : IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Method} failed unexpectedly")]
     private static partial void LogUnhandled(ILogger logger, string method, Exception error);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The disk is full: this manager stores no changes until there is room: {Reason}")]
+    private static partial void LogNoRoom(ILogger logger, string? reason);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The disk has room again: this manager stores changes again")]
+    private static partial void LogRoomAgain(ILogger logger);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The manager role failed")]
     private static partial void LogFailed(ILogger logger, Exception error);

@@ -4,9 +4,10 @@ using System.Text;
 namespace Cluster.Metrics;
 
 /// <summary>
-/// Metrics in Prometheus' text format (https://prometheus.io/docs/instrumenting/exposition_formats/, version 0.0.4): whoever has something to tell
-/// writes it when it is asked for. What Prometheus would refuse, or complain of, is a bug here: names and labels are checked, and all samples of a
-/// metric are written at once. One thread.
+/// Writes metrics in the Prometheus text format (https://prometheus.io/docs/instrumenting/exposition_formats/, version
+/// 0.0.4). Each component writes its metrics when they are scraped. Output that Prometheus would reject or warn about
+/// is a bug here, so names and labels are checked, and all samples of a metric are written at once. It is used on one
+/// thread.
 /// </summary>
 public sealed class MetricsText
 {
@@ -17,10 +18,10 @@ public sealed class MetricsText
     private readonly StringBuilder _text = new();
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
 
-    /// <summary>What goes up and down.</summary>
-    /// <param name="name">Stable, and with its unit at the end: <c>_seconds</c>, <c>_bytes</c>.</param>
-    /// <param name="help">A sentence for people.</param>
-    /// <param name="value">The only one.</param>
+    /// <summary>Writes a gauge, a value that can go up and down.</summary>
+    /// <param name="name">A stable name that ends with its unit: <c>_seconds</c>, <c>_bytes</c>.</param>
+    /// <param name="help">A one-sentence description for users.</param>
+    /// <param name="value">The value of the only sample.</param>
     public void Gauge(string name, string help, double value) => Gauge(name, help, [new Sample(value)]);
 
     /// <inheritdoc cref="Gauge(string, string, double)"/>
@@ -30,7 +31,9 @@ public sealed class MetricsText
         Write(name, "gauge", help, samples);
     }
 
-    /// <summary>What only grows, until it begins again at 0. Its name ends with <c>_total</c>.</summary>
+    /// <summary>
+    /// Writes a counter, a value that only grows until it is reset to 0. Its name ends with <c>_total</c>.
+    /// </summary>
     public void Counter(string name, string help, double value) => Counter(name, help, [new Sample(value)]);
 
     /// <inheritdoc cref="Counter(string, string, double)"/>
@@ -38,6 +41,27 @@ public sealed class MetricsText
     {
         if (!name.EndsWith(CounterSuffix, StringComparison.Ordinal)) throw new ArgumentException($"{name} is a counter", nameof(name));
         Write(name, "counter", help, samples);
+    }
+
+    /// <summary>Writes a histogram.</summary>
+    /// <param name="bounds">The upper bounds of all buckets but the last.</param>
+    /// <param name="series">The sum of the values with the labels, and the count of each bucket by itself.</param>
+    public void Histogram(string name, string help, IReadOnlyList<double> bounds,
+        IEnumerable<(Sample Sum, IReadOnlyList<long> Buckets)> series)
+    {
+        Write(name, "histogram", help, []);
+        foreach ((Sample sum, IReadOnlyList<long> buckets) in series)
+        {
+            long count = 0;
+            for (int i = 0; i < buckets.Count; i++)
+            {
+                string bound = TextOf(i < bounds.Count ? bounds[i] : double.PositiveInfinity);
+                WriteSample(name + "_bucket", new Sample(count += buckets[i], [.. sum.Labels, ("le", bound)]));
+            }
+
+            WriteSample(name + "_sum", sum);
+            WriteSample(name + "_count", new Sample(count, [.. sum.Labels]));
+        }
     }
 
     public override string ToString() => _text.ToString();
@@ -48,12 +72,14 @@ public sealed class MetricsText
         if (!_names.Add(name)) throw new ArgumentException($"{name} was written before", nameof(name));
         _text.Append("# HELP ").Append(name).Append(' ').Append(help.Replace(@"\", @"\\", StringComparison.Ordinal).ReplaceLineEndings(@"\n"));
         _text.Append("\n# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
-        foreach (Sample sample in samples)
-        {
-            _text.Append(name);
-            WriteLabels(sample.Labels);
-            _text.Append(' ').Append(TextOf(sample.Value)).Append('\n');
-        }
+        foreach (Sample sample in samples) WriteSample(name, sample);
+    }
+
+    private void WriteSample(string name, Sample sample)
+    {
+        _text.Append(name);
+        WriteLabels(sample.Labels);
+        _text.Append(' ').Append(TextOf(sample.Value)).Append('\n');
     }
 
     private void WriteLabels(IReadOnlyList<(string Name, string Value)> labels)
@@ -81,4 +107,12 @@ public sealed class MetricsText
 
     private static string TextOf(double value) =>
         double.IsPositiveInfinity(value) ? "+Inf" : double.IsNegativeInfinity(value) ? "-Inf" : value.ToString("R", CultureInfo.InvariantCulture);
+}
+
+/// <summary>One value of a metric. No two samples of a metric have the same labels.</summary>
+public readonly struct Sample(double value, params (string Name, string Value)[] labels)
+{
+    public double Value { get; } = value;
+
+    public IReadOnlyList<(string Name, string Value)> Labels { get; } = labels;
 }

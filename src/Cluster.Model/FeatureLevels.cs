@@ -4,15 +4,34 @@ using System.Reflection;
 namespace Cluster.Model;
 
 /// <summary>
-/// What may stand in the replicated state. The cluster's row has its level; nothing that an older level cannot read is written before all
-/// managers can read it, and the level never sinks. A build that writes something new counts its own level up by one (the property
-/// <c>ClusterFeatureLevel</c> of this project) and looks at the row's level before it writes that.
-///
-/// That counts between releases, and there is none yet: until the first one, level 1 means whatever the newest source writes, and grows with it.
+/// The feature level defines what the replicated state may contain. The cluster record holds the current level. The
+/// leader raises it when all managers can read the next one, and it never decreases. Code that writes something new
+/// first compares the record's level with a constant here. A released level is frozen. The first change that the
+/// released managers cannot read starts the next level:
+/// <list type="number">
+/// <item>add a constant here, and set the property <c>ClusterFeatureLevel</c> of this project to the same
+/// number;</item>
+/// <item>write the new data only if the cluster record is at that level: <c>view.Cluster is { FeatureLevel: >=
+/// FeatureLevels.Third }</c>;</item>
+/// <item>let a control loop backfill existing records when the level rises, because there is no migration step;</item>
+/// <item>read both forms, because the log keeps old entries until a snapshot replaces them.</item>
+/// </list> Control plane tests start at level 1 and fail if anything written at that level is unknown to the release
+/// (<c>FirstLevelGuard</c>).
 /// </summary>
 public static class FeatureLevels
 {
+    /// <summary>The format that commit 2c7373d7 writes.</summary>
     public const int First = 1;
+
+    /// <summary>
+    /// The format that the current source writes. It can grow until the next release pins it to a commit.
+    /// </summary>
+    public const int Second = 2;
+
+    /// <summary>Refuses something that needs a higher level than the cluster has.</summary>
+    /// <param name="what">The start of the sentence, such as "tasks cannot be moved".</param>
+    public static ClusterError TooLow(string what) => ClusterError.FailedPrecondition(
+        $"{what} before all managers run this version: 'cluster node ls' shows theirs");
 
     /// <summary>The highest level that this build can read.</summary>
     public static int Supported { get; } = typeof(FeatureLevels).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()

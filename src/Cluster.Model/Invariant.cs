@@ -1,9 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Runtime.CompilerServices;
 
 namespace Cluster.Model;
 
-/// <summary>Checks of what must hold, also in release builds: a broken one is a bug in Cluster, never a user's mistake.</summary>
+/// <summary>Assertions that also run in release builds. A violation is a bug in Cluster, never a user error.</summary>
 public static class Invariant
 {
     public static void Check(
@@ -12,7 +13,7 @@ public static class Invariant
         if (!condition) throw new InvariantException($"{message} ({expression})");
     }
 
-    /// <summary>The same; the message is made only when it is needed.</summary>
+    /// <summary>Checks an invariant, and formats the message only if the check fails.</summary>
     public static void Check(
         [DoesNotReturnIf(false)] bool condition,
         [InterpolatedStringHandlerArgument(nameof(condition))] ref InvariantMessage message,
@@ -23,3 +24,27 @@ public static class Invariant
 }
 
 public sealed class InvariantException(string message) : Exception(message);
+
+/// <summary>
+/// An assertion message that is formatted only if the check fails, because the checks are on hot paths.
+/// </summary>
+[InterpolatedStringHandler]
+public ref struct InvariantMessage
+{
+    private DefaultInterpolatedStringHandler _text;
+
+    public InvariantMessage(int literalLength, int formattedCount, bool holds, out bool isNeeded)
+    {
+        isNeeded = !holds;
+        _text = isNeeded ? new(literalLength, formattedCount, CultureInfo.InvariantCulture) : default;
+    }
+
+    public void AppendLiteral(string text) => _text.AppendLiteral(text);
+
+    public void AppendFormatted<T>(T value) => _text.AppendFormatted(value);
+
+    public void AppendFormatted<T>(T value, string? format) => _text.AppendFormatted(value, format);
+
+    /// <summary>Returns the text. May be called only once.</summary>
+    public override string ToString() => _text.ToStringAndClear();
+}

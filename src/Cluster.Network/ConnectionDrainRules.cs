@@ -1,7 +1,10 @@
 namespace Cluster.Network;
 
-/// <summary>In the namespace of a task that is about to be stopped: who comes now is not answered, not even with a refusal. Pure.</summary>
-internal static class ClosedDoor
+/// <summary>
+/// Rules for the namespace of a task that is about to be stopped. They drop new connections silently, without a reset.
+/// Pure.
+/// </summary>
+internal static class ConnectionDrainRules
 {
     public const string Rules = """
         table inet cluster_closed

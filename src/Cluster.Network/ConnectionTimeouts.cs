@@ -3,34 +3,43 @@ using System.Globalization;
 namespace Cluster.Network;
 
 /// <summary>
-/// What the kernel translates it also forgets after a while without packets, and cuts by that. Linux waits five days, but machines that were tuned
-/// may wait minutes, and IPVS does by itself: 15. Where one end has sent all that it had and waits for an answer, Linux waits one minute only.
+/// Raises the connection-tracking timeouts. The kernel forgets a NAT mapping after a period without packets, which
+/// breaks the connection. Linux waits five days, but tuned machines may wait only minutes, and IPVS defaults to 15. For
+/// a half-closed connection Linux waits only one minute.
 /// </summary>
-internal static class QuietConnections
+internal static class ConnectionTimeouts
 {
-    /// <summary>More than the two hours after which the kernel asks the other end, for programs that care (RFC 5382, REQ-5).</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2 * 60 + 4);
+    /// <summary>
+    /// Longer than the two hours after which the kernel sends keepalives, for programs that enable them (RFC 5382,
+    /// REQ-5).
+    /// </summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2 * 60 + 4);
 
-    /// <summary>For datagrams that are answered. IPVS, and so Swarm, waits as long (RFC 4787, REQ-5).</summary>
-    private static readonly TimeSpan DatagramPatience = TimeSpan.FromMinutes(5);
+    /// <summary>
+    /// The timeout for UDP flows that have had a reply. IPVS, and therefore Swarm, waits as long (RFC 4787, REQ-5).
+    /// </summary>
+    private static readonly TimeSpan DatagramTimeout = TimeSpan.FromMinutes(5);
 
     private static readonly (string Path, TimeSpan Patience)[] Settings =
     [
-        ("/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_established", Patience),
-        ("/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait", Patience),
-        ("/proc/sys/net/netfilter/nf_conntrack_udp_timeout_stream", DatagramPatience),
+        ("/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_established", Timeout),
+        ("/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait", Timeout),
+        ("/proc/sys/net/netfilter/nf_conntrack_udp_timeout_stream", DatagramTimeout),
     ];
 
-    /// <summary>In the network namespace of the calling thread.</summary>
+    /// <summary>Whether the timeouts are long enough in the calling thread's network namespace.</summary>
     public static bool AreKept => Settings.All(static setting => Read(setting.Path) >= setting.Patience);
 
-    /// <summary>Once there are rules that translate: before, the kernel may have no such settings. A longer time stays as it is.</summary>
+    /// <summary>
+    /// Raises the timeouts, and leaves longer ones alone. Call it once NAT rules exist, because the kernel may lack
+    /// these settings until then.
+    /// </summary>
     public static void Keep()
     {
-        foreach ((string path, TimeSpan patience) in Settings)
+        foreach ((string path, TimeSpan timeout) in Settings)
         {
-            if (File.Exists(path) && Read(path) < patience)
-                File.WriteAllText(path, ((int)patience.TotalSeconds).ToString(CultureInfo.InvariantCulture));
+            if (File.Exists(path) && Read(path) < timeout)
+                File.WriteAllText(path, ((int)timeout.TotalSeconds).ToString(CultureInfo.InvariantCulture));
         }
     }
 

@@ -3,22 +3,26 @@ using Cluster.Network.Rules;
 
 namespace Cluster.Network;
 
-/// <summary>What the kernel lets one set of a device under <c>/proc/sys/net</c>, in the network namespace of the calling thread.</summary>
+/// <summary>
+/// Reads and writes device settings under <c>/proc/sys/net</c>, in the calling thread's network namespace.
+/// </summary>
 internal static class DeviceSettings
 {
     private const string Ipv6 = "/proc/sys/net/ipv6/conf", Bridges = "/proc/sys/net/bridge", BridgeFilter = $"{Bridges}/bridge-nf-call-ip6tables";
 
-    /// <summary>Whether rules for IPv6 packets see those already that pass a bridge.</summary>
+    /// <summary>Whether the IPv6 rules also see bridged packets.</summary>
     public static bool FiltersBridges => File.Exists(BridgeFilter) && Is(BridgeFilter, "1");
 
-    /// <summary>No rules for packets that are routed see those that only pass a bridge, which would cost each of them time.</summary>
+    /// <summary>
+    /// Keeps bridged packets out of the rules for routed packets, which would slow down each of them.
+    /// </summary>
     public static void LetBridgesPass()
     {
         if (!Directory.Exists(Bridges)) return;
         foreach (string path in Directory.EnumerateFiles(Bridges, "bridge-nf-call-*")) Write(path, "0");
     }
 
-    /// <summary>Whether the machine hands on packets that are not for itself.</summary>
+    /// <summary>Whether IP forwarding is enabled.</summary>
     public static bool IsForwarding(IpVersion ip) => Is(ForwardingOf(ip), "1");
 
     public static void SetForwarding(IpVersion ip, bool isOn)
@@ -29,22 +33,22 @@ internal static class DeviceSettings
 
     public static void Set(string device, string name, string value) => Write($"/proc/sys/net/ipv4/conf/{device}/{name}", value);
 
-    /// <summary>Whether the kernel has IPv6, which it can be started without.</summary>
+    /// <summary>Whether the kernel has IPv6, which can be disabled at boot.</summary>
     public static bool HasIpv6 => Directory.Exists(Ipv6);
 
-    /// <summary>Nothing happens without IPv6.</summary>
-    /// <param name="device"><c>default</c>: those that are made from now on.</param>
+    /// <summary>Does nothing if the kernel has no IPv6.</summary>
+    /// <param name="device">A device, or <c>default</c> for devices created from now on.</param>
     public static void SetIpv6(string device, string name, string value)
     {
         if (HasIpv6) Write($"{Ipv6}/{device}/{name}", value);
     }
 
-    /// <summary>Whatever new devices have by default.</summary>
+    /// <summary>Enables IPv6 on the device, whatever the default for new devices is.</summary>
     public static void EnableIpv6(string device) => SetIpv6(device, "disable_ipv6", "0");
 
     /// <summary>
-    /// The kernel has one table of neighbours for all namespaces, and each container takes a row for whoever it speaks to: the 1,024 that there are
-    /// by default would do for 50 containers with 20 others each.
+    /// Enlarges the neighbour table. All namespaces share one, and each container uses an entry per peer, so the
+    /// default of 1,024 would suffice for only 50 containers with 20 peers each.
     /// </summary>
     public static void MakeRoomForNeighbours()
     {
@@ -59,9 +63,31 @@ internal static class DeviceSettings
         }
     }
 
+    /// <summary>
+    /// The kernel tracks each connection to a published port, and drops packets when its table is full: at 65,536
+    /// connections on a machine with up to 4 GB. The limit is only ever raised.
+    /// </summary>
+    public static void MakeRoomForConnections()
+    {
+        const string file = "/proc/sys/net/netfilter/nf_conntrack_max";
+        int least = Math.Clamp(32_768 * Environment.ProcessorCount, 131_072, 1_048_576);
+        try
+        {
+            long limit = long.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture);
+            if (limit > 0 && limit < least) File.WriteAllText(file, least.ToString(CultureInfo.InvariantCulture));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Only the machine's first network namespace may change it, and only once the module is loaded.
+        }
+    }
+
     public static void SetIpvs(string name, string value) => Write($"/proc/sys/net/ipv4/vs/{name}", value);
 
-    /// <summary>A machine that forwards hears of no router any more, and forgets those that it knows, unless a device says otherwise.</summary>
+    /// <summary>
+    /// A machine that forwards ignores router advertisements and forgets the routers that it knows, unless a device's
+    /// setting overrides that.
+    /// </summary>
     private static void KeepRouters()
     {
         foreach (string device in Directory.EnumerateDirectories(Ipv6))

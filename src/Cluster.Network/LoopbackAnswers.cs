@@ -1,9 +1,10 @@
 namespace Cluster.Network;
 
 /// <summary>
-/// IPv6 on a device of the node by which containers answer. The node's own connections may come from <c>::1</c>, and the kernel looks for that
-/// address only at the device by which a packet has come: so each such device gets a route to it. For IPv4 there is <c>route_localnet</c>. Packets
-/// that name <c>::1</c> when they arrive are dropped before any rule.
+/// Enables IPv6 on a host device through which containers reply. The node's own connections may come from <c>::1</c>,
+/// and the kernel looks for that address only on the device that received the packet, so each such device gets a route
+/// to it. IPv4 has <c>route_localnet</c> for this. Packets that already contain <c>::1</c> on arrival are dropped
+/// before any rule.
 /// </summary>
 internal static class LoopbackAnswers
 {

@@ -7,10 +7,13 @@ namespace Cluster.Network;
 /// <param name="files">See <see cref="NetworkOptions.ResolverFiles"/>.</param>
 internal sealed class Nameservers(IReadOnlyList<string> files)
 {
-    /// <summary>What processes of the node itself ask.</summary>
+    /// <summary>Returns the name servers that the node's own processes use.</summary>
     public IReadOnlyList<IPAddress> OfNode() => File.Exists(files[0]) ? [.. Parse(File.ReadLines(files[0]))] : [];
 
-    /// <summary>What a container can ask over the node's bridge: IPv4 servers that are not on a loopback, which would be its own.</summary>
+    /// <summary>
+    /// Returns the name servers that a container can reach over the node's bridge: IPv4 servers that are not on a
+    /// loopback address, which would be the container's own.
+    /// </summary>
     public ValueList<string> ForContainers()
     {
         foreach (string file in files)
@@ -23,7 +26,9 @@ internal sealed class Nameservers(IReadOnlyList<string> files)
         return [];
     }
 
-    /// <summary>What is no address is left out, and so is the name server that would ask them: it would ask itself.</summary>
+    /// <summary>
+    /// Skips invalid addresses, and the embedded name server's own address, which would make it query itself.
+    /// </summary>
     public static ValueList<IPAddress> FromSpec(ValueList<string> given) =>
         given.Select(server => IPAddress.TryParse(server, out IPAddress? address) ? address : null).OfType<IPAddress>()
             .Where(server => !server.Equals(DnsListener.Address)).ToValueList();

@@ -4,12 +4,14 @@ using Cluster.Agent.Runtime;
 namespace Cluster.Network;
 
 /// <summary>
-/// Whether a task takes connections, and whom it still has something for when it is to end, or has ended. Beside what takes its turn: it changes
-/// nothing.
+/// Checks whether a task accepts connections, and whether it has open connections or unsent data while or after it
+/// stops. These methods change nothing, so they run outside the driver's lock.
 /// </summary>
-public sealed partial class BridgeNetworkPlane
+public sealed partial class NetworkDriver
 {
-    /// <summary>Who takes longer for the rest does without it: the task's successor waits, and so do those who come meanwhile.</summary>
+    /// <summary>
+    /// A client that takes longer loses the remaining data, because the replacement task and new clients are waiting.
+    /// </summary>
     private static readonly TimeSpan LongestFlush = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan FlushPeriod = TimeSpan.FromMilliseconds(50);
@@ -21,7 +23,9 @@ public sealed partial class BridgeNetworkPlane
         HashSet<int> targets = [
             .. ports.Where(static port => port.Protocol == PortProtocol.Tcp).Select(static port => port.TargetPort),
             .. table.Services.Where(known => known.Id == service).SelectMany(static known => known.PublishedPorts)
-                .Where(static port => port is { Protocol: PortProtocol.Tcp, Mode: PublishMode.Ingress }).Select(static port => port.TargetPort)];
+                .Where(static port => port is { Protocol: PortProtocol.Tcp, Mode: PublishMode.Ingress })
+                .Select(static port => port.TargetPort),
+            .. table.Routes.Where(known => known.Id == service).SelectMany(static known => known.Ports)];
         if (targets.Count == 0) return true;
         try
         {
@@ -55,7 +59,7 @@ public sealed partial class BridgeNetworkPlane
         }
         catch (IOException)
         {
-            // It has no network of its own: what it sent is the node's.
+            // The task has no network namespace of its own, so its unsent data belongs to the node.
         }
     }
 }

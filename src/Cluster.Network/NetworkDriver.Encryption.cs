@@ -2,25 +2,28 @@ using Cluster.Network.Encryption;
 
 namespace Cluster.Network;
 
-/// <summary>The keys of this node, and what is made with them while a task here is on an encrypted network.</summary>
-public sealed partial class BridgeNetworkPlane
+/// <summary>
+/// Manages this node's keys, and the WireGuard tunnel that exists while a local task is on an encrypted network.
+/// </summary>
+public sealed partial class NetworkDriver
 {
     private bool IsOnEncryptedNetwork => _table.Networks.Any(network => network.IsEncrypted);
 
     private bool IsEncrypted(NetworkId id) => _table.Networks.Any(network => network.Id == id && network.IsEncrypted);
 
     /// <summary>
-    /// What the managers are to tell the other nodes; called before the first table comes. None when it has turned out that this node can be on no
-    /// encrypted network: the managers give it no such tasks then. Any thread.
+    /// Returns the keys for the managers to distribute to other nodes. Called before the first table arrives. Empty
+    /// once it is known that this node cannot join encrypted networks; the managers then assign it no such tasks.
+    /// Thread-safe.
     /// </summary>
-    /// <param name="node">This one.</param>
+    /// <param name="node">This node's id.</param>
     public ValueList<TunnelKey> TunnelKeysOf(NodeId node)
     {
         IReadOnlyList<NodeKey> keys = _keys.Of(node);
         return _encryption.IsImpossible ? [] : keys.Select(key => key.Public).ToValueList();
     }
 
-    /// <summary>Makes again what is gone, such as a process that died, and changes keys that are old enough.</summary>
+    /// <summary>Recreates missing parts, such as a process that died, and rotates keys that are old enough.</summary>
     private async Task MaintainEncryptionAsync(CancellationToken ct)
     {
         if (!IsOnEncryptedNetwork) return;

@@ -4,10 +4,13 @@ using Cluster.Network.Overlay;
 
 namespace Cluster.Network;
 
-/// <summary>IPv6 beside IPv4: see <see cref="DualStack"/>.</summary>
-public sealed partial class BridgeNetworkPlane
+/// <summary>Adds IPv6 alongside IPv4; see <see cref="DualStack"/>.</summary>
+public sealed partial class NetworkDriver
 {
-    /// <summary>In the namespace of a new task: nobody else can have its addresses, and there is no router that would tell it of others.</summary>
+    /// <summary>
+    /// Prepares a new task's namespace. Duplicate address detection and router advertisements are turned off, because
+    /// its addresses are unique and there is no router.
+    /// </summary>
     private static void PrepareTask()
     {
         DeviceSettings.EnableIpv6("default"); // also where the node itself does without
@@ -22,7 +25,7 @@ public sealed partial class BridgeNetworkPlane
             yield return ipv6.AddressOf(own.Address).ToString();
     }
 
-    /// <summary>Where the kernel or the way between the nodes has no room for it, networks have IPv4 only.</summary>
+    /// <summary>Makes networks IPv4-only if the kernel or the underlay cannot carry IPv6.</summary>
     private NetworkTable WithPossibleIpv6(NetworkTable table)
     {
         Underlay underlay = Underlay.Find(table.NodeAddress, _options.TunnelPort, _routes) ?? Underlay.Usual;

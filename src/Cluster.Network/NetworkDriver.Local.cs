@@ -5,23 +5,23 @@ using Cluster.Network.Overlay;
 namespace Cluster.Network;
 
 /// <summary>
-/// Networks that people made on this machine: overlay networks without a tunnel. They have tables and namespaces of their own, as nobody who tells of
-/// one kind knows the other.
+/// Manages the networks that users created on this machine, which are overlay networks without a tunnel. They have
+/// their own tables and namespaces, because neither source of networks knows the other's.
 /// </summary>
-public sealed partial class BridgeNetworkPlane
+public sealed partial class NetworkDriver
 {
     private NetworkTable _local = NetworkTable.Empty;
 
     private IEnumerable<NetworkAssignment> Known => _table.Networks.Concat(_local.Networks);
 
-    public Task ApplyLocalAsync(NetworkTable table, CancellationToken ct) => InTurnAsync("apply the networks of this machine", async () =>
+    public Task ApplyLocalAsync(NetworkTable table, CancellationToken ct) => LockedAsync("apply the networks of this machine", async () =>
     {
         _local = WithPossibleIpv6(table);
         await Steps.DoAllAsync([() => _bridges.ApplyAsync(_local, null, ct), () => _naming.ApplyLocalAsync(_local)], ct);
         return true;
     }, ct);
 
-    public Task<ValueList<Model.Addresses.Subnet>> ReadOccupiedAsync(CancellationToken ct) => InTurnAsync("list the routes of this machine", () =>
+    public Task<ValueList<Model.Addresses.Subnet>> ReadOccupiedAsync(CancellationToken ct) => LockedAsync("list the routes of this machine", () =>
         Task.FromResult(_routes.Destinations().Select(static known => known.ToString()).Concat(BridgeSubnets.Candidates)
             .Concat(_options.BridgeSubnet is { } given ? [given] : [])
             .Select(Model.Addresses.Subnet.Parse).Distinct().Order().ToValueList()), ct);

@@ -2,35 +2,41 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Network;
 
-public sealed partial class BridgeNetworkPlane
+public sealed partial class NetworkDriver
 {
-    [LoggerMessage(LogLevel.Information, "the network of task {TaskId}, which is not wanted any more, is removed")]
+    [LoggerMessage(LogLevel.Information, "clusterd removes the network of task {TaskId}, which no longer runs here")]
     private partial void LogLeftOver(TaskId taskId);
 
-    [LoggerMessage(LogLevel.Warning, "{Problem}")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "network {Network} overlaps {Subnet}, to which this node has a route: its containers cannot reach the hosts "
+            + "there that have addresses of the network")]
+    private partial void LogOverlap(string network, Model.Addresses.Subnet subnet);
+
+    [LoggerMessage(LogLevel.Warning, "clusterd could not maintain the networks of this node, and tries again: {Problem}")]
     private partial void LogFailed(string problem);
 
-    [LoggerMessage(LogLevel.Warning, "somebody has removed the rules of the containers' network ('{Table}', for one): they are made anew")]
+    [LoggerMessage(LogLevel.Warning, "another program removed firewall rules of containers, such as table '{Table}': clusterd restores them")]
     private partial void LogRulesGone(string table);
 
     [LoggerMessage(LogLevel.Warning, "this node cannot answer on published ports: {Reason}")]
     private partial void LogNoMesh(string reason);
 
-    [LoggerMessage(LogLevel.Warning, "another firewall is in the way of containers: {Firewall}")]
+    [LoggerMessage(LogLevel.Warning, "another firewall blocks the traffic of containers: {Firewall}")]
     private partial void LogFirewall(string firewall);
 
-    [LoggerMessage(LogLevel.Warning, "containers here reach none on other nodes: {Reason}. Start clusterd with --data-path-addr")]
+    [LoggerMessage(LogLevel.Warning, "containers on this node cannot reach those on other nodes: {Reason}. Start clusterd with --data-path-addr")]
     private partial void LogApart(string reason);
 
-    [LoggerMessage(LogLevel.Warning, "this node can be on no encrypted network: {Obstacle}")]
+    [LoggerMessage(LogLevel.Warning, "this node cannot use encrypted networks: {Obstacle}")]
     private partial void LogNoEncryption(string obstacle);
 
-    [LoggerMessage(LogLevel.Information, "there is a new key for encrypted networks")]
+    [LoggerMessage(LogLevel.Information, "this node has a new key for encrypted networks")]
     private partial void LogNewKey();
 
-    [LoggerMessage(LogLevel.Warning, "this node's kernel has IPVS, but not all of it that published ports need: {Obstacle}")]
+    [LoggerMessage(LogLevel.Warning, "the IPVS of this node's kernel lacks a feature that published ports need: {Obstacle}")]
     private partial void LogIncompleteIpvs(string obstacle);
 
-    [LoggerMessage(LogLevel.Information, "connections to published ports are spread with {Balancer}")]
+    [LoggerMessage(LogLevel.Information, "{Balancer} distributes connections to published ports")]
     private partial void LogBalancer(string balancer);
 }

@@ -5,23 +5,27 @@ using Cluster.Network.Rules;
 
 namespace Cluster.Network;
 
-/// <summary>What others on this machine do is followed, every few seconds: programs that listen, firewalls, and whoever changes rules.</summary>
-public sealed partial class BridgeNetworkPlane
+/// <summary>
+/// Tracks what other programs do on this machine, every few seconds: listeners, firewalls and rule changes.
+/// </summary>
+public sealed partial class NetworkDriver
 {
     private const int LooksPerRound = 10;
 
-    /// <summary>Without the node's rules no published port is answered; whether they are there is known at little cost.</summary>
+    /// <summary>
+    /// The period is short, because no published port works without the node's rules, and checking for them is cheap.
+    /// </summary>
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
-    /// <summary>Tasks that have a network, as they were last asked for.</summary>
+    /// <summary>The latest network request of each attached task.</summary>
     private readonly Dictionary<TaskId, NetworkRequest> _attached = [];
     private uint _rulesVersion, _lookedAtVersion;
     private IReadOnlyList<string> _firewalls = [];
 
     /// <summary>
-    /// Until it is cancelled: makes rules again that somebody has removed, and removes those of cables that are gone; notices when programs of the
-    /// node begin or end to listen on published ports, when the kernel shows rules what passes bridges, and when another firewall is in the way; and
-    /// looks after the keys of encrypted networks.
+    /// Runs until cancelled. Restores rules that another program removed, and removes the rules of veth pairs that are
+    /// gone. Detects when local programs start or stop listening on published ports, when bridged traffic starts to
+    /// pass through netfilter, and when another firewall interferes. Also maintains the keys of encrypted networks.
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
@@ -40,19 +44,23 @@ public sealed partial class BridgeNetworkPlane
         }
     }
 
-    internal Task MaintainAsync(CancellationToken ct) => InTurnAsync("look after published ports and encrypted networks", async () =>
+    internal Task MaintainAsync(CancellationToken ct) => LockedAsync("check published ports and encrypted networks", async () =>
     {
         await Steps.DoAllAsync(
             [
-                () => RestoreRulesInTurnAsync(ct), () => _naming.RestoreAsync(ct), Steps.Of(FollowBridgeFilter), Steps.Of(CatchUpWithMesh),
+                () => RestoreRulesLockedAsync(ct), () => _naming.RestoreAsync(ct), Steps.Of(FollowBridgeFilter), Steps.Of(CatchUpWithMesh),
                 Steps.Of(ApplyListeners),
-                Steps.Of(_bridge.RemoveRulesWithoutCable), () => MaintainEncryptionAsync(ct), Steps.Of(WatchFirewalls),
+                Steps.Of(_bridge.RemoveRulesWithoutEndpoint), () => MaintainEncryptionAsync(ct), Steps.Of(WatchFirewalls),
+                Steps.Of(WatchOverlaps),
             ],
             ct);
         return true;
     }, ct);
 
-    /// <summary>By whomever, since the last look: to go through the devices of all tasks each second would be too much.</summary>
+    /// <summary>
+    /// Whether any program has changed the rules since the last check. Scanning all tasks' devices every second would
+    /// cost too much.
+    /// </summary>
     private bool AreRulesChanged()
     {
         using NetfilterSocket rules = new();
@@ -60,14 +68,14 @@ public sealed partial class BridgeNetworkPlane
         return (_lookedAtVersion = rules.Version) != before;
     }
 
-    private Task RestoreRulesAsync(CancellationToken ct) => InTurnAsync("look after the rules", async () =>
+    private Task RestoreRulesAsync(CancellationToken ct) => LockedAsync("restore firewall rules", async () =>
     {
-        await RestoreRulesInTurnAsync(ct);
+        await RestoreRulesLockedAsync(ct);
         return true;
     }, ct);
 
-    /// <summary>A firewall that is loaded anew may begin with removing all rules that there are, as Debian's does.</summary>
-    private async Task RestoreRulesInTurnAsync(CancellationToken ct)
+    /// <summary>Reloading a firewall may flush all rules, as Debian's does.</summary>
+    private async Task RestoreRulesLockedAsync(CancellationToken ct)
     {
         string[] own = [
             .. _bridge.RulesOf(_attached.Keys, _attached.Values.Any(IsInternal)), .. _mesh.Tables, .. _listeners.Tables, .. _tunnels.Tables,
@@ -75,10 +83,10 @@ public sealed partial class BridgeNetworkPlane
         if (own.Length == 0 || own.Except(_bridge.Rules).FirstOrDefault() is not { } missing) return;
         LogRulesGone(missing);
         _bridge.Restore();
-        await RestoreInTurnAsync([.. _attached.Values], ct);
+        await RestoreLockedAsync([.. _attached.Values], ct);
     }
 
-    /// <summary>Says what others have put in the way of containers since the last time.</summary>
+    /// <summary>Logs the firewall rules that have begun to block containers since the last check.</summary>
     private void WatchFirewalls()
     {
         if (DevicesOfContainers().Length == 0) return;
@@ -95,7 +103,10 @@ public sealed partial class BridgeNetworkPlane
     private string[] DevicesOfContainers() =>
         [.. _routes.Links().Select(static link => link.Name).Intersect([_options.BridgeName, MeshRuleset.Tunnel])];
 
-    /// <summary>Kubernetes, say, may come later than this process. What can be answered at ::1 changes with it.</summary>
+    /// <summary>
+    /// Another program, such as Kubernetes, may enable bridge filtering after this process starts. That changes what
+    /// can be served at ::1.
+    /// </summary>
     private void FollowBridgeFilter()
     {
         bool filtersBridges = DeviceSettings.FiltersBridges;

@@ -5,15 +5,17 @@ using Cluster.Network.Verification;
 
 namespace Cluster.Network;
 
-/// <summary>Says what the kernel has of this plane, on the node and in the namespaces of tasks and networks.</summary>
-public sealed partial class BridgeNetworkPlane
+/// <summary>
+/// Reports this driver's state in the kernel, on the node and in the namespaces of tasks and networks.
+/// </summary>
+public sealed partial class NetworkDriver
 {
-    private static readonly TimeSpan PatienceForPicture = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TimeoutForPicture = TimeSpan.FromSeconds(20);
 
-    private async Task<KernelPicture> ReadKernelAsync(CancellationToken ct)
+    private async Task<NetworkSnapshot> ReadKernelAsync(CancellationToken ct)
     {
         HashSet<string> lines = [.. (_ipvs?.Services() ?? []).Select(Describe)];
-        lines.UnionWith(await KernelPicture.ReadAsync("node", line => KernelPicture.IsOurs(line, _options.BridgeName), ct));
+        lines.UnionWith(await NetworkSnapshot.ReadAsync("node", line => NetworkSnapshot.IsOurs(line, _options.BridgeName), ct));
         foreach ((string kind, NamespaceStore namespaces) in new[]
         {
             ("task", _namespaces), ("network", _overlays.Namespaces), ("network", _bridges.Namespaces),
@@ -22,17 +24,20 @@ public sealed partial class BridgeNetworkPlane
             foreach (string name in namespaces.List()) lines.UnionWith(await ReadAsync(namespaces, kind, name, ct));
         }
 
-        return new KernelPicture(lines);
+        return new NetworkSnapshot(lines);
     }
 
-    /// <summary>A container that may change its network may have filled it with things: they hold up nobody else.</summary>
+    /// <summary>
+    /// Uses a timeout, because a container with network privileges may have filled its namespace, and must not delay
+    /// others.
+    /// </summary>
     private async Task<IReadOnlyList<string>> ReadAsync(NamespaceStore namespaces, string kind, string name, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(PatienceForPicture, _options.TimeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, patience.Token);
+        using CancellationTokenSource timeout = new(TimeoutForPicture, _options.TimeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
-            return await await namespaces.RunAsync(name, () => KernelPicture.ReadAsync($"{kind} {name}", static _ => true, either.Token));
+            return await await namespaces.RunAsync(name, () => NetworkSnapshot.ReadAsync($"{kind} {name}", static _ => true, either.Token));
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {

@@ -2,12 +2,12 @@ using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Model.Addresses;
 using Cluster.Network.Bridge;
+using Cluster.Network.Discovery;
 using Cluster.Network.Dns;
 using Cluster.Network.Encryption;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Ipvs;
 using Cluster.Network.Mesh;
-using Cluster.Network.Names;
 using Cluster.Network.Namespaces;
 using Cluster.Network.Overlay;
 using Cluster.Network.Rules;
@@ -18,11 +18,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Network;
 
 /// <summary>
-/// <see cref="INetworkPlane"/> with a NATed bridge on each node, overlay networks between them, and the mesh of published ports. Works in the network
-/// namespace that it is made and called in. What is given to whom stands in the kernel (names, aliases, tables): nothing needs to be remembered, and
-/// each operation lists, compares and changes. One operation at a time.
+/// The <see cref="INetworkDriver"/> with a NAT bridge on each node, overlay networks between nodes, and the routing
+/// mesh. It works in the network namespace in which it is created and called. Allocations are recorded in the kernel
+/// (names, aliases, tables), so nothing needs to be remembered: each operation lists, compares and changes. One
+/// operation runs at a time.
 /// </summary>
-public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
+public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly RouteSocket _routes = new();
@@ -30,46 +31,50 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
     private readonly OverlayNetworks _overlays;
     private readonly OverlayNetworks _bridges;
     private readonly Nameservers _nameservers;
-    private readonly TaskNaming _naming;
+    private readonly ServiceDiscovery _naming;
     private readonly ListenerWatch _listeners;
     private readonly AppliedRules _tunnels = new();
-    private readonly NodeKeys _keys;
-    private readonly EncryptedWay _encryption;
-    private readonly ILogger<BridgeNetworkPlane> _logger;
+    private readonly WireGuardKeys _keys;
+    private readonly WireGuardTunnel _encryption;
+    private readonly ILogger<NetworkDriver> _logger;
     private NetworkOptions _options;
     private TaskBridge _bridge;
-    private RoutingMesh _mesh;
+    private MeshInstaller _mesh;
     private IpvsSocket? _ipvs;
     private NetworkTable _table = NetworkTable.Empty;
 
-    /// <summary>Until then, what the kernel has of the cluster is from the process before this one, and stays.</summary>
+    /// <summary>
+    /// Until this is set, the cluster's state in the kernel is from the previous process, and is left alone.
+    /// </summary>
     private bool _isTold;
 
-    /// <summary>Why it has no way to other nodes, though there are some.</summary>
+    /// <summary>The reason why this node cannot reach the other nodes, if there are any.</summary>
     private string? _apart;
     private bool _filtersBridges = DeviceSettings.FiltersBridges;
 
     /// <summary>The mesh's last change failed.</summary>
     private bool _isMeshBehind;
 
-    /// <exception cref="FormatException">The bridge's subnet is not one.</exception>
-    public BridgeNetworkPlane(NetworkOptions options, ILogger<BridgeNetworkPlane> logger)
+    /// <exception cref="FormatException">The bridge subnet is invalid.</exception>
+    public NetworkDriver(NetworkOptions options, ILogger<NetworkDriver> logger)
     {
         if (options.BridgeSubnet is { } subnet) BridgeSubnets.Parse(subnet);
         (_options, _logger) = (options, logger);
         _namespaces = new NamespaceStore(Path.Combine(options.RunDirectory, "netns"));
-        _keys = new NodeKeys(options.RunDirectory, () => _options.TunnelPort + 1, options.TimeProvider);
-        _encryption = new EncryptedWay(_keys, () => Underlay.EncryptedPort(_options.TunnelPort), _routes);
+        _keys = new WireGuardKeys(options.RunDirectory, () => _options.TunnelPort + 1, options.TimeProvider);
+        _encryption = new WireGuardTunnel(_keys, () => Underlay.EncryptedPort(_options.TunnelPort), _routes);
         _overlays = new OverlayNetworks(Path.Combine(options.RunDirectory, "networks"), _routes, _encryption);
         _bridges = new OverlayNetworks(Path.Combine(options.RunDirectory, "bridges"), _routes, _encryption);
         _nameservers = new Nameservers(options.ResolverFiles);
-        _naming = new TaskNaming(_namespaces, _nameservers, options.TimeProvider);
+        _naming = new ServiceDiscovery(
+            _namespaces, _nameservers, new Dns.DnsQuota(options.TimeProvider, logger), options.TimeProvider);
+        _routed = new RoutedSubnets(options);
         _listeners = new ListenerWatch(logger);
         (_bridge, _mesh) = MakeParts();
     }
 
-    /// <summary>Where every node of the cluster takes packets of overlay networks, when that is another port than the options say.</summary>
-    public Task UseTunnelPortAsync(int port, CancellationToken ct) => InTurnAsync("change the port of overlay networks", () =>
+    /// <summary>Sets the cluster's port for overlay traffic, if it differs from the one in the options.</summary>
+    public Task UseTunnelPortAsync(int port, CancellationToken ct) => LockedAsync("change the port of overlay networks", () =>
     {
         if (port == _options.TunnelPort) return Task.FromResult(false);
         _options = _options with { TunnelPort = port };
@@ -78,57 +83,57 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
     }, ct);
 
     public Task<NetworkSandbox> AttachAsync(NetworkRequest request, CancellationToken ct) =>
-        InTurnAsync($"attach task {request.TaskId} to the network", async () =>
+        LockedAsync($"attach task {request.TaskId} to the network", async () =>
         {
-            NetworkSandbox sandbox = await AttachInTurnAsync(request, ct);
+            NetworkSandbox sandbox = await AttachLockedAsync(request, ct);
             FollowTask(isPublished: OverlayOf(request).Count < request.Addresses.Count);
             return sandbox;
         }, ct);
 
-    public Task DetachAsync(TaskId taskId, CancellationToken ct) => InTurnAsync($"detach task {taskId} from the network", async () =>
+    public Task DetachAsync(TaskId taskId, CancellationToken ct) => LockedAsync($"detach task {taskId} from the network", async () =>
     {
-        await DetachInTurnAsync(taskId);
+        await DetachLockedAsync(taskId);
         FollowTask(isPublished: false);
         return true;
     }, ct);
 
-    public Task CloseAsync(NetworkRequest request, CancellationToken ct) => InTurnAsync($"close task {request.TaskId} to others", async () =>
+    public Task CloseAsync(NetworkRequest request, CancellationToken ct) => LockedAsync($"close task {request.TaskId} to others", async () =>
     {
         if (!request.HostPorts.IsEmpty) _bridge.Close(request.TaskId);
         if (_attached.TryGetValue(request.TaskId, out NetworkRequest? open)) _attached[request.TaskId] = open with { HostPorts = [] };
-        await _namespaces.RunAsync(request.TaskId.ToString(), () => Nftables.Apply(ClosedDoor.Rules));
+        await _namespaces.RunAsync(request.TaskId.ToString(), () => Nftables.Apply(ConnectionDrainRules.Rules));
         return true;
     }, ct);
 
     public Task ReconcileAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct) =>
-        InTurnAsync("reconcile the network of the tasks", async () =>
+        LockedAsync("reconcile the network of the tasks", async () =>
         {
-            await ReconcileInTurnAsync(wanted, ct);
+            await ReconcileLockedAsync(wanted, ct);
             return true;
         }, ct);
 
     public Task<IReadOnlyList<string>> VerifyAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct) =>
-        InTurnAsync<IReadOnlyList<string>>("verify the network of the tasks", async () =>
+        LockedAsync<IReadOnlyList<string>>("verify the network of the tasks", async () =>
         {
-            KernelPicture before = await ReadKernelAsync(ct);
-            await ReconcileInTurnAsync(wanted, ct);
-            await ApplyInTurnAsync(ct);
+            NetworkSnapshot before = await ReadKernelAsync(ct);
+            await ReconcileLockedAsync(wanted, ct);
+            await ApplyLockedAsync(ct);
             string[] obstacles = [.. FindFirewalls(), .. _apart is null ? (string[])[] : [_apart]];
             return [.. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(static obstacle => "in the way: " + obstacle)];
         }, ct);
 
-    public Task ApplyAsync(NetworkTable table, CancellationToken ct) => InTurnAsync("apply what the managers told of networks", async () =>
+    public Task ApplyAsync(NetworkTable table, CancellationToken ct) => LockedAsync("apply the network configuration of the managers", async () =>
     {
         string? apart = table.Nodes.Count > 1 ? Underlay.WhyApart(table.NodeAddress) : null;
         if (apart is not null && apart != _apart) LogApart(apart);
         _apart = apart;
         (_table, _isTold) = (WithPossibleIpv6(Underlay.WithinReach(table)), true);
-        await ApplyInTurnAsync(ct);
+        await ApplyLockedAsync(ct);
         return true;
     }, ct);
 
-    /// <summary>For tests and benchmarks: removes all that was made, whoever made it.</summary>
-    public Task DestroyAsync(CancellationToken ct) => InTurnAsync("remove the network of the tasks", async () =>
+    /// <summary>Removes everything that any instance of the driver created. For tests and benchmarks.</summary>
+    public Task DestroyAsync(CancellationToken ct) => LockedAsync("remove the network of the tasks", async () =>
     {
         (_table, _isTold) = (NetworkTable.Empty, true);
         await RemoveOthersAsync([]);
@@ -154,14 +159,14 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
         _turn.Dispose();
     }
 
-    /// <summary>Whatever was done to the kernel's state meanwhile: nothing is taken for granted.</summary>
-    private async Task ReconcileInTurnAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
+    /// <summary>Reconciles from scratch, without assuming that the kernel's state is unchanged.</summary>
+    private async Task ReconcileLockedAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
     {
         await RemoveOthersAsync(wanted.Where(request => request.Mode != NetworkMode.Host).Select(request => request.TaskId).ToHashSet());
-        await RestoreInTurnAsync(wanted, ct);
+        await RestoreLockedAsync(wanted, ct);
     }
 
-    private async Task RestoreInTurnAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
+    private async Task RestoreLockedAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
     {
         _overlays.Forget();
         _naming.Forget();
@@ -171,11 +176,11 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
         _encryption.Forget();
         GuardTunnels();
         IEnumerable<Func<Task>> attaching =
-            wanted.OrderBy(request => request.TaskId).Select(request => (Func<Task>)(() => AttachInTurnAsync(request, ct)));
+            wanted.OrderBy(request => request.TaskId).Select(request => (Func<Task>)(() => AttachLockedAsync(request, ct)));
         await Steps.DoAllAsync([() => EncryptAsync(ct), .. attaching, Steps.Of(ApplyMesh)], ct);
     }
 
-    private async Task ApplyInTurnAsync(CancellationToken ct)
+    private async Task ApplyLockedAsync(CancellationToken ct)
     {
         if (!_table.Networks.IsEmpty) GuardTunnels(); // before there is one
         await Steps.DoAllAsync(
@@ -185,22 +190,22 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
         if (!IsOnEncryptedNetwork) _encryption.Remove();
     }
 
-    private (TaskBridge Bridge, RoutingMesh Mesh) MakeParts()
+    private (TaskBridge Bridge, MeshInstaller Mesh) MakeParts()
     {
-        UncaughtConnections uncaught = new(
+        MeshBypass bypass = new(
             [.. _options.ReservedPorts, .. Enumerable.Range(_options.TunnelPort, 1 + ClusterPorts.ForEncryption)],
             IsLoopbackAnswered: !DeviceSettings.FiltersBridges);
-        return (new TaskBridge(_options, uncaught, _routes), new RoutingMesh(_options.BridgeName, uncaught, _routes, ChooseBalancer));
+        return (new TaskBridge(_options, bypass, _routes), new MeshInstaller(_options.BridgeName, bypass, _routes, ChooseBalancer));
     }
 
     private ValueList<AttachedAddress> OverlayOf(NetworkRequest request) =>
         request.Addresses.Where(own => !_table.Networks.Any(network => network.IsIngress && network.Id == own.NetworkId)).ToValueList();
 
-    /// <summary>On networks that lead nowhere, and on no other.</summary>
+    /// <summary>Whether the task is on internal networks only.</summary>
     private bool IsInternal(NetworkRequest request) => OverlayOf(request) is { IsEmpty: false } overlay
         && !Known.Any(network => !network.IsInternal && overlay.Any(own => own.NetworkId == network.Id));
 
-    private async Task<NetworkSandbox> AttachInTurnAsync(NetworkRequest request, CancellationToken ct)
+    private async Task<NetworkSandbox> AttachLockedAsync(NetworkRequest request, CancellationToken ct)
     {
         if (request.Mode == NetworkMode.Host) return new NetworkSandbox(NetworkMode.Host, null, [], []);
         string name = request.TaskId.ToString(), path = _namespaces.PathOf(name);
@@ -236,7 +241,7 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
         };
     }
 
-    private async Task DetachInTurnAsync(TaskId taskId)
+    private async Task DetachLockedAsync(TaskId taskId)
     {
         _attached.Remove(taskId);
         _naming.Detach(taskId);
@@ -252,30 +257,40 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
         {
             if (!TaskId.TryParse(name, out TaskId taskId) || wanted.Contains(taskId)) continue;
             LogLeftOver(taskId);
-            await DetachInTurnAsync(taskId);
+            await DetachLockedAsync(taskId);
         }
 
         _bridge.RemoveOthers(wanted);
     }
 
-    /// <summary>Tasks here are part of the mesh by their addresses on the bridge, so it changes with them.</summary>
+    /// <summary>Local tasks are in the mesh under their bridge addresses, so the mesh changes when they do.</summary>
     private void ApplyMesh()
     {
         _isMeshBehind = true;
-        if (MeshState.Read(_table, _bridge.Addresses()) is { } state)
+        try
         {
-            if (FindUnderlay() is { } underlay) _mesh.Apply(state, underlay, _bridge.Ensure());
+            if (RoutingMesh.Read(_table, _bridge.Addresses()) is { } state)
+            {
+                if (FindUnderlay() is { } underlay) _mesh.Apply(state, underlay, _bridge.Ensure());
+            }
+            else if (_isTold)
+            {
+                _mesh.Remove();
+            }
         }
-        else if (_isTold)
+        finally
         {
-            _mesh.Remove();
+            TellProxy();
         }
 
         _isMeshBehind = false;
         ApplyListeners();
     }
 
-    /// <summary>Who has no published port need not wait for a mesh that this node cannot make: that is tried again every few seconds.</summary>
+    /// <summary>
+    /// A task without published ports does not wait for a mesh that this node cannot set up. The setup is retried every
+    /// few seconds.
+    /// </summary>
     private void FollowTask(bool isPublished)
     {
         try
@@ -293,7 +308,7 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
         if (_isTold) _tunnels.Apply(_table.Networks.IsEmpty ? TunnelRules.Removal : TunnelRules.Render(_options.TunnelPort, _table));
     }
 
-    /// <summary>When the first port is published: asking for IPVS may load it.</summary>
+    /// <summary>Called only when the first port is published, because probing for IPVS may load its module.</summary>
     private ILoadBalancer ChooseBalancer()
     {
         string? obstacle = null;
@@ -305,7 +320,7 @@ public sealed partial class BridgeNetworkPlane : ILocalNetworkPlane, IDisposable
 
     private Underlay? FindUnderlay() => Underlay.Find(_table.NodeAddress, _options.TunnelPort, _routes);
 
-    private async Task<T> InTurnAsync<T>(string operation, Func<Task<T>> body, CancellationToken ct)
+    private async Task<T> LockedAsync<T>(string operation, Func<Task<T>> body, CancellationToken ct)
     {
         await _turn.WaitAsync(ct);
         try

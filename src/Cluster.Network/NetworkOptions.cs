@@ -3,18 +3,26 @@ using Cluster.Network.Bridge;
 
 namespace Cluster.Network;
 
-/// <summary>How this node connects its containers.</summary>
+/// <summary>The settings for this node's container networking.</summary>
 public sealed record NetworkOptions
 {
-    /// <summary>Such as <c>/run/cluster</c>. Has the network namespaces of tasks (<c>netns/</c>) and overlay networks (<c>networks/</c>).</summary>
+    /// <summary>
+    /// The directory, such as <c>/run/cluster</c>, that holds the network namespaces of tasks (<c>netns/</c>) and
+    /// overlay networks (<c>networks/</c>).
+    /// </summary>
     public required string RunDirectory { get; init; }
 
     public string BridgeName { get; init; } = "cluster0";
 
-    /// <summary>The bridge's IPv4 subnet, such as <c>172.31.240.0/20</c>; null: the first of some that no route of this node overlaps.</summary>
+    /// <summary>
+    /// The bridge's IPv4 subnet, such as <c>172.31.240.0/20</c>. Null means the first candidate that overlaps none of
+    /// this node's routes.
+    /// </summary>
     public string? BridgeSubnet { get; init; }
 
-    /// <summary>Why it cannot be <see cref="BridgeSubnet"/>; null: it can.</summary>
+    /// <summary>
+    /// Returns the reason why the text is not a valid <see cref="BridgeSubnet"/>, or null if it is valid.
+    /// </summary>
     public static string? WhyNoBridgeSubnet(string text)
     {
         try
@@ -28,22 +36,27 @@ public sealed record NetworkOptions
         }
     }
 
-    /// <summary>Where every node takes the packets of overlay networks (UDP).</summary>
+    /// <summary>The UDP port on which every node receives overlay traffic.</summary>
     public int TunnelPort { get; init; } = ClusterPorts.Tunnel;
 
-    /// <summary>Ports of this node that no published port ever takes from it, whatever the protocol: the cluster's own.</summary>
+    /// <summary>
+    /// The cluster's own ports on this node, which a published port never takes over, with any protocol.
+    /// </summary>
     public IReadOnlyList<int> ReservedPorts { get; init; } = [ClusterPorts.Managers];
 
-    /// <summary>Spreads connections to published ports with IPVS where the kernel has all of it; false: with nftables always.</summary>
+    /// <summary>
+    /// Whether published ports are balanced with IPVS if the kernel fully supports it. If false, nftables is always
+    /// used.
+    /// </summary>
     public bool UsesIpvs { get; init; } = true;
 
     /// <summary>
-    /// Where this node's name servers stand: first what its own programs go by, then where the real ones are when that names only the loopback, as
-    /// with systemd-resolved.
+    /// The files that list this node's name servers. The first is the one that its programs use. The second has the
+    /// real servers if the first names only the loopback, as with systemd-resolved.
     /// </summary>
     public IReadOnlyList<string> ResolverFiles { get; init; } = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"];
 
-    /// <summary>How old this node's newest key of encrypted networks becomes before there is another one; Swarm's are as old.</summary>
+    /// <summary>The age at which this node's newest encryption key is rotated. Swarm uses the same period.</summary>
     public TimeSpan KeyPeriod { get; init; } = TimeSpan.FromHours(12);
 
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

@@ -3,15 +3,17 @@ using Cluster.Network.Forwarding;
 
 namespace Cluster.Network;
 
-/// <summary>On which ports programs of this node wait for others.</summary>
+/// <summary>Finds the ports on which this node's programs listen.</summary>
 public static class OccupiedPorts
 {
-    /// <summary>Of each protocol: the managers keep them for every node.</summary>
+    /// <summary>The limit per protocol, because the managers store the ports for every node.</summary>
     private const int Limit = 256;
 
     private const string ClientPorts = "/proc/sys/net/ipv4/ip_local_port_range";
 
-    /// <summary>Of a client's socket nobody can tell that it waits for nobody else: with UDP the ports that clients get do not count.</summary>
+    /// <summary>
+    /// Ephemeral UDP ports are excluded, because a client's UDP socket cannot be told from a listener.
+    /// </summary>
     public static (ValueList<int> Tcp, ValueList<int> Udp) Read()
     {
         int firstOfClients = int.Parse(

@@ -3,22 +3,25 @@ using System.Globalization;
 namespace Cluster.Network;
 
 /// <summary>
-/// TCP connections that others have opened to the programs in a network namespace, and that would lose something if these ended now. The kernel's
-/// table of sockets says that exactly; what it tracks of packets (conntrack) also has what ended minutes ago, of all tasks of the node.
+/// Finds the incoming TCP connections in a network namespace that would lose data if its programs exited now. The
+/// kernel's socket table shows exactly that, whereas conntrack also lists connections that closed minutes ago, for all
+/// tasks on the node.
 /// </summary>
 internal static class OpenConnections
 {
-    /// <summary>ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK, CLOSING. In the others all that was sent has arrived.</summary>
+    /// <summary>
+    /// ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK, CLOSING. In the other states all sent data has arrived.
+    /// </summary>
     private static readonly string[] Open = ["01", "03", "04", "08", "09", "0B"];
 
-    /// <summary>FIN_WAIT1, LAST_ACK, CLOSING: closed here, and the other end has not said yet that it got all.</summary>
+    /// <summary>FIN_WAIT1, LAST_ACK, CLOSING: closed locally, and the peer has not yet acknowledged all data.</summary>
     private static readonly string[] Unsent = ["04", "09", "0B"];
 
     private const string Listening = "0A";
 
     private static readonly string[] Tables = ["/proc/thread-self/net/tcp", "/proc/thread-self/net/tcp6"];
 
-    /// <summary>In the namespace of the calling thread.</summary>
+    /// <summary>Counts the connections in the calling thread's namespace.</summary>
     public static int Count() => Tables.Where(File.Exists).Sum(path => Count(File.ReadLines(path)));
 
     /// <summary>Whether a program listens on one of these ports.</summary>
@@ -26,14 +29,16 @@ internal static class OpenConnections
         socket => socket.State == Listening && ports.Contains(int.Parse(socket.Port, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))));
 
     /// <summary>
-    /// Whether somebody still waits for what programs had sent that have closed their end, or ended. Not who has been silent for several attempts: he
-    /// has gone without a word.
+    /// Whether a peer still waits for data from a program that has closed its socket or exited. A peer that has ignored
+    /// several retransmissions counts as gone.
     /// </summary>
     public static bool HaveUnsent() => Tables.Where(File.Exists).Any(static path =>
         SocketRow.Parse(File.ReadLines(path)).Any(static socket => Unsent.Contains(socket.State) && !IsLoopback(socket.Address)
             && string.CompareOrdinal(socket.Attempts, "00000001") <= 0));
 
-    /// <summary>Reads a table of sockets, which begins with those that listen: what comes to their ports was opened by others.</summary>
+    /// <summary>
+    /// Parses a socket table, which lists the listening sockets first. Connections to their ports are incoming.
+    /// </summary>
     public static int Count(IEnumerable<string> lines)
     {
         HashSet<string> ports = new(StringComparer.Ordinal);
@@ -47,7 +52,9 @@ internal static class OpenConnections
         return count;
     }
 
-    /// <summary>Numbers are in the machine's order, so an IPv4 address ends with its first byte; ::1 ends with its last one.</summary>
+    /// <summary>
+    /// Numbers are in host byte order, so an IPv4 address ends with its first byte, and ::1 with its last.
+    /// </summary>
     private static bool IsLoopback(string address) =>
         address.Length == 8
             ? address.EndsWith("7F", StringComparison.Ordinal)

@@ -1,8 +1,8 @@
 namespace Cluster.Network;
 
-/// <summary>A line of the kernel's table of TCP or UDP sockets, as it stands there.</summary>
-/// <param name="Address">Words of 32 bits in hexadecimal, each in the machine's order.</param>
-/// <param name="Attempts">How often in a row what was sent last was sent again, as hexadecimal digits; empty in a line that is cut.</param>
+/// <summary>One raw line of the kernel's TCP or UDP socket table.</summary>
+/// <param name="Address">32-bit words in hexadecimal, each in host byte order.</param>
+/// <param name="Attempts">The number of consecutive retransmissions, in hexadecimal. Empty in a truncated line.</param>
 internal readonly record struct SocketRow(string Address, string Port, string State, string Attempts)
 {
     public static IEnumerable<SocketRow> Parse(IEnumerable<string> lines)

@@ -2,17 +2,17 @@ using System.Runtime.ExceptionServices;
 
 namespace Cluster.Network;
 
-/// <summary>Work whose parts do not need each other: what fails must not keep the rest from being done.</summary>
+/// <summary>Runs independent steps, so that one failure does not prevent the rest.</summary>
 internal static class Steps
 {
-    /// <summary>A step without a wait.</summary>
+    /// <summary>Wraps a synchronous step.</summary>
     public static Func<Task> Of(Action step) => () =>
     {
         step();
         return Task.CompletedTask;
     };
 
-    /// <summary>One after the other. Fails at the end, as the first that failed.</summary>
+    /// <summary>Runs the steps in order, then throws the first failure, if any.</summary>
     public static async Task DoAllAsync(IEnumerable<Func<Task>> steps, CancellationToken ct)
     {
         ExceptionDispatchInfo? first = null;

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Metrics;
 using Cluster.Node.Lifecycle;
 using Cluster.Node.Local;
 using Cluster.Node.Roles;
@@ -10,8 +11,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.Node;
 
 /// <summary>
-/// A daemon: the local socket, and the roles of the node if it is one. The socket answers from the first moment on, also when the
-/// roles cannot start.
+/// Hosts the daemon's local socket and, if the machine is a node, its roles. The socket answers from the start, even if
+/// the roles cannot start.
 /// </summary>
 public sealed partial class NodeHost
 {
@@ -24,7 +25,7 @@ public sealed partial class NodeHost
     private readonly TimeProvider _timeProvider;
     private readonly ILogger _logger;
 
-    /// <param name="alwaysServed">Services of the machine that need no cluster, such as images.</param>
+    /// <param name="alwaysServed">The machine's services that need no cluster, such as images.</param>
     public NodeHost(
         NodeOptions options,
         INodeRoles roles,
@@ -38,7 +39,10 @@ public sealed partial class NodeHost
         _lifecycle = new NodeLifecycle(options, roles, random, timeProvider, loggers.CreateLogger<NodeLifecycle>());
         _local = new RpcServer(new RpcServerOptions
         {
-            Endpoints = [RpcEndpoint.Unix(options.LocalSocketPath)],
+            Endpoints =
+            [
+                options.GiveSocket is { } give ? RpcEndpoint.Unix(options.LocalSocketPath, give) : RpcEndpoint.Unix(options.LocalSocketPath),
+            ],
             Services = [LocalNode.BindService(new LocalNodeService(_lifecycle, options)), .. alwaysServed],
             ServerOfOthers = () => _lifecycle.Manager?.Server ?? throw new RpcException(WhyNoManager(_lifecycle.Status)),
             Authorize = Authorize,
@@ -47,7 +51,10 @@ public sealed partial class NodeHost
         });
     }
 
-    /// <summary>Until cancelled, or until the manager role fails, which throws; then the roles stop and containers go on.</summary>
+    /// <summary>
+    /// Runs until it is cancelled, or throws when the manager role fails. The roles then stop, and containers keep
+    /// running.
+    /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
         Directory.CreateDirectory(_options.RunDirectory);
@@ -67,16 +74,16 @@ public sealed partial class NodeHost
     }
 
     /// <summary>
-    /// Of what this socket answers itself. Root may do all; people, whom Docker's API over TLS vouches for, hear what the node says of itself if they
-    /// may look at the cluster, and the machine is none of theirs.
+    /// Authorizes the calls that this socket serves itself. Root may do everything. Users delegated by Docker's API
+    /// over TLS may only read the node's status, if they may read the cluster; they have no access to the machine.
     /// </summary>
     private Status Authorize(string method, RpcPeer peer)
     {
         if (peer.IsLocal) return Status.DefaultSuccess;
-        Status verdict = _lifecycle.Manager?.Server.Judge(LookMethod, peer) ?? WhyNoManager(_lifecycle.Status);
+        Status verdict = _lifecycle.Manager?.Server.Authorize(LookMethod, peer) ?? WhyNoManager(_lifecycle.Status);
         return verdict.StatusCode != StatusCode.OK || method == StatusMethod ? verdict : new Status(
             StatusCode.PermissionDenied,
-            $"{method} is for root on this machine: a person's certificate is for what the cluster has, not for one machine's images and volumes");
+            $"{method} requires root on this machine: a user certificate gives access to the cluster, not to one machine's images and volumes");
     }
 
     private static Status WhyNoManager(LifecycleStatus status) => status switch
@@ -84,16 +91,40 @@ public sealed partial class NodeHost
         { State: LifecycleState.Starting } => new(StatusCode.Unavailable, "this node is starting"),
         { State: LifecycleState.Locked } => new(
             StatusCode.FailedPrecondition, "this node is locked: run 'cluster node unlock' here, or this command on another manager"),
+        { State: LifecycleState.Error, Error: var error } => new(
+            StatusCode.FailedPrecondition,
+            $"this node is in a cluster, and is not running ({error.TrimEnd('.')}): it starts automatically once that is fixed"),
         { Managers: { IsEmpty: false } managers } => new(
             StatusCode.FailedPrecondition, $"this node is not a manager: run the command on one ({string.Join(", ", managers)})"),
-        _ => new(
+        { State: LifecycleState.Inactive } => new(
             StatusCode.FailedPrecondition,
-            "this node is not a manager: it is in no cluster; 'cluster node init' begins one, 'cluster node join' enters one"),
+            "this node is not a manager: it is in no cluster; 'cluster node init' creates one, 'cluster node join' joins one"),
+        _ => new(StatusCode.FailedPrecondition, "this node is not a manager: run the command on one"),
     };
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Listening on {Path}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "clusterd listens on {Path}")]
     private static partial void LogListening(ILogger logger, string path);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Method} failed unexpectedly")]
     private static partial void LogUnhandled(ILogger logger, string method, Exception error);
+
+    /// <summary>
+    /// Writes whether this machine is a node, and how long its certificate remains valid. Thread-safe.
+    /// </summary>
+    public void WriteMetrics(MetricsText text)
+    {
+        LifecycleStatus status = _lifecycle.Status;
+        text.Gauge(
+            "cluster_daemon_state",
+                "1 for this machine's current state: inactive means in no cluster, locked means waiting for 'cluster node unlock'.",
+            Enum.GetValues<LifecycleState>()
+                .Select(state => new Sample(state == status.State ? 1 : 0, ("state", state.ToString().ToLowerInvariant()))));
+        if (status.CertificateNotAfterUtc == default) return;
+        text.Gauge(
+            "cluster_certificate_remaining_seconds", "Time until this node's certificate expires. It is renewed after 50 to 80 % of its lifetime.",
+            (status.CertificateNotAfterUtc - _timeProvider.GetUtcNow().UtcDateTime).TotalSeconds);
+        text.Gauge(
+            "cluster_certificate_lifetime_seconds", "Total lifetime of this node's certificate.",
+            (status.CertificateNotAfterUtc - status.CertificateNotBeforeUtc).TotalSeconds);
+    }
 }

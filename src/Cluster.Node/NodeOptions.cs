@@ -1,12 +1,12 @@
 namespace Cluster.Node;
 
-/// <summary>Where a daemon keeps its things.</summary>
+/// <summary>The directories and addresses of a daemon.</summary>
 public sealed record NodeOptions
 {
-    /// <summary>What survives a reboot.</summary>
+    /// <summary>The directory for data that survives a reboot.</summary>
     public required string StateDirectory { get; init; }
 
-    /// <summary>Sockets and what else a reboot removes.</summary>
+    /// <summary>The directory for sockets and other data that a reboot removes.</summary>
     public required string RunDirectory { get; init; }
 
     public required string Version { get; init; }
@@ -14,14 +14,21 @@ public sealed record NodeOptions
     /// <summary>The containerd namespace that holds this node's containers.</summary>
     public required string ContainerNamespace { get; init; }
 
-    /// <summary>host[:port] by which others reach this manager from this start on; empty: as before.</summary>
+    /// <summary>
+    /// The host[:port] at which other nodes reach this manager from now on. Empty keeps the stored value.
+    /// </summary>
     public string AdvertiseAddress { get; init; } = "";
 
-    /// <summary>host[:port] on which this manager listens from this start on; empty: as before.</summary>
+    /// <summary>The host[:port] on which this manager listens from now on. Empty keeps the stored value.</summary>
     public string ListenAddress { get; init; } = "";
 
-    /// <summary>Address or device for packets of overlay networks from this start on; empty: as before.</summary>
+    /// <summary>The address or device for overlay traffic from now on. Empty keeps the stored value.</summary>
     public string DataPathAddress { get; init; } = "";
+
+    /// <summary>
+    /// Assigns the daemon's socket to a group, whose members get root's access to it. If null, only root has access.
+    /// </summary>
+    public Action<string>? GiveSocket { get; init; }
 
     public string LocalSocketPath => Path.Combine(RunDirectory, "clusterd.sock");
 

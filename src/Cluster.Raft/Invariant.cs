@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Cluster.Raft;
 
-/// <summary>Checks that stay active in release: a broken one is a bug here, and going on could lose data.</summary>
+/// <summary>
+/// Checks that stay active in release builds. A violation is a bug in this library, and continuing could lose data.
+/// </summary>
 internal static class Invariant
 {
     public static void Check([DoesNotReturnIf(false)] bool condition, [CallerArgumentExpression(nameof(condition))] string? what = null)
@@ -11,3 +13,9 @@ internal static class Invariant
         if (!condition) throw new InvariantViolatedException($"Raft invariant broken: {what}");
     }
 }
+
+/// <summary>
+/// An invariant was violated by a bug, or by false data from a peer or disk. The member must stop; its synced state is
+/// intact.
+/// </summary>
+public sealed class InvariantViolatedException(string message) : Exception(message);

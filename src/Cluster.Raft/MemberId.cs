@@ -1,6 +1,9 @@
 namespace Cluster.Raft;
 
-/// <summary>A member of the group: random, never 0, never used again after removal. Addresses are kept elsewhere and may change.</summary>
+/// <summary>
+/// The id of a member of the group: random, never 0, and never reused after removal. Addresses are kept elsewhere and
+/// may change.
+/// </summary>
 public readonly record struct MemberId(ulong Value) : IComparable<MemberId>
 {
     /// <summary>No member.</summary>

@@ -3,11 +3,16 @@ using Cluster.Raft.Storage;
 
 namespace Cluster.Raft;
 
-/// <summary>Begins the log of a new group. A member that joins a group does not call it: it starts empty and is sent the log.</summary>
+/// <summary>
+/// Initializes the log of a new group. A member that joins a group does not use it: it starts empty and is sent the
+/// log.
+/// </summary>
 public static class RaftBootstrap
 {
-    /// <summary>Writes and syncs the first configuration. The storage must be empty; a crash before the end leaves it empty.</summary>
-    /// <returns>What to start the core from.</returns>
+    /// <summary>
+    /// Writes and syncs the first configuration. The storage must be empty; a crash before completion leaves it empty.
+    /// </summary>
+    /// <returns>The state to start the core from.</returns>
     public static RecoveredLog Initialize(IRaftStorage storage, Membership membership)
     {
         if (!storage.Recovered.IsEmpty)

@@ -3,7 +3,7 @@ using Cluster.Raft.Messages;
 
 namespace Cluster.Raft;
 
-/// <summary>Pre-vote, vote, leadership and its end.</summary>
+/// <summary>Pre-vote, vote, leadership and stepping down.</summary>
 public sealed partial class RaftCore
 {
     private readonly Dictionary<MemberId, bool> _votes = [];
@@ -17,8 +17,8 @@ public sealed partial class RaftCore
     private bool HearsLeader => !_leader.IsNone && !_leaderIsSuspect && _electionElapsed < _options.ElectionTicks;
 
     /// <summary>
-    /// A voter of the newest configuration, or one that a configuration drops that is not known to be committed: its log may be longer than all
-    /// others', who then cannot win without it.
+    /// True for a voter in the newest configuration, and for a voter dropped by a configuration that is not known to be
+    /// committed: its log may be the longest, and then no other member can win without it.
     /// </summary>
     private bool MayCampaign =>
         _installing is null
@@ -26,8 +26,15 @@ public sealed partial class RaftCore
         && (_memberships.Latest.IsVoter(Self) || (_memberships.LatestIndex > _commit && _memberships.Previous.IsVoter(Self)));
 
     /// <summary>
-    /// The stream to a member broke. Replication to it probes again; if it was the leader, an election starts soon, which its other followers only
-    /// join when they miss it too.
+    /// Whether another voter has stored entries that this leader cannot. If none has, no other member would lead
+    /// better, and clients can keep reading.
+    /// </summary>
+    private bool OthersStoreMore =>
+        _progress.Any(member => member.Value.Match > _persistedIndex && _memberships.Latest.IsVoter(member.Key));
+
+    /// <summary>
+    /// Reports that the stream to a member broke. Replication to it returns to probing. If it was the leader, an
+    /// election starts soon, which the other followers join only if they have lost the leader too.
     /// </summary>
     public void ReportUnreachable(MemberId member)
     {
@@ -43,8 +50,10 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Hands leadership to a voter, as soon as its log is complete; gives up after one election time-out.</summary>
-    /// <returns>False when this member does not lead or the other is no voter.</returns>
+    /// <summary>
+    /// Transfers leadership to a voter as soon as its log is complete. Gives up after one election timeout.
+    /// </summary>
+    /// <returns>False if this member is not the leader, or the target is not a voter.</returns>
     public bool TransferLeadership(MemberId to)
     {
         if (_role != RaftRole.Leader || to == Self || !_memberships.Latest.IsVoter(to) || !_progress.TryGetValue(to, out var progress))
@@ -56,7 +65,10 @@ public sealed partial class RaftCore
         return true;
     }
 
-    /// <summary>Campaigns now instead of waiting for the time-out: for a lone member, and for tests. Does nothing where it may not.</summary>
+    /// <summary>
+    /// Campaigns now instead of waiting for the timeout; for a single member, and for tests. Does nothing if this
+    /// member may not campaign.
+    /// </summary>
     public void Campaign()
     {
         if (_role != RaftRole.Leader && MayCampaign) StartPreVote();
@@ -79,7 +91,7 @@ public sealed partial class RaftCore
 
     private void TickLeader()
     {
-        if (StorageIsStalled)
+        if (StorageIsStalled && OthersStoreMore)
         {
             BecomeFollower(_term, MemberId.None);
             return;
@@ -195,7 +207,9 @@ public sealed partial class RaftCore
         BroadcastAppends();
     }
 
-    /// <summary>A leader that the committed configuration does not count any more leaves it to the best of the others.</summary>
+    /// <summary>
+    /// A leader that is no longer a voter in the committed configuration hands over to the most up-to-date voter.
+    /// </summary>
     private void ResignWhenDropped()
     {
         var membership = _memberships.Latest;

@@ -3,13 +3,14 @@ using Cluster.Raft.Replication;
 
 namespace Cluster.Raft;
 
-/// <summary>Configuration changes. What is appended counts at once.</summary>
+/// <summary>Configuration changes. A configuration takes effect as soon as it is appended.</summary>
 public sealed partial class RaftCore
 {
     /// <summary>
-    /// Changes who takes part. When more than one voter differs the change goes through a joint configuration, which the leader leaves by itself.
-    /// Done when <see cref="CommittedMembership"/> is not joint and says so. Promote a learner only when it has caught up
-    /// (<see cref="DescribeStatus"/>), or the group may wait for it.
+    /// Proposes a membership change. If more than one voter differs, the change goes through a joint configuration,
+    /// which the leader leaves automatically. The change is complete when <see cref="CommittedMembership"/> is not
+    /// joint and reflects it. Promote a learner only once it has caught up (<see cref="DescribeStatus"/>), or the group
+    /// may have to wait for it.
     /// </summary>
     public ProposalResult ProposeConfiguration(IReadOnlyList<MembershipChange> changes)
     {
@@ -36,14 +37,15 @@ public sealed partial class RaftCore
             AppendConfiguration(MembershipPlanner.Leave(_memberships.Latest));
     }
 
-    /// <summary>Makes the leader's book of members that of the newest configuration.</summary>
+    /// <summary>Updates the leader's progress table to the newest configuration.</summary>
     private void FollowMembership()
     {
         var membership = _memberships.Latest;
         foreach (var id in _progress.Keys.Where(id => !membership.Contains(id)).ToList()) _progress.Remove(id);
         foreach (var id in membership.Members)
         {
-            // A newcomer counts as active until the next check, or a leader would step down before it could be heard.
+            // A new member counts as active until the next check; otherwise the leader could step down before hearing
+            // from it.
             if (id != Self && !_progress.ContainsKey(id))
                 _progress.Add(id, new MemberProgress(_options, _log.LastIndex + 1) { IsActive = true });
         }

@@ -3,7 +3,9 @@ using Cluster.Raft.Messages;
 
 namespace Cluster.Raft;
 
-/// <summary>What the storage is given, and what waits for it: a message that promises something is held until its batch is synced.</summary>
+/// <summary>
+/// Hands batches to the storage. A message that promises durability is held until its batch is synced.
+/// </summary>
 public sealed partial class RaftCore
 {
     private readonly Queue<(ulong Sequence, ulong LastIndex)> _outstanding = new();
@@ -18,10 +20,12 @@ public sealed partial class RaftCore
     private ulong _persistedIndex;
     private int _stallTicks;
 
-    /// <summary>Batches before this one still hold entries that are gone since: their completion proves nothing.</summary>
+    /// <summary>
+    /// Batches before this one contain entries that have since been truncated, so their completion proves nothing.
+    /// </summary>
     private ulong _truncationSequence;
 
-    private (ulong Term, RaftRole Role, MemberId Leader, bool IsEstablished) _toldStanding;
+    private (ulong Term, RaftRole Role, MemberId Leader, bool IsEstablished) _toldValidation;
     private SnapshotMark? _pendingMark;
     private SnapshotMetadata? _installing;
     private ulong _installSequence;
@@ -30,10 +34,10 @@ public sealed partial class RaftCore
 
     private bool HasUnhanded => HardStateIsDirty || _handedIndex < _log.LastIndex || _pendingMark is not null;
 
-    /// <summary>The batch with which all that the core holds now is synced.</summary>
+    /// <summary>The batch whose sync makes all of the core's current state durable.</summary>
     public ulong NewestBatch => HasUnhanded ? _nextSequence : _nextSequence - 1;
 
-    /// <summary>Takes what there is to do. Cheap when there is nothing.</summary>
+    /// <summary>Takes the pending work. Cheap when there is none.</summary>
     public Ready TakeReady()
     {
         SendWhatIsDue();
@@ -43,8 +47,8 @@ public sealed partial class RaftCore
         var committed = TakeCommitted();
         var reads = TakeAll(_readResults);
         var standing = (_term, _role, _leader, LeaderIsEstablished);
-        var hasNews = restore is not null || committed.Count > 0 || reads.Length > 0 || standing != _toldStanding;
-        _toldStanding = standing;
+        var hasNews = restore is not null || committed.Count > 0 || reads.Length > 0 || standing != _toldValidation;
+        _toldValidation = standing;
         return new Ready
         {
             Batch = batch,
@@ -60,7 +64,7 @@ public sealed partial class RaftCore
         };
     }
 
-    /// <summary>Everything up to this batch is synced.</summary>
+    /// <summary>Reports that everything up to this batch is synced.</summary>
     public void Persisted(ulong sequence)
     {
         Invariant.Check(sequence < _nextSequence);
@@ -95,7 +99,10 @@ public sealed partial class RaftCore
         return batch;
     }
 
-    /// <summary>Only what is synced here too, so that after a restart the state machine is never ahead of the log.</summary>
+    /// <summary>
+    /// Returns only entries that are also synced locally, so that after a restart the state machine is never ahead of
+    /// the log.
+    /// </summary>
     private IReadOnlyList<LogEntry> TakeCommitted()
     {
         var last = Math.Min(_commit, _persistedIndex);
@@ -139,14 +146,14 @@ public sealed partial class RaftCore
 
     private void Send(RaftMessage message) => _outbox.Add(message);
 
-    /// <summary>For what speaks for the present term and vote.</summary>
+    /// <summary>Sends a message once the current term and vote are synced.</summary>
     private void SendAfterHardState(RaftMessage message)
     {
         var sequence = HardStateIsDirty ? _nextSequence : _hardStateSequence;
         SendAfter(sequence, message);
     }
 
-    /// <summary>For what promises that the log up to <paramref name="index"/> is synced.</summary>
+    /// <summary>Sends a message once the log up to <paramref name="index"/> is synced.</summary>
     private void SendAfterLog(ulong index, RaftMessage message)
     {
         if (index <= _persistedIndex && _installing is null) SendAfterHardState(message);

@@ -4,8 +4,9 @@ using Cluster.Raft.Messages;
 namespace Cluster.Raft;
 
 /// <summary>
-/// Linearizable reads. A read's index is the commit index when it was asked; it is confirmed when a quorum answers a heartbeat round that began
-/// afterwards. Rounds are shared: while one is out, all new reads wait for the next.
+/// Linearizable reads. A read's index is the commit index at the time of the request; it is confirmed when a quorum
+/// answers a heartbeat round that began afterwards. Rounds are shared: while one is in flight, all new reads wait for
+/// the next.
 /// </summary>
 public sealed partial class RaftCore
 {
@@ -17,7 +18,9 @@ public sealed partial class RaftCore
     private ulong _confirmedRound;
     private ulong _nextReadRequest;
 
-    /// <summary>Asks for a read index; any member may. The answer, also a refusal, comes in <see cref="Ready.Reads"/>.</summary>
+    /// <summary>
+    /// Requests a read index; any member may do so. The result, even a rejection, arrives in <see cref="Ready.Reads"/>.
+    /// </summary>
     public void ReadIndex(ulong token)
     {
         if (_role == RaftRole.Leader)
@@ -83,7 +86,7 @@ public sealed partial class RaftCore
         return _progress.TryGetValue(id, out var progress) ? progress.AcknowledgedRound : 0;
     }
 
-    /// <summary>Reads that came before the leader knew what is committed.</summary>
+    /// <summary>Starts the reads that arrived before the leader knew the commit index.</summary>
     private void AnswerEarlyReads()
     {
         while (LeaderIsEstablished && _earlyReads.TryDequeue(out var read)) AskQuorum(read.Origin, read.Token);
@@ -95,7 +98,7 @@ public sealed partial class RaftCore
         else Send(new ReadIndexResponse(Self, read.Origin, _term, read.Token, confirmed, read.Index));
     }
 
-    /// <summary>Leadership, or the leader that was asked, is gone.</summary>
+    /// <summary>Fails all pending reads after this member, or the leader that it asked, has lost leadership.</summary>
     private void FailReads()
     {
         while (_earlyReads.TryDequeue(out var read) || _pendingReads.TryDequeue(out read)) Answer(read, confirmed: false);

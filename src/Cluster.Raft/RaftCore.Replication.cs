@@ -4,20 +4,24 @@ using Cluster.Raft.Replication;
 
 namespace Cluster.Raft;
 
-/// <summary>Proposals, appends, commit.</summary>
+/// <summary>Proposals, log replication and commit.</summary>
 public sealed partial class RaftCore
 {
     private long _uncommittedBytes;
 
-    /// <summary>New entries go out with the next <see cref="TakeReady"/>, so that what one turn of the host proposes travels together.</summary>
+    /// <summary>
+    /// New entries are sent with the next <see cref="TakeReady"/>, so that the proposals of one iteration of the host's
+    /// event loop travel together.
+    /// </summary>
     private bool _appendsAreDue;
 
-    /// <summary>The same for a new commit index, of which followers are told without entries too.</summary>
+    /// <summary>A new commit index is sent with the next <see cref="TakeReady"/> too, even without entries.</summary>
     private bool _commitIsDue;
 
     /// <summary>
-    /// Appends entries if this member leads. The bytes must not change afterwards. Committed is what <see cref="Ready.Committed"/> delivers with
-    /// the same index and term. What rests on what a leader of <paramref name="inTerm"/> knew is worth nothing in another one.
+    /// Appends entries if this member is the leader. The bytes must not change afterwards. An entry is committed when
+    /// <see cref="Ready.Committed"/> delivers it with the same index and term. If <paramref name="inTerm"/> is given,
+    /// the proposal is rejected in any other term, where the knowledge that it was based on may be stale.
     /// </summary>
     public ProposalResult Propose(IReadOnlyList<ReadOnlyMemory<byte>> data, ulong? inTerm = null)
     {
@@ -62,7 +66,9 @@ public sealed partial class RaftCore
         _appendsAreDue = _commitIsDue = false;
     }
 
-    /// <summary>Entries to whom the window allows them, a new commit to whom there is nothing else to send.</summary>
+    /// <summary>
+    /// Sends entries to the members whose window allows it, and a new commit index to those that get no entries.
+    /// </summary>
     private void BroadcastAppends()
     {
         foreach (var (id, progress) in _progress)
@@ -72,7 +78,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Sends what the window allows.</summary>
+    /// <summary>Sends as many entries as the window allows.</summary>
     /// <returns>Whether entries were sent.</returns>
     private bool SendAppends(MemberId to, MemberProgress progress, bool allowEmpty)
     {
@@ -81,7 +87,10 @@ public sealed partial class RaftCore
         return sent;
     }
 
-    /// <summary>To one that has been sent all there is: an empty append would be answered, which costs more than it tells.</summary>
+    /// <summary>
+    /// Sends the commit index to a member that has been sent all entries. An empty append would cause a response, which
+    /// is not worth its cost.
+    /// </summary>
     private void SendCommit(MemberId to, MemberProgress progress)
     {
         var sent = progress.Next - 1;
@@ -108,7 +117,7 @@ public sealed partial class RaftCore
         var previous = request.Previous;
         if (previous.Index < _commit)
         {
-            // What is committed agrees; the leader goes on from there.
+            // Committed entries always match, so the leader continues from the commit index.
             SendAfterLog(_commit, new AppendResponse(Self, request.From, _term, Accepted: true, _commit, default));
             return;
         }
@@ -133,7 +142,7 @@ public sealed partial class RaftCore
         else RefuseAppend(notice.From, notice.Sent);
     }
 
-    /// <summary>Tells the leader where the logs may agree.</summary>
+    /// <summary>Rejects an append, with a hint at where the logs may match.</summary>
     private void RefuseAppend(MemberId leader, LogPosition missing)
     {
         var hint = _log.LastPossibleMatch(missing);
@@ -202,7 +211,8 @@ public sealed partial class RaftCore
         progress.AcknowledgedRound = Math.Max(progress.AcknowledgedRound, response.Round);
         ConfirmReads();
 
-        // An append or its answer may be lost: an empty one, which the window does not count, brings that to light.
+        // An append or its response may be lost. An empty append, which does not count towards the window, reveals
+        // that.
         if (progress.Match >= _log.LastIndex || progress.State == MemberState.Snapshot) return;
         if (progress.IsPaused && _log.TermAt(progress.Next - 1) is { } term)
         {
@@ -210,14 +220,15 @@ public sealed partial class RaftCore
             return;
         }
 
-        // A full window that lies before the compacted beginning cannot be asked about: start over, with a snapshot if need be.
+        // A full window that lies before the compaction point cannot be probed; start over, with a snapshot if
+        // necessary.
         if (progress.IsPaused) progress.BecomeProbe();
         SendAppends(response.From, progress, allowEmpty: true);
     }
 
     /// <summary>
-    /// Commits what a quorum has synced, if it is of this term: an entry of an earlier one that a quorum holds can still
-    /// be replaced (Raft, figure 8).
+    /// Commits the entries that a quorum has synced, if the last is of this term: an entry of an earlier term can still
+    /// be replaced even if a quorum holds it (Raft, figure 8).
     /// </summary>
     private void AdvanceCommit()
     {

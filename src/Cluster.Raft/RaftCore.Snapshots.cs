@@ -3,12 +3,14 @@ using Cluster.Raft.Replication;
 
 namespace Cluster.Raft;
 
-/// <summary>Snapshots of this member's state machine, and the leader's for members that are far behind.</summary>
+/// <summary>
+/// Takes snapshots of this member's state machine, and sends the leader's to members that are far behind.
+/// </summary>
 public sealed partial class RaftCore
 {
     /// <summary>
-    /// The metadata for a snapshot of a state machine that has applied <paramref name="index"/>. Null when another snapshot, saved or arriving from
-    /// the leader, has overtaken it: then there is nothing to save.
+    /// Returns the metadata for a snapshot of a state machine that has applied <paramref name="index"/>. Null if a
+    /// newer snapshot, saved or arriving from the leader, leaves nothing to save.
     /// </summary>
     public SnapshotMetadata? DescribeSnapshot(ulong index)
     {
@@ -17,9 +19,13 @@ public sealed partial class RaftCore
         return new SnapshotMetadata(new LogPosition(index, term), _memberships.At(index));
     }
 
-    /// <summary>The snapshot is in the storage and synced: forgets the log before it, but for what members that lag a little need.</summary>
-    /// <param name="snapshot">Its metadata, as described here.</param>
-    /// <param name="keepTrailing">False: nothing before the snapshot stays; a member that lacks some of it is sent the snapshot.</param>
+    /// <summary>
+    /// Reports that the snapshot is stored and synced. Compacts the log before it, except for entries that slightly
+    /// lagging members need.
+    /// </summary>
+    /// <param name="snapshot">The metadata from <see cref="DescribeSnapshot"/>.</param>
+    /// <param name="keepTrailing">If false, nothing before the snapshot is kept, and a member that lacks any of it is
+    /// sent the snapshot.</param>
     public void SnapshotSaved(SnapshotMetadata snapshot, bool keepTrailing = true)
     {
         var last = _snapshot?.Index ?? 0;
@@ -31,7 +37,10 @@ public sealed partial class RaftCore
         _pendingMark = new SnapshotMark(snapshot.Position, _log.Begin.Index, ResetsLog: false);
     }
 
-    /// <summary>Who gets a snapshot now needs what comes after it: without that another one would be due as soon as it is there, for ever.</summary>
+    /// <summary>
+    /// A member that is receiving a snapshot needs the entries after it; without them it would need another snapshot
+    /// each time one arrives.
+    /// </summary>
     private ulong CompactionPoint(ulong snapshot)
     {
         var usual = _log.CompactionPoint(snapshot, _options.TrailingEntries, _options.TrailingBytes);
@@ -41,20 +50,20 @@ public sealed partial class RaftCore
         return awaited >= usual ? usual : Math.Max(awaited, _log.CompactionPoint(snapshot, int.MaxValue, _options.AwaitedBytes));
     }
 
-    /// <summary>How an <see cref="InstallSnapshot"/> message ended: its content and the message arrived, or not.</summary>
+    /// <summary>Reports whether an <see cref="InstallSnapshot"/> message and its content arrived.</summary>
     public void ReportSnapshot(MemberId member, bool succeeded)
     {
         if (_role != RaftRole.Leader || !_progress.TryGetValue(member, out var progress) || progress.State != MemberState.Snapshot) return;
         if (succeeded) progress.BecomeProbe();
         else progress.AbortSnapshot();
 
-        // Goes on with the member's next sign of life.
+        // Replication resumes with the member's next response.
         progress.ProbeSent = true;
     }
 
     private bool SendSnapshot(MemberId to, MemberProgress progress)
     {
-        // To one that does not answer a snapshot would be sent in vain, again and again.
+        // Sending a snapshot to an unresponsive member would fail again and again.
         if (!progress.IsActive) return false;
         Invariant.Check(_snapshot is not null && _snapshot.Index >= _log.Begin.Index);
         progress.BecomeSnapshot(_snapshot.Index);

@@ -5,8 +5,9 @@ using Cluster.Raft.Replication;
 namespace Cluster.Raft;
 
 /// <summary>
-/// One member's part in consensus. Synchronous: no I/O, clock, thread or chance of its own. One thread owns it. See the README for the invariants and
-/// for how a host drives it. After an exception the object must not be used again.
+/// One member's Raft state machine. It is synchronous, with no I/O, clock, thread or randomness of its own. One thread
+/// owns it. See the README for the invariants and for how a host drives it. After an exception the object must not be
+/// used again.
 /// </summary>
 public sealed partial class RaftCore
 {
@@ -26,10 +27,11 @@ public sealed partial class RaftCore
     private SnapshotMetadata? _snapshot;
     private SnapshotMetadata? _restore;
 
-    /// <param name="self">This member; never another member's id, never one that was used before with other state.</param>
-    /// <param name="options">Equal in all members, though nothing breaks when they differ.</param>
-    /// <param name="recovered">From the storage. The state machine starts from its snapshot.</param>
-    /// <param name="random">For election time-outs.</param>
+    /// <param name="self">This member's id. It must not be another member's, nor one that was used before with other
+    /// state.</param>
+    /// <param name="options">Should be equal on all members, though nothing breaks if they differ.</param>
+    /// <param name="recovered">The state from the storage. The state machine starts from its snapshot.</param>
+    /// <param name="random">The source of randomness for election timeouts.</param>
     public RaftCore(MemberId self, RaftOptions options, RecoveredLog recovered, Random random)
     {
         ArgumentOutOfRangeException.ThrowIfEqual(self, MemberId.None);
@@ -49,7 +51,8 @@ public sealed partial class RaftCore
                 _memberships.Append(entry.Index, MembershipCodec.Decode(entry.Data.Span));
         }
 
-        // Entries may outlive the hard state that was written with them: then no vote of that term was ever sent.
+        // Entries may survive a crash without the hard state that was written with them; in that case no vote was ever
+        // sent in that term.
         _term = Math.Max(recovered.HardState.Term, _log.Last.Term);
         _votedFor = _term == recovered.HardState.Term ? recovered.HardState.VotedFor : MemberId.None;
         _commit = Math.Max(snapshotIndex, Math.Min(recovered.HardState.Commit, _log.LastIndex));
@@ -67,7 +70,7 @@ public sealed partial class RaftCore
 
     public RaftRole Role => _role;
 
-    /// <summary>The leader of this term as far as known.</summary>
+    /// <summary>The leader of this term, if known.</summary>
     public MemberId Leader => _leader;
 
     public ulong CommitIndex => _commit;
@@ -80,15 +83,18 @@ public sealed partial class RaftCore
     /// <summary>The newest configuration that is known to be committed.</summary>
     public Membership CommittedMembership => _memberships.At(_commit);
 
-    /// <summary>A leader that has committed an entry of its own term, so that it knows everything that was committed before.</summary>
+    /// <summary>
+    /// Whether this member is a leader that has committed an entry of its own term, and so knows everything committed
+    /// before.
+    /// </summary>
     public bool LeaderIsEstablished => _role == RaftRole.Leader && _log.TermAt(_commit) == _term;
 
-    /// <summary>For the simulator's invariants.</summary>
+    /// <summary>Exposed for the simulator's invariant checks.</summary>
     internal RaftLog Log => _log;
 
     private bool StorageIsStalled => _stallTicks >= _options.StorageStallTicks;
 
-    /// <summary>One tick of the host's clock. A host that slept does not make up for the ticks it missed.</summary>
+    /// <summary>Advances the clock by one tick. A host that slept does not make up for missed ticks.</summary>
     public void Tick()
     {
         _electionElapsed = Math.Min(_electionElapsed + 1, int.MaxValue - 1);
@@ -97,12 +103,12 @@ public sealed partial class RaftCore
         else TickFollower();
     }
 
-    /// <summary>Takes in a message from the transport, which has checked who the sender is.</summary>
+    /// <summary>Processes a message from the transport, which has authenticated the sender.</summary>
     public void Step(RaftMessage message)
     {
         if (message.To != Self || message.From == Self || message.From.IsNone) return;
 
-        // But for the last word of a leader that has just removed itself.
+        // Ignore removed members, except for the final TimeoutNow of a leader that has just removed itself.
         if (CommittedMembership.IsRemoved(message.From) && !(message is TimeoutNow && message.From == _leader)) return;
         if (message.Term > _term)
         {
@@ -151,7 +157,8 @@ public sealed partial class RaftCore
     {
         switch (message)
         {
-            // Who hears a leader lets nobody disturb it, or a member that was cut off would depose it on its return.
+            // A member that hears from a leader ignores vote requests; otherwise a partitioned member would depose the
+            // leader on its return.
             case VoteRequest { IsTransfer: false } when HearsLeader:
                 return false;
             case VoteRequest { IsPreVote: true }:
@@ -166,7 +173,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A sender of an earlier term learns the present one where it would otherwise go on for ever.</summary>
+    /// <summary>
+    /// Sends the current term to a sender with an earlier one, in the cases where it would otherwise continue forever.
+    /// </summary>
     private void AnswerEarlierTerm(RaftMessage message)
     {
         if (message is AppendRequest or CommitNotice or Heartbeat or InstallSnapshot)

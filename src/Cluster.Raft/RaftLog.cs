@@ -1,15 +1,15 @@
 namespace Cluster.Raft;
 
 /// <summary>
-/// The log in memory, from the compacted beginning to the end. Holds no more than what a host's snapshots leave: see
+/// The in-memory log, from the compaction point to the end. The host's snapshots bound its size; see
 /// <see cref="RaftOptions.TrailingEntries"/>.
 /// </summary>
 internal sealed class RaftLog
 {
     private readonly List<LogEntry> _entries;
 
-    /// <param name="begin">The place before the first entry that is kept; its term is known.</param>
-    /// <param name="entries">Consecutive, after <paramref name="begin"/>.</param>
+    /// <param name="begin">The position before the first entry that is kept; its term is known.</param>
+    /// <param name="entries">The consecutive entries after <paramref name="begin"/>.</param>
     public RaftLog(LogPosition begin, IReadOnlyList<LogEntry> entries)
     {
         Begin = begin;
@@ -23,10 +23,10 @@ internal sealed class RaftLog
 
     public ulong LastIndex => Begin.Index + (ulong)_entries.Count;
 
-    /// <summary>As <see cref="LogEntry.Size"/> counts.</summary>
+    /// <summary>The sum of <see cref="LogEntry.Size"/> over all entries.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Null for what was compacted or does not exist yet.</summary>
+    /// <summary>Returns null for an entry that was compacted or does not exist yet.</summary>
     public ulong? TermAt(ulong index)
     {
         if (index == Begin.Index) return Begin.Term;
@@ -53,7 +53,10 @@ internal sealed class RaftLog
         Remove(keep, _entries.Count - keep);
     }
 
-    /// <summary>From <paramref name="first"/> to <paramref name="last"/>, both included, up to a size; at least one.</summary>
+    /// <summary>
+    /// Returns the entries from <paramref name="first"/> to <paramref name="last"/> inclusive, up to a size limit, but
+    /// at least one.
+    /// </summary>
     public IReadOnlyList<LogEntry> Slice(ulong first, ulong last, long maxBytes)
     {
         last = Math.Min(last, LastIndex);
@@ -72,8 +75,8 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// Where a peer's log that ends (as far as it could match) at <paramref name="hint"/> could agree with this one: the last index at or before it
-    /// whose term is not later.
+    /// Returns the last position at which a peer's log could match this one: the last index at or before
+    /// <paramref name="hint"/>, the peer's own last possible match, whose term is not later.
     /// </summary>
     public LogPosition LastPossibleMatch(LogPosition hint)
     {
@@ -87,7 +90,9 @@ internal sealed class RaftLog
         return index == Begin.Index ? Begin : new LogPosition(index, 0);
     }
 
-    /// <summary>Forgets entries up to <paramref name="through"/>, which is kept as <see cref="Begin"/>.</summary>
+    /// <summary>
+    /// Drops the entries up to <paramref name="through"/>, whose position is kept as <see cref="Begin"/>.
+    /// </summary>
     public void Compact(ulong through)
     {
         if (through <= Begin.Index) return;
@@ -103,7 +108,10 @@ internal sealed class RaftLog
         Begin = begin;
     }
 
-    /// <summary>The last index to compact so that at most so many entries and bytes stay before <paramref name="snapshot"/>.</summary>
+    /// <summary>
+    /// Returns the last index to compact so that at most the given entries and bytes remain before
+    /// <paramref name="snapshot"/>.
+    /// </summary>
     public ulong CompactionPoint(ulong snapshot, int trailingEntries, long trailingBytes)
     {
         var index = Math.Min(snapshot, LastIndex);

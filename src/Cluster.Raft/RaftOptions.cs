@@ -1,38 +1,51 @@
 namespace Cluster.Raft;
 
-/// <summary>Times in ticks (the host chooses a tick's length; 50 ms suits the defaults), sizes in bytes.</summary>
+/// <summary>
+/// The tuning options of a member. Times are in ticks (the host chooses a tick's length; 50 ms suits the defaults), and
+/// sizes in bytes.
+/// </summary>
 public sealed record RaftOptions
 {
-    /// <summary>A follower campaigns after this many silent ticks, randomly up to twice as many.</summary>
+    /// <summary>
+    /// A follower campaigns after between this many and twice as many ticks without a leader, chosen at random.
+    /// </summary>
     public int ElectionTicks { get; init; } = 10;
 
     public int HeartbeatTicks { get; init; } = 2;
 
-    /// <summary>A leader whose storage has not finished a batch for so long gives up leadership, and does not campaign while it hangs.</summary>
+    /// <summary>
+    /// A leader whose storage has not completed a batch for this long steps down if another voter has stored more. It
+    /// does not campaign while the storage is stalled.
+    /// </summary>
     public int StorageStallTicks { get; init; } = 40;
 
-    /// <summary>At most this much in one append message (one entry always fits).</summary>
+    /// <summary>The maximum size of one append message. One entry always fits.</summary>
     public int MaxAppendBytes { get; init; } = 1 << 20;
 
-    /// <summary>Append messages to one member without an answer.</summary>
+    /// <summary>The maximum number of unacknowledged append messages per member.</summary>
     public int MaxInFlightAppends { get; init; } = 256;
 
     public long MaxInFlightBytes { get; init; } = 16L << 20;
 
-    /// <summary>What a leader takes in before a quorum has it. A single proposal passes when nothing else waits.</summary>
+    /// <summary>
+    /// The maximum size of uncommitted entries that a leader accepts. A single proposal is always accepted if nothing
+    /// else is pending.
+    /// </summary>
     public long MaxUncommittedBytes { get; init; } = 64L << 20;
 
     public int MaxEntryBytes { get; init; } = 16 << 20;
 
-    /// <summary>Kept behind a snapshot for members that lag a little.</summary>
+    /// <summary>The number of entries kept before a snapshot, for members that lag slightly.</summary>
     public int TrailingEntries { get; init; } = 10_000;
 
     public long TrailingBytes { get; init; } = 8L << 20;
 
-    /// <summary>Kept for members to whom a snapshot is on its way, which may take as long as it likes.</summary>
+    /// <summary>
+    /// The size of the entries kept for members that are receiving a snapshot, however long the transfer takes.
+    /// </summary>
     public long AwaitedBytes { get; init; } = 64L << 20;
 
-    /// <summary>Reads that wait for a quorum round; more are refused.</summary>
+    /// <summary>The maximum number of reads waiting for a quorum round; more are rejected.</summary>
     public int MaxPendingReads { get; init; } = 65_536;
 
     internal void Validate()

@@ -1,8 +1,9 @@
 using Cluster.Raft.Members;
+using Cluster.Raft.Replication;
 
 namespace Cluster.Raft;
 
-/// <summary>For people who look: a copy of the moment.</summary>
+/// <summary>A point-in-time copy of a member's state, for inspection.</summary>
 public sealed record RaftStatus(
     MemberId Self,
     RaftRole Role,
@@ -16,3 +17,14 @@ public sealed record RaftStatus(
     long LogBytes,
     Membership Membership,
     IReadOnlyList<MemberStatus> Members);
+
+/// <summary>A leader's view of a member. <paramref name="InFlight"/> counts unacknowledged append messages.</summary>
+public sealed record MemberStatus(MemberId Id, ulong Match, ulong Next, MemberState State, bool IsActive, int InFlight);
+
+public enum RaftRole
+{
+    Follower = 0,
+    PreCandidate = 1,
+    Candidate = 2,
+    Leader = 3,
+}

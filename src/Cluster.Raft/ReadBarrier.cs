@@ -1,8 +1,8 @@
 namespace Cluster.Raft;
 
 /// <summary>
-/// Linearizable reads of a state machine: they wait until it has applied all that was acknowledged before they were asked. All that are asked in
-/// one turn share one <see cref="RaftCore.ReadIndex"/>. One thread owns it.
+/// Makes reads of a state machine linearizable: a read waits until everything acknowledged before it was requested has
+/// been applied. All reads of one event loop iteration share one <see cref="RaftCore.ReadIndex"/>. One thread owns it.
 /// </summary>
 public sealed class ReadBarrier
 {
@@ -11,10 +11,15 @@ public sealed class ReadBarrier
     private List<Action<bool>> _fresh = [];
     private ulong _lastToken;
 
-    /// <summary>Asks for a read. It is told false when no leader confirmed it: then it may be asked again.</summary>
+    /// <summary>
+    /// Queues a read. The callback receives false if no leader confirmed the read, which may then be retried.
+    /// </summary>
     public void Add(Action<bool> read) => _fresh.Add(read);
 
-    /// <summary>The token to ask Raft with for all that were added since the last call; null when there are none.</summary>
+    /// <summary>
+    /// Returns the token for one read index request that covers all reads added since the last call. Null if there are
+    /// none.
+    /// </summary>
     public ulong? Begin()
     {
         if (_fresh.Count == 0) return null;
@@ -23,7 +28,7 @@ public sealed class ReadBarrier
         return _lastToken;
     }
 
-    /// <summary>Raft's answers.</summary>
+    /// <summary>Processes Raft's read results.</summary>
     public void Take(IReadOnlyList<ReadResult> results)
     {
         foreach (ReadResult result in results)
@@ -34,7 +39,7 @@ public sealed class ReadBarrier
         }
     }
 
-    /// <summary>The state machine stands at this index.</summary>
+    /// <summary>Reports that the state machine has applied this index.</summary>
     public void Applied(ulong index)
     {
         while (_confirmed.TryPeek(out List<Action<bool>>? reads, out ulong needed) && needed <= index)
@@ -44,3 +49,10 @@ public sealed class ReadBarrier
         }
     }
 }
+
+/// <summary>
+/// The result of a read index request. If <paramref name="Confirmed"/>, a read is linearizable once the state machine
+/// has applied <paramref name="Index"/>. Otherwise leadership or the connection to the leader was lost, and the host
+/// may retry.
+/// </summary>
+public readonly record struct ReadResult(ulong Token, bool Confirmed, ulong Index);

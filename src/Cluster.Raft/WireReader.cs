@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace Cluster.Raft;
 
-/// <summary>Reads little-endian fields from bytes that nobody vouches for. Every lack is an <see cref="InvalidDataException"/>.</summary>
+/// <summary>
+/// Reads little-endian fields from untrusted bytes. Missing data causes an <see cref="InvalidDataException"/>.
+/// </summary>
 internal ref struct WireReader(ReadOnlySpan<byte> bytes)
 {
     private ReadOnlySpan<byte> _rest = bytes;
@@ -24,7 +26,9 @@ internal ref struct WireReader(ReadOnlySpan<byte> bytes)
         var other => throw new InvalidDataException($"A truth value is {other}."),
     };
 
-    /// <summary>A count whose elements must fit in what is left, so that a lying count allocates nothing.</summary>
+    /// <summary>
+    /// Reads a count whose elements must fit in the remaining bytes, so that a false count cannot cause an allocation.
+    /// </summary>
     public int ReadCount(int elementBytes)
     {
         var count = ReadUInt32();

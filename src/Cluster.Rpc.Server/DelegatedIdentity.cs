@@ -5,18 +5,18 @@ using Grpc.Core;
 namespace Cluster.Rpc.Server;
 
 /// <summary>
-/// How a program that has taken a TLS connection itself calls a server of the same machine as whoever is at its other end: it says which certificate
-/// the handshake has proved, and the call is judged by that as if it had come by TLS. Believed on unix sockets only: who may open one may do more
-/// anyway.
+/// Lets a program that has terminated a TLS connection call a server on the same machine on behalf of its client. It
+/// passes the certificate that the handshake proved, and the call is authorized as if it had come over TLS. This is
+/// trusted only on unix sockets, whose users have more rights anyway.
 /// </summary>
-public static class VouchedPeer
+public static class DelegatedIdentity
 {
-    /// <summary>Of the certificate; base64 makes a third more of it, and headers are limited.</summary>
+    /// <summary>The maximum certificate size. Base64 adds a third, and headers are limited.</summary>
     public const int MaxCertificateBytes = 8 << 10;
 
     private const string Header = "cluster-vouched-peer";
 
-    /// <summary>For all calls of a channel.</summary>
+    /// <summary>Returns the headers for all calls on a channel.</summary>
     public static Metadata ToHeaders(X509Certificate2 certificate, IPEndPoint remoteEndPoint)
     {
         ArgumentNullException.ThrowIfNull(certificate);
@@ -24,11 +24,12 @@ public static class VouchedPeer
         return new Metadata { { Header, $"{remoteEndPoint} {Convert.ToBase64String(certificate.RawDataMemory.Span)}" } };
     }
 
-    /// <summary>Null: the call is the local caller's own.</summary>
+    /// <summary>Returns null if the local caller acts for itself.</summary>
     internal static string? Read(Microsoft.AspNetCore.Http.IHeaderDictionary headers) =>
         headers.TryGetValue(Header, out Microsoft.Extensions.Primitives.StringValues value) ? value.ToString() : null;
 
-    /// <exception cref="FormatException">It is not what <see cref="ToHeaders"/> makes: the call fails.</exception>
+    /// <exception cref="FormatException">The value was not created by <see cref="ToHeaders"/>; the call
+    /// fails.</exception>
     internal static RpcPeer Parse(string value)
     {
         int space = value.IndexOf(' ', StringComparison.Ordinal);

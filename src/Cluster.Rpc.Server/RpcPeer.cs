@@ -3,13 +3,17 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Rpc.Server;
 
-/// <summary>The other end of a connection. One object per connection: what is derived from it can be kept with it.</summary>
+/// <summary>
+/// The other end of a connection. There is one object per connection, so derived data can be cached with it.
+/// </summary>
 public sealed class RpcPeer
 {
-    /// <summary>The certificate that the client showed, validated. Null without TLS, and where none was asked for or shown.</summary>
+    /// <summary>
+    /// The validated certificate that the client presented. Null without TLS, or if none was requested or presented.
+    /// </summary>
     public X509Certificate2? Certificate { get; init; }
 
-    /// <summary>What the client sent beside its certificate, a few at most; nobody has checked it.</summary>
+    /// <summary>The other certificates that the client sent, a few at most. They are not validated.</summary>
     public IReadOnlyList<X509Certificate2> Intermediates { get; init; } = [];
 
     /// <summary>True for a unix socket.</summary>

@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 
 namespace Cluster.Rpc;
 
-/// <summary>Where a server is: a TCP host and port, or the path of a unix socket.</summary>
+/// <summary>A server's address: a TCP host and port, or the path of a unix socket.</summary>
 public sealed record RpcAddress
 {
     private const string UnixPrefix = "unix://";
@@ -51,13 +53,27 @@ public sealed record RpcAddress
         {
             return Tcp(text[..colon], port);
         }
-        throw new FormatException($"'{text}' is no address: write host:port, [ipv6]:port or unix:///path.");
+        throw new FormatException($"'{text}' is not an address: write host:port, [ipv6]:port or unix:///path.");
+    }
+
+    /// <summary>The endpoint on which a server listens for this host and port.</summary>
+    /// <exception cref="SocketException">The host name is unknown.</exception>
+    public async Task<IPEndPoint> ResolveAsync(CancellationToken ct)
+    {
+        if (IPAddress.TryParse(Host, out IPAddress? ip)) return new IPEndPoint(ip, Port);
+        IPAddress[] found = await Dns.GetHostAddressesAsync(Host, ct);
+        return found.Length > 0
+            ? new IPEndPoint(found[0], Port)
+            : throw new SocketException((int)SocketError.HostNotFound);
     }
 
     public override string ToString() =>
         UnixPath is not null ? UnixPrefix + UnixPath : string.Create(CultureInfo.InvariantCulture, $"{BracketedHost}:{Port}");
 
-    /// <summary>What calls carry as their authority. TLS is below HTTP (see <see cref="Client.Connector"/>), hence always http.</summary>
+    /// <summary>
+    /// The authority that calls carry. TLS is below HTTP (see <see cref="Client.Connector"/>), so the scheme is always
+    /// http.
+    /// </summary>
     internal Uri BaseUri => UnixPath is not null ? new Uri("http://localhost/") : new Uri($"http://{this}/");
 
     private string BracketedHost => Host.Contains(':') ? $"[{Host}]" : Host;

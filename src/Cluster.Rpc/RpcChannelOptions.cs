@@ -1,3 +1,5 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 
 namespace Cluster.Rpc;
@@ -18,10 +20,12 @@ public sealed record RpcChannelOptions
     /// <summary>A larger response ends its call with ResourceExhausted.</summary>
     public int MaxReceiveMessageBytes { get; init; } = DefaultMaxMessageBytes;
 
-    /// <summary>A larger request is refused with ResourceExhausted before it is sent.</summary>
+    /// <summary>A larger request is rejected with ResourceExhausted before it is sent.</summary>
     public int MaxSendMessageBytes { get; init; } = int.MaxValue;
 
-    /// <summary>For the connection with its TLS handshake. A call may give up earlier through its deadline.</summary>
+    /// <summary>
+    /// The timeout for connecting, including the TLS handshake. A call's deadline may end it earlier.
+    /// </summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
@@ -36,6 +40,40 @@ public sealed record RpcChannelOptions
     /// <summary>A connection older than this takes no new calls, so that renewed certificates come into use. Infinite by default.</summary>
     public TimeSpan MaxConnectionAge { get; init; } = Timeout.InfiniteTimeSpan;
 
+    /// <summary>Each call waits for the task that this returns, for example while its server starts.</summary>
+    public Func<Task>? ServerStart { get; init; }
+
     /// <summary>Open further connections when a server's limit of streams per connection is reached, instead of waiting.</summary>
     public bool UseMultipleConnections { get; init; } = true;
+}
+
+/// <summary>
+/// The TLS settings of a channel. The functions are called for every new connection, on any thread, so that
+/// certificates and roots can be replaced while the channel is in use. Open connections keep the ones with which they
+/// started.
+/// </summary>
+public sealed class RpcClientTls
+{
+    /// <summary>The name that the server's certificate must have; the address's host when null.</summary>
+    public string? ServerName { get; init; }
+
+    /// <summary>
+    /// Returns the client's certificate with the intermediates to send, or null for none. Create the context once per
+    /// certificate
+    /// (<see cref="SslStreamCertificateContext.Create(X509Certificate2, X509Certificate2Collection?, bool)"/>,
+    /// offline), not once per connection.
+    /// </summary>
+    public Func<SslStreamCertificateContext?>? Certificate { get; init; }
+
+    /// <summary>
+    /// The roots to which the server's certificate must chain, or null for the system's roots. Nothing is downloaded or
+    /// looked up.
+    /// </summary>
+    public Func<X509Certificate2Collection>? TrustedRoots { get; init; }
+
+    /// <summary>
+    /// Makes the final decision on the server's certificate, given the errors found. If it is null, any error rejects
+    /// the connection.
+    /// </summary>
+    public RemoteCertificateValidationCallback? ValidateServer { get; init; }
 }

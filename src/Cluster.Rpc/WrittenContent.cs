@@ -2,11 +2,13 @@ using System.IO.Pipelines;
 
 namespace Cluster.Rpc;
 
-/// <summary>Hands on what is written to who sends it, while it is written: it is never whole in memory.</summary>
+/// <summary>
+/// Pipes content from a writer to a reader while it is being written, so that it is never entirely in memory.
+/// </summary>
 public static class WrittenContent
 {
-    /// <param name="writeAsync">Writes it. When it fails, the reader hears of it.</param>
-    /// <param name="readAsync">Takes it, as fast as it can. What it leaves is written to nobody.</param>
+    /// <param name="writeAsync">Writes the content. If it fails, the reader gets the exception.</param>
+    /// <param name="readAsync">Reads the content at its own pace. Anything that it leaves unread is discarded.</param>
     public static async Task PassAsync(Func<Stream, Task> writeAsync, Func<Stream, Task> readAsync)
     {
         Pipe pipe = new();

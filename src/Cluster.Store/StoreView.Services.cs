@@ -1,8 +1,9 @@
+using Cluster.Model.Volumes;
 using Cluster.Store.Kinds;
 
 namespace Cluster.Store;
 
-/// <summary>Services, their templates and tasks, and what belongs to tasks.</summary>
+/// <summary>Queries for services, their templates and tasks, and the records that belong to tasks.</summary>
 public abstract partial class StoreView
 {
     public int ServiceCount => Rows(ServiceRows.Kind).Count;
@@ -11,7 +12,7 @@ public abstract partial class StoreView
 
     public ServiceRecord? GetService(ServiceId id) => Rows(ServiceRows.Kind).Get(id);
 
-    /// <summary>One that is being removed has no name any more, so that the next may have it.</summary>
+    /// <summary>Skips a service that is being removed, since its name is free for a new one.</summary>
     public ServiceRecord? FindServiceByName(string name) => Index(ServiceRows.ByName).Get(new(name));
 
     /// <summary>The services whose new tasks get the template.</summary>
@@ -22,10 +23,12 @@ public abstract partial class StoreView
 
     public TaskTemplate? GetTemplate(TemplateId id) => Rows(TemplateRows.Kind).Get(id);
 
-    /// <summary>Whether a service or a task refers to the template, also one that is over.</summary>
+    /// <summary>Whether a service or any task, even a finished one, refers to the template.</summary>
     public bool IsTemplateUsed(TemplateId id) => IsTemplateActive(id) || Index(TaskRows.Uses).Of(new(id, true)) > 0;
 
-    /// <summary>Whether a service, a task or the successor that a task will have needs what the template refers to.</summary>
+    /// <summary>
+    /// Whether a service, a task or a task's future replacement needs the objects that the template refers to.
+    /// </summary>
     public bool IsTemplateActive(TemplateId id) => Index(TaskRows.Uses).Of(new(id, false)) > 0 || ServicesOfTemplate(id).Any();
 
     public int TaskCount => Rows(TaskRows.Kind).Count;
@@ -34,19 +37,19 @@ public abstract partial class StoreView
 
     public TaskRecord? GetTask(TaskId id) => Rows(TaskRows.Kind).Get(id);
 
-    /// <summary>The tasks with greater ids, to go on where a pass or a page stopped.</summary>
+    /// <summary>Returns the tasks with greater ids, to resume a pass or a page.</summary>
     public IEnumerable<TaskRecord> TasksAfter(TaskId id) =>
         id.Value == UInt128.MaxValue ? [] : Rows(TaskRows.Kind).Range(new TaskId(id.Value + 1), null);
 
-    /// <summary>By slot, then id.</summary>
+    /// <summary>Ordered by slot, then by id.</summary>
     public IEnumerable<TaskRecord> TasksOfService(ServiceId id) =>
         Index(TaskRows.ByService).Range(new(id, default, int.MinValue), new(id, new(UInt128.MaxValue), int.MaxValue));
 
-    /// <summary>By id.</summary>
+    /// <summary>Ordered by id.</summary>
     public IEnumerable<TaskRecord> TasksOfSlot(ServiceId id, int slot) =>
         Index(TaskRows.ByService).Range(new(id, default, slot), new(id, new(UInt128.MaxValue), slot));
 
-    /// <summary>By id.</summary>
+    /// <summary>Ordered by id.</summary>
     public IEnumerable<TaskRecord> TasksOfNode(NodeId id) =>
         id.IsNone ? [] : Index(TaskRows.ByNode).Range(new(id, default), new(id, new(UInt128.MaxValue)));
 
@@ -54,7 +57,7 @@ public abstract partial class StoreView
 
     public PortClaim? GetPortClaim(PortClaimKey key) => Rows(PortClaimRows.Kind).Get(key);
 
-    /// <summary>By protocol, then port.</summary>
+    /// <summary>Ordered by protocol, then by port.</summary>
     public IEnumerable<PortClaim> PortClaimsOfNode(NodeId id) =>
         Rows(PortClaimRows.Kind).Range(new(id, (PortProtocol)int.MinValue, int.MinValue), new(id, (PortProtocol)int.MaxValue, int.MaxValue));
 
@@ -62,7 +65,31 @@ public abstract partial class StoreView
 
     public RestartHistory? GetRestartHistory(SlotKey key) => Rows(RestartHistoryRows.Kind).Get(key);
 
-    /// <summary>By slot.</summary>
+    /// <summary>Ordered by slot.</summary>
     public IEnumerable<RestartHistory> RestartHistoriesOfService(ServiceId id) =>
         Rows(RestartHistoryRows.Kind).Range(new(id, int.MinValue), new(id, int.MaxValue));
+
+    /// <summary>The local volumes that have copies or are moving.</summary>
+    public IEnumerable<VolumeRecord> Volumes => Rows(VolumeRows.Kind).All;
+
+    public VolumeRecord? GetVolume(VolumeId id) => Rows(VolumeRows.Kind).Get(id);
+
+    public VolumeRecord? FindVolume(NodeId home, string name) => Index(VolumeRows.ByHome).Get(new(home, new(name)));
+
+    /// <summary>Returns the volumes whose home is this node, ordered by name.</summary>
+    public IEnumerable<VolumeRecord> VolumesOfNode(NodeId home) =>
+        Index(VolumeRows.ByHome).Range(new(home, new("")), new(home, new("\uffff")));
+
+    public IEnumerable<VolumeClaim> VolumeClaims => Rows(VolumeClaimRows.Kind).All;
+
+    public VolumeClaim? GetVolumeClaim(VolumeClaimKey key) => Rows(VolumeClaimRows.Kind).Get(key);
+
+    /// <summary>Ordered by slot, then by volume.</summary>
+    /// <param name="service">A service name; the service may no longer exist.</param>
+    public IEnumerable<VolumeClaim> VolumeClaimsOfService(string service) =>
+        Rows(VolumeClaimRows.Kind).Range(new(service, int.MinValue, ""), new(service, int.MaxValue, ""));
+
+    /// <summary>Ordered by service, slot and volume.</summary>
+    public IEnumerable<VolumeClaim> VolumeClaimsOfNode(NodeId id) =>
+        id.IsNone ? [] : Index(VolumeClaimRows.ByNode).Range(new(id, new("", int.MinValue, "")), new(id, new("\uffff", int.MaxValue, "")));
 }

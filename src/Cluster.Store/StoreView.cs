@@ -4,9 +4,9 @@ using Cluster.Store.Rows;
 namespace Cluster.Store;
 
 /// <summary>
-/// The rows of the cluster, to read: of one committed or speculative version (<see cref="StoreSnapshot"/>), or of a transaction with
-/// its own writes (<see cref="WorkingTransaction"/>). All enumerations are sorted by key, cost nothing until they are walked, and show
-/// the state at the moment they were asked for, so that a loop may write what it enumerates.
+/// A read-only view of the cluster's records: at one committed or speculative version (<see cref="StoreSnapshot"/>), or
+/// in a transaction with its own writes (<see cref="WorkingTransaction"/>). All enumerations are sorted by key, are
+/// lazy, and show the state at the time of the call, so a loop may write to the records that it enumerates.
 /// </summary>
 public abstract partial class StoreView
 {
@@ -20,21 +20,23 @@ public abstract partial class StoreView
         Time = time;
     }
 
-    /// <summary>Counts committed entries; of a transaction: of the state that it started from.</summary>
+    /// <summary>
+    /// The state's version, which counts committed entries. For a transaction, it is the version of the base state.
+    /// </summary>
     public ulong Version { get; }
 
-    /// <summary>Which life of the cluster this is: changes with a restore or a forced new cluster.</summary>
+    /// <summary>The cluster's incarnation, which changes with a restore or a forced new cluster.</summary>
     public ulong Incarnation { get; }
 
-    /// <summary>The cluster time of the entry that made <see cref="Version"/>.</summary>
+    /// <summary>The cluster time of the entry that produced <see cref="Version"/>.</summary>
     public ClusterTime Time { get; }
 
-    /// <summary>In the order of changes, entries and snapshots.</summary>
-    public static IReadOnlyList<Table> Tables { get; } = [.. RowKinds.All.Select(static kind => kind.Table)];
+    /// <summary>The tables, in the order used by changes, entries and snapshots.</summary>
+    public static IReadOnlyList<Table> Tables { get; } = [.. Schema.All.Select(static kind => kind.Table)];
 
     public int CountOf(Table table) => _tables[table].Count;
 
-    /// <summary>The rows of any table.</summary>
+    /// <summary>Returns the records of any table.</summary>
     public IEnumerable<object> RowsOf(Table table) => _tables[table].All;
 
     /// <summary>Null before the cluster is initialised.</summary>
@@ -50,14 +52,17 @@ public abstract partial class StoreView
 
     public NodeRecord? FindNodeByName(string name) => Index(NodeRows.ByName).Get(NodeRows.KeyOf(name));
 
-    public IEnumerable<FileRecord> Files => Rows(FileRows.Kind).All;
+    /// <summary>Scans all nodes, so it is meant for output to users, not for a control loop.</summary>
+    public NodeRecord? FindManager(ulong raftMemberId) => Nodes.FirstOrDefault(node => node.Manager?.RaftMemberId == raftMemberId);
+
+    public IEnumerable<SecretRecord> Secrets => Rows(SecretRows.Kind).All;
 
     /// <summary>Revisions of secrets and configs that are not the newest.</summary>
-    public IEnumerable<FileRecord> ReplacedFiles => Index(FileRows.Replaced).All;
+    public IEnumerable<SecretRecord> ReplacedSecrets => Index(SecretRows.Replaced).All;
 
-    public FileRecord? GetFile(FileId id) => Rows(FileRows.Kind).Get(id);
+    public SecretRecord? GetSecret(SecretId id) => Rows(SecretRows.Kind).Get(id);
 
-    public FileRecord? FindFileByName(FileKind kind, string name) => Index(FileRows.ByName).Get(FileRows.NameOf(kind, name));
+    public SecretRecord? FindSecretByName(SecretKind kind, string name) => Index(SecretRows.ByName).Get(SecretRows.NameOf(kind, name));
 
     public IEnumerable<StackRecord> Stacks => Rows(StackRows.Kind).All;
 
@@ -69,7 +74,7 @@ public abstract partial class StoreView
 
     public Revision? GetRevision(RevisionKey key) => Rows(RevisionRows.Kind).Get(key);
 
-    /// <summary>Of a service or a stack, oldest first.</summary>
+    /// <summary>Returns the revisions of a service or a stack, oldest first.</summary>
     public IEnumerable<Revision> RevisionsOf(UInt128 owner) => Rows(RevisionRows.Kind).Range(new(owner, int.MinValue), new(owner, int.MaxValue));
 
     public int RequestCount => Rows(RequestRows.Kind).Count;
@@ -84,6 +89,6 @@ public abstract partial class StoreView
         where TKey : struct, IComparable<TKey>
         where TRow : class, IEquatable<TRow> => (TableRows<TKey, TRow>)_tables[kind.Table];
 
-    /// <summary>This state of an index that a kind declares.</summary>
+    /// <summary>Returns this state's instance of an index that a kind declares.</summary>
     private TIndex Index<TIndex>(TIndex declared) where TIndex : RowIndex => (TIndex)_tables[declared.Table].IndexAt(declared.Position);
 }

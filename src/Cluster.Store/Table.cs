@@ -1,6 +1,9 @@
 namespace Cluster.Store;
 
-/// <summary>The tables, in the order in which changes, entries and snapshots list their rows. Each has its declaration in <c>Kinds/</c>.</summary>
+/// <summary>
+/// The tables, in the order in which changes, entries and snapshots list their records. Each is declared in
+/// <c>Kinds/</c>.
+/// </summary>
 public enum Table
 {
     Cluster,
@@ -14,7 +17,10 @@ public enum Table
     Networks,
     AddressClaims,
     PublishedPorts,
-    Files,
+    Secrets,
     Stacks,
     Revisions,
+    VolumeClaims,
+    Volumes,
+    CsiVolumes,
 }

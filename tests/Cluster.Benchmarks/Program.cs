@@ -1,15 +1,18 @@
 using Cluster.Benchmarks.Control;
 using Cluster.Benchmarks.Create;
 using Cluster.Benchmarks.Docker;
+using Cluster.Benchmarks.Fleet;
 using Cluster.Benchmarks.Kills;
 using Cluster.Benchmarks.Labs;
 using Cluster.Benchmarks.Memory;
 using Cluster.Benchmarks.Networks;
 using Cluster.Benchmarks.Quorum;
 using Cluster.Benchmarks.Raft;
+using Cluster.Benchmarks.Routes;
 using Cluster.Benchmarks.Rpc;
 using Cluster.Benchmarks.Stacks;
 using Cluster.Benchmarks.Store;
+using Cluster.Benchmarks.Volumes;
 
 namespace Cluster.Benchmarks;
 
@@ -30,12 +33,15 @@ internal static class Program
         ("kills", KillBenchmark.RunAsync),
         ("lab", LabBenchmark.RunAsync),
         ("memory", MemoryBenchmark.RunAsync),
+        ("fleet", FleetBenchmark.RunAsync),
+        ("routes", RouteBenchmark.RunAsync),
         ("network", NetworkBenchmark.RunAsync),
         ("balancers", BalancerBenchmark.RunAsync),
         ("endpoints", EndpointBenchmark.RunAsync),
         ("answers", AnswerBenchmark.RunAsync),
         ("services", ServicesBenchmark.RunAsync),
         ("stack", StackBenchmark.RunAsync),
+        ("volumes", VolumeBenchmark.RunAsync),
     ];
 
     public static async Task<int> Main(string[] args)
@@ -43,6 +49,8 @@ internal static class Program
         // Processes of the benchmark's own, see Quorum and Networks.
         if (args is [GroupMember.Verb, .. string[] own]) return await GroupMember.RunAsync(own);
         if (args is [DotNextMember.Verb, .. string[] dotNext]) return await DotNextMember.RunAsync(dotNext);
+        if (args is [FleetBenchmark.Verb]) return await FleetBenchmark.MeasureAsync();
+        if (args is [RouteBenchmark.Verb]) return await RouteBenchmark.MeasureAsync();
         if (args is [BalancerBenchmark.Verb]) return await BalancerBenchmark.MeasureAsync();
 
         string[] unknown = [.. args.Except(Benchmarks.Select(benchmark => benchmark.Name), StringComparer.Ordinal)];

@@ -1,4 +1,5 @@
 using Xunit;
 
-// One machine, two cores, real containers: two labs at a time would only make each other slow.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// Tests of real clusters mostly wait, so two processors carry several collections at once, each with a lab of its own.
+[assembly: CollectionBehavior(MaxParallelThreads = 6)]
+[assembly: TestCollectionOrderer("Cluster.LabTests.Labs.LongestFirst", "Cluster.LabTests")]

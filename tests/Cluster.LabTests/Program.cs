@@ -22,11 +22,11 @@ internal static class Program
 
         int failed = 0;
         TestCluster cluster = await TestCluster.StartAsync(usesIpvs); // one for all: processes and namespaces take their time there
-        foreach (string name in arguments.Length > 1 ? arguments[1..] : PlaneContract.Cases.Keys)
+        foreach (string name in arguments.Length > 1 ? arguments[1..] : DriverContract.Cases.Keys)
         {
             try
             {
-                await PlaneContract.Cases[name](cluster);
+                await DriverContract.Cases[name](cluster);
                 await cluster.RemoveEverythingAsync();
                 Console.WriteLine($"passed {name}");
             }

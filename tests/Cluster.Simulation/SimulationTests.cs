@@ -13,7 +13,7 @@ namespace Cluster.Simulation;
 /// </summary>
 public sealed class SimulationTests(ITestOutputHelper output)
 {
-    private const int FreshSeeds = 500;
+    private const int FreshSeeds = 500, VolumeSeeds = 20;
 
     [Fact]
     public void Holds_for_fresh_seeds()
@@ -28,6 +28,45 @@ public sealed class SimulationTests(ITestOutputHelper output)
         if (Environment.GetEnvironmentVariable("SIMULATION_REPORT") is { Length: > 0 } file) File.WriteAllText(file, report);
         Assert.True(!batch.Failures.Any(), string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
         Assert.All(MustHappen(), what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
+    }
+
+    [Fact]
+    public void Holds_for_services_that_scale_by_themselves()
+    {
+        SeedBatch batch = SeedBatch.Run(
+            Enumerable.Range(0, 20).Select(i => World.SimulationWorld.FirstScalingSeed + (ulong)i));
+        output.WriteLine($"{batch.Counts}");
+        Assert.True(!batch.Failures.Any(),
+            string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
+        string[] steps = ["scaling: up", "scaling: down", "scaling: to zero", "scaling: from zero"];
+        Assert.All(steps, what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
+    }
+
+    [Fact]
+    public void Holds_for_volumes_that_move_and_fail_over()
+    {
+        SeedBatch batch = SeedBatch.Run(
+            Enumerable.Range(0, VolumeSeeds).Select(i => World.SimulationWorld.FirstVolumeSeed + (ulong)i));
+        output.WriteLine($"{batch.Counts}");
+        Assert.True(!batch.Failures.Any(),
+            string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
+        Assert.All(ExpectedCounts.OfVolumes, what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
+    }
+
+    [Fact]
+    public void Holds_for_canaries_and_blue_green_updates()
+    {
+        SeedBatch batch = SeedBatch.Run(
+            Enumerable.Range(0, 20).Select(i => World.SimulationWorld.FirstReleaseSeed + (ulong)i));
+        output.WriteLine($"{batch.Counts}");
+        Assert.True(!batch.Failures.Any(),
+            string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
+        string[] expected =
+        [
+            "trial: Canary passed", "trial: BlueGreen passed", "trial: Canary taken back for its requests",
+            "trial: BlueGreen taken back for its requests",
+        ];
+        Assert.All(expected, what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
     }
 
     [Theory]

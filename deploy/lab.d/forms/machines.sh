@@ -31,7 +31,7 @@ machine_pid() { recorded_process "$lab_run/$node.machine"; }
 
 host_is_up() { machine_pid >/dev/null; }
 
-host_is_down() { echo "off: sudo deploy/lab start $node"; }
+host_is_down() { echo "off: '$lab_command start $node' starts it"; }
 
 # Switches the machine on when it is off; what it has on its disk is still there.
 make_host() {
@@ -47,7 +47,7 @@ make_host() {
         if wait_until 120 machine_answers_or_died && host_is_up; then return; fi
         end_host
     done
-    die "the machine of $node does not come up: see 'deploy/lab logs $node'"
+    die "the virtual machine of $node does not start: see '$lab_command logs $node'"
 }
 
 machine_answers_or_died() { ! host_is_up || timeout 20 "${reach[@]}" true </dev/null 2>/dev/null; }
@@ -91,7 +91,7 @@ switch_on() {
         "KERNEL_OPTIONS=umid=$node uml_dir=$lab_run/machines ubda=$node_state.disk $(card 0 "$node" "$number") $(card 1 "$node-own" "$number")" \
         setsid -f bash -c "$record_process"'; exec "$@"' - "$lab_run/$node.machine" \
         "$here/kernel/boot" "$here/lab.d/forms/machine" run "$lab" "$node" </dev/null >>"$node_log" 2>&1
-    wait_until 60 test -s "$lab_run/$node.machine" || die "the machine of $node did not start: see 'deploy/lab logs $node'"
+    wait_until 60 test -s "$lab_run/$node.machine" || die "the virtual machine of $node did not start: see '$lab_command logs $node'"
 }
 
 # card INDEX DEVICE NUMBER: a network card whose cable ends there, always with the same address.

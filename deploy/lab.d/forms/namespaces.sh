@@ -18,13 +18,13 @@ there() { "$@"; }
 host_is_up() { network_exists "$netns"; }
 
 # What a host is that is not up, and what helps.
-host_is_down() { echo "gone (a crash or restart of the machine): sudo deploy/lab up"; }
+host_is_down() { echo "gone, as after a restart of this machine: '$lab_command up' creates it again"; }
 
 make_host() { make_namespaces; }
 
-# Gives the current node's network its cable, as eth0.
+# Gives the current node's network its cable, as eth0. Its hardware address is the same after a reboot.
 plug_in() {
-    ip -n "$switch" link add "$node" type veth peer name eth0 netns "$netns"
+    ip -n "$switch" link add "$node" type veth peer name eth0 address "$(hardware_address "$address")" netns "$netns"
     ip -n "$switch" link set "$node" master br0 up
 }
 

@@ -1,35 +1,32 @@
-using Cluster.Agent.Hosting;
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Google.Protobuf;
 using Grpc.Core;
-using static Cluster.Agent.Hosting.LocalAnswers;
+using static Cluster.Agent.Hosting.LocalRpcErrors;
 using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Agent.Build;
 
-/// <summary>Images that are made on this machine, on the daemon's local socket.</summary>
-internal sealed class BuildService(IImageBuilder builder, Local.LocalContainers containers) : Builds.BuildsBase
+/// <summary>The gRPC service on the daemon's local socket that builds images on this machine.</summary>
+internal sealed class BuildService(IImageBuilder builder, Standalone.StandaloneContainers containers) : Builds.BuildsBase
 {
     public override async Task BuildImage(
         IAsyncStreamReader<BuildImageRequest> requestStream, IServerStreamWriter<BuildImageResponse> responseStream, ServerCallContext context)
     {
         CancellationToken ct = context.CancellationToken;
         if (!await requestStream.MoveNext(ct) || requestStream.Current.Start is not { } start)
-            throw Refusal.Invalid("the first message must say what is wanted").ToRpcException();
+            throw ClusterError.Invalid("the first message must say what is wanted").ToRpcException();
         BuildRequest request = Read(start, ToModel);
         BuildImageResponse end;
         try
         {
             end = await GuardAsync(async () =>
             {
-                string digest = "";
-                await ReceivedStream.ReadAsync(requestStream, static part => part.Data, async files => digest = await builder.BuildAsync(
-                    request, files, containers,
-                    output => responseStream.WriteAsync(new BuildImageResponse { Output = ByteString.CopyFrom(output.Span) }, ct), ct), ct);
+                BuildClient client = new(start, requestStream, responseStream);
+                string digest = await builder.BuildAsync(request, client, containers, ct);
                 foreach (string name in request.Names) containers.Events.Tell(ObjectEvent.OfImage("tag", digest, name));
                 return new BuildImageResponse { Digest = digest };
             });
@@ -46,7 +43,7 @@ internal sealed class BuildService(IImageBuilder builder, Local.LocalContainers 
     {
         CancellationToken ct = context.CancellationToken;
         await containers.WhenRunningAsync(ct);
-        Local.LocalContainer container = containers.Find(request.Container).OrThrow().Container;
+        Standalone.StandaloneContainer container = containers.Find(request.Container).OrThrow().Container;
         return new CommitContainerResponse
         {
             Digest = await builder.CommitAsync(
@@ -85,5 +82,17 @@ internal sealed class BuildService(IImageBuilder builder, Local.LocalContainers 
         IsNew = start.NoCache,
         IsPulled = start.Pull,
         Network = start.Network.ToModel("network"),
+        AllowsHostNetwork = start.AllowHostNetwork,
+        Hosts = start.Hosts.ToValueList(),
+        Platform = start.Platform,
+        IsInteractive = start.Interactive,
+        DockerfileDirectory = start.Interactive ? start.DockerfileDirectory : "",
+        NewStages = start.NoCacheStages.ToValueList(),
+        Contexts = start.Contexts
+            .Select(
+                static context => new NamedContext(context.Name, context.Image + context.Directory, context.HasImage))
+            .ToValueList(),
+        IsCacheOnly = start.CacheOnly,
+        ExportsFiles = start.ExportFiles,
     };
 }

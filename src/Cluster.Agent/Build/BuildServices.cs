@@ -1,13 +1,14 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Grpc.Core;
 
 namespace Cluster.Agent.Build;
 
-/// <summary>Builds of images as a service for whoever has a server.</summary>
+/// <summary>Binds the image build service, so that any gRPC server can host it.</summary>
 public static class BuildServices
 {
-    /// <param name="containers">In which commands of builds run, and of which images are made.</param>
-    public static ServerServiceDefinition Bind(IImageBuilder builder, LocalContainers containers) =>
+    /// <param name="containers">Runs the build commands, and holds the containers that can be committed to
+    /// images.</param>
+    public static ServerServiceDefinition Bind(IImageBuilder builder, StandaloneContainers containers) =>
         Api.V1.Builds.BindService(new BuildService(builder, containers));
 }

@@ -3,28 +3,30 @@ using Cluster.Agent.Hosting;
 
 namespace Cluster.Agent.Exec;
 
-/// <summary>What all programs of this machine use of it, as its kernel counts.</summary>
-internal static class MachineProbe
+/// <summary>Reads the CPU and memory usage of the whole machine from the kernel.</summary>
+internal static class MachineUsageReader
 {
     private const string Processors = "/proc/stat";
 
-    /// <summary>The kernel tells user space of hundredths of a second, whatever its own clock is (USER_HZ).</summary>
+    /// <summary>
+    /// The kernel reports hundredths of a second to user space (USER_HZ), whatever its own tick rate is.
+    /// </summary>
     private const long MicrosecondsInTick = 10_000;
 
     public static Api.V1.MachineUsage Read(DateTimeOffset now)
     {
-        string memory = File.ReadAllText(NodeProbe.MemoryInfo);
+        string memory = File.ReadAllText(NodeDescriber.MemoryInfo);
         return new Api.V1.MachineUsage
         {
             AtTicks = ClusterTime.FromUtc(now).Ticks,
             CpuMicroseconds = BusyTicks(File.ReadLines(Processors).First()) * MicrosecondsInTick,
-            MemoryBytes = NodeProbe.TotalMemoryBytes(memory) - NodeProbe.MemoryBytes(memory, "MemAvailable:"),
+            MemoryBytes = NodeDescriber.TotalMemoryBytes(memory) - NodeDescriber.MemoryBytes(memory, "MemAvailable:"),
         };
     }
 
     /// <summary>
-    /// Of the line <c>cpu  user nice system idle iowait irq softirq steal guest guest_nice</c>. What guests use is counted in the first two, too, and
-    /// what others took of a virtual machine was not used here.
+    /// Sums the busy ticks of the line <c>cpu user nice system idle iowait irq softirq steal guest guest_nice</c>.
+    /// Guest time is already included in the first two fields, and steal time was not used by this machine.
     /// </summary>
     internal static long BusyTicks(string line)
     {

@@ -1,73 +1,92 @@
 using System.Threading.Channels;
 using Cluster.Agent.Metrics;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
 using Cluster.Metrics;
+using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Hosting;
 
 /// <summary>
-/// The agent at work: one loop owns the <see cref="AgentCore"/> and its state file; operations, the session and log readers run beside
-/// it and post events. What an event changes is durable before anything is done or said because of it. Ending it leaves containers running.
+/// Runs the agent. One event loop owns the <see cref="AgentCore"/> and its state file; operations, the session and log
+/// readers run concurrently and post events. The changes of an event are durable before any of its effects is carried
+/// out or reported. Stopping the agent leaves containers running.
 /// </summary>
 public sealed partial class AgentHost(AgentHostOptions options)
 {
     private const int InputLimit = 1024;
 
-    /// <summary>Inputs that are handled before their changes are stored together.</summary>
+    /// <summary>The maximum number of inputs whose changes are stored in one write.</summary>
     private const int BatchLimit = 256;
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Channel<LoopInput> _inputs = Channel.CreateBounded<LoopInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
-    private volatile SessionPump? _sessions;
+    private volatile SessionRunner? _sessions;
+    private volatile bool _isMovingVolumes;
 
-    /// <summary>The address of the manager that serves this node now; null: none does.</summary>
+    /// <summary>Whether this node is leaving, and a volume has yet to move away from it. Thread-safe.</summary>
+    public bool IsMovingVolumes => _isMovingVolumes;
+
+    /// <summary>The address of the manager that this node has a session with. Null if there is none.</summary>
     public string? ConnectedManager => _sessions?.Manager;
 
-    /// <summary>This node is not what it was: the managers are told without delay. Any thread.</summary>
+    /// <summary>Reports a changed node description to the managers without delay. Thread-safe.</summary>
     public void DescribeNow() => _sessions?.DescribeNow();
 
-    /// <summary>Runs until the token is cancelled (<see cref="OperationCanceledException"/>), or until this node has left. Once only.</summary>
-    /// <exception cref="NodeRefusedException">The managers do not accept this node any more.</exception>
-    /// <exception cref="AgentStateException">The state file is of another program version, cluster or node.</exception>
+    /// <summary>
+    /// Runs until the token is cancelled (<see cref="OperationCanceledException"/>) or this node has left the cluster.
+    /// May be called only once.
+    /// </summary>
+    /// <exception cref="NodeRefusedException">The managers no longer accept this node.</exception>
+    /// <exception cref="AgentStateException">The state file belongs to another program version, cluster or
+    /// node.</exception>
     public async Task RunAsync(CancellationToken ct)
     {
         NodeDescription description = await options.DescribeAsync(ct);
         using AgentStateFile file = AgentStateFile.Open(options.StatePath, new AgentStateIdentity(options.ClusterId, options.NodeId));
         if (file.Damage is not null) LogStateDamaged(options.Logger, options.StatePath, file.Damage);
-        AgentCore core = new(
-            new AgentCoreOptions
-            {
-                NodeId = options.NodeId,
-                Os = description.Os,
-                Architecture = description.Architecture,
-                Grants = description.Grants,
-                ParallelStarts = options.ParallelStarts,
-            },
-            file.Loaded);
+        AgentCoreOptions node = new()
+        {
+            NodeId = options.NodeId,
+            Os = description.Os,
+            Architecture = description.Architecture,
+            Allowed = description.AllowedPrivileges,
+            ParallelStarts = options.ParallelStarts,
+        };
+        AgentCore core = new(node, file.Loaded);
+        options.Others?.Tasks.Begin(node, core.Statuses);
+        options.Insight?.Timelines.KeepOnly(file.Loaded.Statuses.Select(static stored => stored.TaskId));
         LogStarted(options.Logger, options.NodeId, file.Loaded.Statuses.Length, file.Loaded.Version);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(ct);
         OperationRunner operations = new(options, PostAsync, stopping.Token);
-        SessionPump sessions = new(options, PostAsync, HelloAsync);
+        VolumeRunner volumes = new(options, PostAsync, stopping.Token);
+        SessionRunner sessions = new(options, PostAsync, HelloAsync, ListAssignedAsync);
         _sessions = sessions;
         List<Task> parts =
         [
-            Task.Run(() => RunLoopAsync(core, file, operations, sessions, stopping.Token), CancellationToken.None),
+            Task.Run(() => RunLoopAsync(core, file, operations, volumes, sessions, stopping.Token),
+                CancellationToken.None),
             Task.Run(() => sessions.RunAsync(stopping.Token), CancellationToken.None),
         ];
         Task listing = Task.Run(() => ListMachineAsync(stopping.Token), CancellationToken.None);
+        Task recording = options.Insight?.RunAsync(ListAssignedAsync, stopping.Token) ?? Task.CompletedTask;
         Task first = await Task.WhenAny(parts);
         await stopping.CancelAsync();
-        await Task.WhenAll(parts.Append(listing).Select(ObserveAsync));
+        await Task.WhenAll(parts.Append(listing).Append(recording).Select(ObserveAsync));
         await operations.DrainAsync();
+        await volumes.DrainAsync();
         _sessions = null;
+        options.Others?.Tasks.End();
         await first; // its exception, or the cancellation, is how this ends
     }
 
-    /// <summary>The tasks of which this node may hold anything with good reason. Only while <see cref="RunAsync"/> runs.</summary>
+    /// <summary>
+    /// Returns the tasks that may legitimately have resources on this node. Works only while <see cref="RunAsync"/>
+    /// runs.
+    /// </summary>
     public async Task<IReadOnlyList<TaskId>> ListOwnedAsync(CancellationToken ct)
     {
         TaskCompletionSource<IReadOnlyList<TaskId>> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -75,15 +94,16 @@ public sealed partial class AgentHost(AgentHostOptions options)
         return await answer.Task.WaitAsync(ct);
     }
 
-    /// <summary>Writes whether a manager serves this node and, while <see cref="RunAsync"/> runs, what the containers use.</summary>
+    /// <summary>
+    /// Writes whether this node is connected to a manager and, while <see cref="RunAsync"/> runs, the containers'
+    /// resource usage.
+    /// </summary>
     /// <exception cref="RuntimeException">The containers cannot be listed.</exception>
     public async Task WriteMetricsAsync(MetricsText text, CancellationToken ct)
     {
         text.Gauge("cluster_agent_connected", "1 while a manager serves this node.", ConnectedManager is null ? 0 : 1);
         if (_sessions is null) return;
-        TaskCompletionSource<IReadOnlyList<TaskAssignment>> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _inputs.Writer.WriteAsync(new LoopInput.AssignedWanted(answer), ct);
-        IReadOnlyList<TaskAssignment> assigned = await answer.Task.WaitAsync(ct);
+        IReadOnlyList<TaskAssignment> assigned = await ListAssignedAsync(ct);
         IReadOnlyList<ContainerFigures> tasks = await ContainerFigures.ReadAsync(
             options.Runtime,
             options.Networks,
@@ -94,11 +114,11 @@ public sealed partial class AgentHost(AgentHostOptions options)
     }
 
     /// <summary>
-    /// Compares the kernel's network state with what it should be, and mends it. Of a task that begins or ends just then, its network may
-    /// be among what is mended. Only while <see cref="RunAsync"/> runs.
+    /// Compares the kernel's network state with the desired state, and repairs it. The network of a task that is just
+    /// starting or stopping may be among the repairs. Works only while <see cref="RunAsync"/> runs.
     /// </summary>
-    /// <returns>What was otherwise, a line each.</returns>
-    /// <exception cref="RuntimeException">Something could not be mended.</exception>
+    /// <returns>One line for each difference found.</returns>
+    /// <exception cref="RuntimeException">A difference could not be repaired.</exception>
     public async Task<IReadOnlyList<string>> VerifyNetworksAsync(CancellationToken ct)
     {
         TaskCompletionSource<IReadOnlyList<string>> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -107,10 +127,18 @@ public sealed partial class AgentHost(AgentHostOptions options)
     }
 
     /// <summary>
-    /// The node is to leave its cluster: the managers place its tasks elsewhere, and hear when all have ended here. <see cref="RunAsync"/> ends
-    /// without an error then, and not before a manager has taken that in.
+    /// Starts leaving the cluster: the managers reschedule this node's tasks, and the agent reports when all have
+    /// stopped. <see cref="RunAsync"/> returns normally once a manager has acknowledged that report.
     /// </summary>
     public async Task LeaveAsync(CancellationToken ct) => await _inputs.Writer.WriteAsync(new LoopInput.LeaveWanted(), ct);
+
+    private async Task<IReadOnlyList<TaskAssignment>> ListAssignedAsync(CancellationToken ct)
+    {
+        TaskCompletionSource<IReadOnlyList<TaskAssignment>> answer =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _inputs.Writer.WriteAsync(new LoopInput.AssignedWanted(answer), ct);
+        return await answer.Task.WaitAsync(ct);
+    }
 
     private async Task<SessionHello> HelloAsync(NodeDescription description, CancellationToken ct)
     {
@@ -121,7 +149,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
 
     private async Task PostAsync(AgentEvent happened, CancellationToken ct) => await _inputs.Writer.WriteAsync(new LoopInput.Happened(happened), ct);
 
-    private async Task RunLoopAsync(AgentCore core, AgentStateFile file, OperationRunner operations, SessionPump sessions, CancellationToken ct)
+    private async Task RunLoopAsync(
+        AgentCore core, AgentStateFile file, OperationRunner operations, VolumeRunner volumes, SessionRunner sessions,
+            CancellationToken ct)
     {
         AgentClock clock = new(options.TimeProvider);
         List<AgentStateChange> changes = [];
@@ -140,8 +170,16 @@ public sealed partial class AgentHost(AgentHostOptions options)
             }
 
             await StoreAsync(file, changes, ct);
-            foreach (AgentEffect effect in effects) Perform(effect, operations, sessions);
+            options.Insight?.Timelines.Record(changes, effects);
+            foreach (AgentEffect effect in effects)
+            {
+                await volumes.PerformAsync(effect);
+                Perform(effect, operations, sessions);
+            }
+
+            _isMovingVolumes = isLeaving && core.IsMovingVolumes;
             if (isLeaving) sessions.Depart(core.IsIdle);
+            options.Others?.Tasks.Follow(core.Statuses);
             changes.Clear();
             effects.Clear();
         }
@@ -176,7 +214,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
         }
     }
 
-    private void Perform(AgentEffect effect, OperationRunner operations, SessionPump sessions)
+    private void Perform(AgentEffect effect, OperationRunner operations, SessionRunner sessions)
     {
         switch (effect)
         {
@@ -192,7 +230,10 @@ public sealed partial class AgentHost(AgentHostOptions options)
             case AgentEffect.ApplyNetworks apply:
                 operations.Apply(apply.Table);
                 break;
-            case AgentEffect.ForgetFiles:
+            case AgentEffect.ApplySiteSecrets sites:
+                options.Proxy?.UseSecrets(sites.Secrets);
+                break;
+            case AgentEffect.ForgetSecrets:
                 options.FilesDropped?.Invoke();
                 break;
             case AgentEffect.Send send:
@@ -204,7 +245,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
         }
     }
 
-    /// <summary>Nothing goes on before the changes are durable: a full disk halts the agent, not the containers.</summary>
+    /// <summary>
+    /// Blocks the event loop until the changes are durable: a full disk halts the agent, but not the containers.
+    /// </summary>
     private async Task StoreAsync(AgentStateFile file, List<AgentStateChange> changes, CancellationToken ct)
     {
         for (bool isRepeated = false; ; isRepeated = true)
@@ -232,7 +275,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
             return;
         }
 
-        // Timers count in milliseconds: rounded up, so that the loop does not spin before the time has come.
+        // Timers count in milliseconds. Round up, so that the loop does not spin until the deadline.
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Ceiling((at - clock.Now()).TotalMilliseconds));
         if (delay <= TimeSpan.Zero) return;
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct);
@@ -248,7 +291,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
         {
             try
             {
-                await PostAsync(new AgentEvent.MachineListed(await options.Runtime.ListAsync(ct)), ct);
+                IReadOnlyList<RuntimeTask> found = await options.Runtime.ListAsync(ct);
+                options.Csi?.Resume(found.Select(static task => task.TaskId));
+                await PostAsync(new AgentEvent.MachineListed(found), ct);
                 return;
             }
             catch (Exception e) when (e is not OperationCanceledException)
@@ -268,7 +313,61 @@ public sealed partial class AgentHost(AgentHostOptions options)
         }
         catch (Exception)
         {
-            // How RunAsync ends is decided by the part that ended first.
+            // The part that ended first determines the result of RunAsync.
         }
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "the agent of node {NodeId} starts with {TaskCount} tasks (assignment version {Version})")]
+    private static partial void LogStarted(ILogger logger, NodeId nodeId, int taskCount, ulong version);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "the state file {Path} is damaged ({Damage}) and was renamed to {Path}.damaged; "
+            + "containers keep running, and the agent manages them again when a manager sends its assignments")]
+    private static partial void LogStateDamaged(ILogger logger, string path, string damage);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "the agent cannot write its state file {Path}, and waits: {Reason}; containers keep running")]
+    private static partial void LogNotStored(ILogger logger, string path, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot list the containers of this node, and tries again: {Reason}")]
+    private static partial void LogNotListed(ILogger logger, string reason);
+}
+
+/// <summary>An input to the event loop that owns the core.</summary>
+internal abstract record LoopInput
+{
+    /// <param name="Answer">Receives the assignments of the tasks on this node.</param>
+    public sealed record AssignedWanted(TaskCompletionSource<IReadOnlyList<TaskAssignment>> Answer) : LoopInput;
+
+    public sealed record Happened(AgentEvent Event) : LoopInput;
+
+    public sealed record HelloWanted(NodeDescription Description, TaskCompletionSource<SessionHello> Answer) : LoopInput;
+
+    public sealed record LeaveWanted : LoopInput;
+
+    /// <param name="Answer">Receives the differences that were found and repaired.</param>
+    public sealed record NetworksDoubted(TaskCompletionSource<IReadOnlyList<string>> Answer) : LoopInput;
+
+    public sealed record OwnedWanted(TaskCompletionSource<IReadOnlyList<TaskId>> Answer) : LoopInput;
+}
+
+/// <summary>
+/// The agent's clock: it follows the wall clock, but never goes backwards and never stands still. It jumps forward when
+/// the wall clock is ahead; when the wall clock was set back, it runs at half speed until the wall clock has caught up.
+/// One thread uses it.
+/// </summary>
+internal sealed class AgentClock(TimeProvider timeProvider)
+{
+    private long _stamp = timeProvider.GetTimestamp();
+    private ClusterTime _last = ClusterTime.FromUtc(timeProvider.GetUtcNow());
+
+    public ClusterTime Now()
+    {
+        long stamp = timeProvider.GetTimestamp();
+        TimeSpan elapsed = timeProvider.GetElapsedTime(_stamp, stamp);
+        ClusterTime wall = ClusterTime.FromUtc(timeProvider.GetUtcNow());
+        _stamp = stamp;
+        ClusterTime slow = _last + elapsed / 2;
+        return _last = wall > slow ? wall : slow;
     }
 }

@@ -1,7 +1,8 @@
-using Cluster.Agent.Local;
+using System.Net.Sockets;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
+using Cluster.Agent.Standalone;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Hosting;
@@ -12,31 +13,55 @@ public sealed record AgentHostOptions
 
     public required NodeId NodeId { get; init; }
 
-    /// <summary>Path of the state file; its directory exists.</summary>
+    /// <summary>The path of the state file. Its directory must exist.</summary>
     public required string StatePath { get; init; }
 
     public required IContainerRuntime Runtime { get; init; }
 
-    /// <summary>What other nodes may have of this one; null: nothing.</summary>
+    /// <summary>The images that other nodes may pull from this one. Null if there are none.</summary>
     public IImageStore? Images { get; init; }
 
-    public required INetworkPlane Networks { get; init; }
+    /// <summary>Null if this node neither copies nor moves volumes.</summary>
+    public VolumeRuntime? Volumes { get; init; }
 
-    /// <summary>Containers that people run here beside the cluster's: they are measured with those. Null: there are none.</summary>
-    public LocalContainers? Others { get; init; }
+    /// <summary>The node's CSI drivers and cluster volumes. Null if it can have none.</summary>
+    public Csi.CsiNode? Csi { get; init; }
+
+    public required INetworkDriver Networks { get; init; }
+
+    /// <summary>
+    /// The standalone containers, whose metrics are reported together with those of tasks. Null if there are none.
+    /// </summary>
+    public StandaloneContainers? Others { get; init; }
+
+    /// <summary>Null if this node cannot serve routes.</summary>
+    public IRouteProxy? Proxy { get; init; }
+
+    /// <summary>Creates a TCP socket in the network namespace of a task, for <c>cluster forward</c>.</summary>
+    public Func<TaskId, Task<Socket>>? OpenSocketAsync { get; init; }
+
+    /// <summary>Records figures and timelines, and answers questions about them. Null if the node does not.</summary>
+    public Insight.NodeInsight? Insight { get; init; }
 
     public required IDispatcherClient Dispatcher { get; init; }
 
-    /// <summary>What the node says of itself, asked again from time to time; see <see cref="NodeProbe"/>.</summary>
+    /// <summary>Serves the files and snapshots of volumes to users and other nodes. Null if there are none.</summary>
+    public Agent.Volumes.VolumeRequests? VolumeRequests { get; init; }
+
+    /// <summary>Returns the node description, and is polled periodically. See <see cref="NodeDescriber"/>.</summary>
     public required Func<CancellationToken, Task<NodeDescription>> DescribeAsync { get; init; }
 
-    /// <summary>Contents of secrets or configs have become garbage, which is still readable. Does not block.</summary>
+    /// <summary>
+    /// Called when contents of secrets or configs have become garbage that is still readable in memory. Must not block.
+    /// </summary>
     public Action? FilesDropped { get; init; }
 
-    /// <summary>Most preparations and starts at once.</summary>
+    /// <summary>
+    /// The maximum number of concurrent container starts; the limit for preparations is derived from it.
+    /// </summary>
     public int ParallelStarts { get; init; } = 2 * Environment.ProcessorCount;
 
-    /// <summary>How often <see cref="DescribeAsync"/> is asked; managers are told of a change.</summary>
+    /// <summary>How often <see cref="DescribeAsync"/> is polled. Changes are reported to the managers.</summary>
     public TimeSpan DescribePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

@@ -4,17 +4,19 @@ using Cluster.Model.Parsing;
 namespace Cluster.Agent.Hosting;
 
 /// <summary>
-/// The images that other nodes can get from this one, as it tells them to the managers. What came from a registry is not among them, and a copy of
-/// another node's goes by its digest alone.
+/// Lists the images that other nodes can pull from this one, as reported to the managers. Images from a registry are
+/// left out, and a copy of another node's image is listed by digest only.
 /// </summary>
 public sealed class KnownImages(IImageStore store)
 {
-    /// <summary>Most characters of all names and digests: the managers keep them for every node.</summary>
+    /// <summary>
+    /// The maximum total length of names and digests, in characters: the managers store the list for every node.
+    /// </summary>
     private const int MaxLength = 8 * 1024;
 
     private ValueList<string> _last = [];
 
-    /// <summary>As they were, while the images cannot be listed.</summary>
+    /// <summary>Returns the previous list if the images cannot be listed.</summary>
     public async Task<ValueList<string>> ListAsync(CancellationToken ct)
     {
         try

@@ -5,10 +5,10 @@ using Grpc.Core;
 
 namespace Cluster.Agent.Hosting;
 
-/// <summary>How the node's own services on the local socket say that something cannot be done.</summary>
-internal static class LocalAnswers
+/// <summary>Converts errors to gRPC statuses for the node's own services on the local socket.</summary>
+internal static class LocalRpcErrors
 {
-    /// <summary>What somebody wants to be made.</summary>
+    /// <summary>Decodes the spec of a request. A missing or malformed spec is an invalid argument.</summary>
     public static T Read<TProto, T>(TProto? spec, Func<TProto, T> toModel) where TProto : class
     {
         try
@@ -17,7 +17,7 @@ internal static class LocalAnswers
         }
         catch (CodecException e)
         {
-            throw Refusal.Invalid(e.Message).ToRpcException();
+            throw ClusterError.Invalid(e.Message).ToRpcException();
         }
     }
 

@@ -1,20 +1,26 @@
 namespace Cluster.Agent.Hosting;
 
-/// <summary>Whether the daemon ends because its machine does: then containers have to end before the network does.</summary>
+/// <summary>
+/// Detects whether the daemon is stopping because the machine shuts down. In that case containers must stop before the
+/// network does.
+/// </summary>
 public static class MachineShutdown
 {
-    /// <summary>More than the answer takes on a busy machine, and less than who restarts the daemon alone would wait for.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>
+    /// Longer than systemd takes to answer on a busy machine, but short enough not to hold up a restart of the daemon
+    /// alone.
+    /// </summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <param name="timeProvider">The time.</param>
-    /// <param name="systemctl">Asks systemd.</param>
-    /// <returns>False where nobody can say: containers run on then, as when the daemon alone ends.</returns>
+    /// <param name="timeProvider">The clock.</param>
+    /// <param name="systemctl">The program that queries systemd.</param>
+    /// <returns>False if the state is unknown: containers then keep running, as when only the daemon stops.</returns>
     public static async Task<bool> HasBegunAsync(TimeProvider timeProvider, string systemctl = "systemctl")
     {
-        using CancellationTokenSource patience = new(Patience, timeProvider);
+        using CancellationTokenSource timeout = new(Timeout, timeProvider);
         try
         {
-            (_, string state, _) = await Tool.RunAsync(systemctl, "systemd", ["is-system-running"], input: null, patience.Token);
+            (_, string state, _) = await Tool.RunAsync(systemctl, "systemd", ["is-system-running"], input: null, timeout.Token);
             return state.Trim() == "stopping";
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)

@@ -4,14 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Agent.Hosting;
 
 /// <summary>
-/// Brings the node's networks in line with the newest table: one that came while another was applied replaces what waits, and one that failed is
-/// tried again until there is a newer one. The loop gives the tables, operations wait for them.
+/// Applies the newest network table to the node. A table that arrives while another is being applied replaces the
+/// waiting one, and a failed table is retried until a newer one arrives. The event loop submits the tables, and
+/// operations wait for them.
 /// </summary>
 internal sealed partial class NetworkApplier(AgentHostOptions options, CancellationToken stopping)
 {
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(5);
 
-    /// <summary>Others count on it that a node has heard of a task within half a second.</summary>
+    /// <summary>Other components rely on a node learning of a task change within half a second.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
@@ -19,7 +20,7 @@ internal sealed partial class NetworkApplier(AgentHostOptions options, Cancellat
     private TaskCompletionSource _tried = Completed();
     private TaskCompletionSource _news = Completed();
 
-    /// <summary>Completes when every table that was given before now has been tried, or replaced by one that has.</summary>
+    /// <summary>Completes when every table submitted so far has been tried, or replaced by one that has.</summary>
     public Task Tried
     {
         get
@@ -65,7 +66,7 @@ internal sealed partial class NetworkApplier(AgentHostOptions options, Cancellat
             tried.TrySetResult();
             TimeSpan took = options.TimeProvider.GetElapsedTime(start);
 
-            // In a large cluster there may always be a newer one: this node has other things to do, too.
+            // In a large cluster there may always be a newer table. Pause, so that the node has time for other work.
             if (failed is null) await Task.WhenAny(Task.Delay(took < LongestPause ? took : LongestPause, options.TimeProvider, stopping));
             else await Task.WhenAny(news.Task, Task.Delay(RetryPeriod, options.TimeProvider, stopping));
         }
@@ -94,6 +95,6 @@ internal sealed partial class NetworkApplier(AgentHostOptions options, Cancellat
         return completed;
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "what the managers told of networks could not be applied; it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "the agent could not apply the network configuration of the managers, and tries again")]
     private static partial void LogNotApplied(ILogger logger, Exception exception);
 }

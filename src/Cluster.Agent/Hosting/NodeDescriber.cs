@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Agent.Hosting;
 
-/// <summary>What this machine is: read from the kernel each time it is asked.</summary>
-public static class NodeProbe
+/// <summary>Builds the node description, reading it from the kernel on every call.</summary>
+public static class NodeDescriber
 {
     internal const string MemoryInfo = "/proc/meminfo";
 
-    /// <param name="engineVersion">Of the container runtime; it may be empty while that is not known.</param>
-    /// <param name="engineLabels">Labels that the daemon was started with.</param>
+    /// <param name="engineVersion">The container runtime's version. May be empty while it is unknown.</param>
+    /// <param name="engineLabels">The labels that the daemon was started with.</param>
     public static NodeDescription Describe(string engineVersion, Labels engineLabels) => new()
     {
         Hostname = Environment.MachineName,
@@ -21,7 +21,7 @@ public static class NodeProbe
         EngineLabels = engineLabels,
     };
 
-    /// <summary>As in image manifests: Go's names.</summary>
+    /// <summary>Returns Go's name for the architecture, as used in image manifests.</summary>
     internal static string ArchitectureName(Architecture architecture) => architecture switch
     {
         Architecture.X64 => "amd64",
@@ -35,7 +35,7 @@ public static class NodeProbe
         _ => architecture.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>The line <c>MemTotal: 16303224 kB</c>; 0 when there is none.</summary>
+    /// <summary>Parses the line <c>MemTotal: 16303224 kB</c>. Returns 0 if it is missing.</summary>
     internal static long TotalMemoryBytes(string memoryInfo) => MemoryBytes(memoryInfo, "MemTotal:");
 
     internal static long MemoryBytes(string memoryInfo, string name)

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Agent.Hosting;
 
 /// <summary>
-/// Carries out the core's operations on runtime and networks, each as a task of its own, and posts how it ended. The loop starts and
-/// cancels them; stopping cancels all and leaves containers as they are.
+/// Runs the core's operations against the runtime and the network driver, each asynchronously, and posts their
+/// outcomes. The event loop starts and cancels them. Stopping cancels all operations and leaves containers as they are.
 /// </summary>
 internal sealed partial class OperationRunner(AgentHostOptions options, Func<AgentEvent, CancellationToken, Task> post, CancellationToken stopping)
 {
@@ -28,7 +28,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         if (_running.TryGetValue(operationId, out (CancellationTokenSource Cancelling, Task Task) operation)) operation.Cancelling.Cancel();
     }
 
-    /// <summary>The loop has read how the operation ended.</summary>
+    /// <summary>Releases an operation after the event loop has read its outcome.</summary>
     public void Ended(long operationId)
     {
         if (_running.Remove(operationId, out (CancellationTokenSource Cancelling, Task Task) operation)) operation.Cancelling.Dispose();
@@ -36,7 +36,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
 
     public void Apply(NetworkTable table) => _tables.Apply(table);
 
-    /// <summary>Whoever waits for this hears what the next reconciliation finds.</summary>
+    /// <summary>Registers a caller that receives the differences found by the next reconciliation.</summary>
     public void CompareNetworks(TaskCompletionSource<IReadOnlyList<string>> answer) => _comparisons.Add(answer);
 
     public void Reconcile(IReadOnlyList<NetworkRequest> wanted)
@@ -46,7 +46,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         _reconciling = Task.Run(() => ReconcileAsync(wanted, asked), CancellationToken.None);
     }
 
-    /// <summary>After the token was cancelled: completes when nothing runs any more.</summary>
+    /// <summary>Waits until all operations have ended. Call it after the token was cancelled.</summary>
     public async Task DrainAsync()
     {
         await Task.WhenAll(_running.Values.Select(operation => operation.Task).Append(_reconciling).Append(_tables.Working));
@@ -87,7 +87,9 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
             case TaskOperation.Prepare prepare:
                 if (!prepare.Network.Addresses.IsEmpty) await _tables.Tried.WaitAsync(ct);
                 NetworkSandbox network = await options.Networks.AttachAsync(prepare.Network, ct);
-                return new OperationOutcome.Prepared(await options.Runtime.PrepareAsync(prepare.Plan.In(network), ct));
+                ContainerPlan plan = prepare.Plan.In(network);
+                plan = options.Csi?.Prepare(plan, prepare.Plan.CsiMounts) ?? plan;
+                return new OperationOutcome.Prepared(await options.Runtime.PrepareAsync(plan, ct));
             case TaskOperation.Start start:
                 int pid = await options.Runtime.StartAsync(taskId, ct);
                 return new OperationOutcome.Started(pid, await options.Networks.IsOpenAsync(taskId, start.Ports, ct));
@@ -103,13 +105,14 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
             case TaskOperation.Drain drain:
                 return new OperationOutcome.Draining(await DrainAsync(taskId, drain.Closing, ct));
             case TaskOperation.Refresh refresh:
-                await options.Runtime.RefreshFilesAsync(taskId, refresh.Files, ct);
+                await options.Runtime.ReloadSecretsAsync(taskId, refresh.Secrets, ct);
                 break;
             case TaskOperation.Stop stop:
                 await options.Runtime.StopAsync(taskId, stop.Options, ct);
                 break;
             case TaskOperation.Remove:
                 await options.Runtime.RemoveAsync(taskId, ct);
+                if (options.Csi is { } csi) await csi.RemovedAsync(taskId);
                 await options.Networks.DetachAsync(taskId, ct);
                 break;
             case TaskOperation.Purge:
@@ -120,7 +123,9 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         return OperationOutcome.Succeeded.Instance;
     }
 
-    /// <summary>Nobody may be sent to a closed door by this node itself, so its newest table comes first.</summary>
+    /// <summary>
+    /// Applies the newest table first, so that this node does not route connections to a task that it has closed.
+    /// </summary>
     private async Task<int> DrainAsync(TaskId taskId, NetworkRequest? closing, CancellationToken ct)
     {
         if (closing is not null)
@@ -177,16 +182,16 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         }
         catch (OperationCanceledException)
         {
-            // The loop has ended; what happened is found out again after the next start.
+            // The event loop has ended. The outcome is discovered again after the next start.
         }
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Operation} of task {TaskId} failed (temporary: {IsTemporary}): {Reason}")]
     private static partial void LogFailed(ILogger logger, string operation, TaskId taskId, bool isTemporary, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Operation} of task {TaskId} failed in a way that was not foreseen; it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Operation} of task {TaskId} failed unexpectedly; the agent tries again")]
     private static partial void LogBroken(ILogger logger, Exception exception, string operation, TaskId taskId);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "the node's networks could not be reconciled; it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "the agent could not reconcile the networks of this node, and tries again")]
     private static partial void LogNotReconciled(ILogger logger, Exception exception);
 }

@@ -4,13 +4,13 @@ using Grpc.Core;
 
 namespace Cluster.Agent.Hosting;
 
-/// <summary>What comes in parts of a call, as one stream for who takes it: it is never whole in memory.</summary>
+/// <summary>Presents the messages of a streaming call as one stream, without holding all of it in memory.</summary>
 internal static class ReceivedStream
 {
-    /// <param name="messages">Parts of it.</param>
-    /// <param name="partOf">What a message has of it.</param>
-    /// <param name="takeAsync">Gets the stream. When it fails, the rest is left.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="messages">The messages that carry the stream.</param>
+    /// <param name="partOf">Extracts the bytes from a message.</param>
+    /// <param name="takeAsync">Consumes the stream. If it fails, the rest is left unread.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public static async Task ReadAsync<T>(
         IAsyncStreamReader<T> messages, Func<T, ByteString> partOf, Func<Stream, Task> takeAsync, CancellationToken ct)
     {

@@ -1,16 +1,16 @@
 namespace Cluster.Agent.Hosting;
 
 /// <summary>
-/// What a manager asks for within a session, each with an id: it goes on until it is done, the manager wants no more of it, or the session ends. For
-/// one caller.
+/// Tracks the work that a manager requests within a session, by id. Work runs until it completes, the manager cancels
+/// it, or the session ends. Not thread-safe.
 /// </summary>
 internal sealed class RequestedWork(CancellationToken ending)
 {
     private readonly Dictionary<string, (CancellationTokenSource Closing, Task Task)> _running = new(StringComparer.Ordinal);
 
-    /// <summary>An id that is active already is ignored.</summary>
-    /// <param name="id">The manager's.</param>
-    /// <param name="work">Is told how much else goes on, and deals with every failure itself.</param>
+    /// <summary>Starts the work, unless the id is already active.</summary>
+    /// <param name="id">The id that the manager gave it.</param>
+    /// <param name="work">Receives the number of other active requests, and must handle all its failures.</param>
     public void Start(string id, Func<int, CancellationToken, Task> work)
     {
         DropEnded();
@@ -25,7 +25,7 @@ internal sealed class RequestedWork(CancellationToken ending)
         if (_running.TryGetValue(id, out (CancellationTokenSource Closing, Task Task) work)) work.Closing.Cancel();
     }
 
-    /// <summary>After the session's token was cancelled: completes when nothing goes on any more.</summary>
+    /// <summary>Waits until all work has ended. Call it after the session's token was cancelled.</summary>
     public async Task DrainAsync()
     {
         await Task.WhenAll(_running.Values.Select(work => work.Task));

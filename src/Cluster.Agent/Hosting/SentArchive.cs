@@ -4,12 +4,15 @@ using Grpc.Core;
 
 namespace Cluster.Agent.Hosting;
 
-/// <summary>An archive that is sent in parts of a call while it is written, as fast as they are taken: it is never whole in memory.</summary>
+/// <summary>
+/// Streams an archive over a call while it is being written, at the receiver's pace, without holding all of it in
+/// memory.
+/// </summary>
 internal static class SentArchive
 {
     private const int PartBytes = 64 << 10;
 
-    /// <returns>True, for who guards it.</returns>
+    /// <returns>Always true, because the caller's guard needs a result.</returns>
     public static async Task<bool> SendAsync<T>(
         Func<Stream, Task> writeAsync, IServerStreamWriter<T> responses, Func<ByteString, T> message, CancellationToken ct)
     {

@@ -1,34 +1,37 @@
 using System.Threading.Channels;
 using Cluster.Agent.Exec;
 using Cluster.Agent.Logs;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.Tasks;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Hosting;
 
 /// <summary>
-/// Keeps a session with some manager: opens one after the other, carries the core's messages out and the manager's in. The loop calls
-/// <see cref="Send"/> and <see cref="Close"/>; everything else runs in the pump's own task.
+/// Keeps a session open with a manager, reconnecting as needed, and carries messages between the core and the manager.
+/// The event loop calls <see cref="Send"/> and <see cref="Close"/>; everything else runs in the runner's own task.
 /// </summary>
-internal sealed partial class SessionPump(
-    AgentHostOptions options, Func<AgentEvent, CancellationToken, Task> post, Func<NodeDescription, CancellationToken, Task<SessionHello>> hello)
+internal sealed partial class SessionRunner(
+    AgentHostOptions options, Func<AgentEvent, CancellationToken, Task> post, Func<NodeDescription, CancellationToken, Task<SessionHello>> hello,
+    Func<CancellationToken, Task<IReadOnlyList<TaskAssignment>>> assigned)
 {
-    /// <summary>A manager that does not take this many messages takes none: the session is ended.</summary>
+    /// <summary>
+    /// The session is closed when this many messages are queued: the manager is evidently not reading.
+    /// </summary>
     private const int OutboundLimit = 256;
 
-    private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);
 
     private volatile Live? _live;
-    private readonly NodeAnnouncer _announcer = new();
+    private readonly NodeStatusReporter _announcer = new();
     private readonly SemaphoreSlim _describing = new(0);
     private bool _hasLeft;
     private long _lastNumber;
 
-    /// <summary>Null: no session.</summary>
+    /// <summary>Null if there is no session.</summary>
     public string? Manager => _live?.Session.Manager;
 
-    /// <summary>Returns when this node has left its cluster, and a manager knows.</summary>
+    /// <summary>Returns when this node has left its cluster and a manager has acknowledged that.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
         while (!_hasLeft)
@@ -43,11 +46,11 @@ internal sealed partial class SessionPump(
         }
     }
 
-    /// <summary>A message for a session that is over is dropped: the core hears of its end.</summary>
+    /// <summary>Drops the message if its session is over; the core gets an event for the session's end.</summary>
     public void Send(long number, AgentMessage message)
     {
         if (_live is not { } live || live.Number != number || live.Outbound.Writer.TryWrite(message)) return;
-        Close(number, "the manager takes no messages");
+        Close(number, "the manager does not accept messages");
     }
 
     public void Close(long number, string reason)
@@ -57,10 +60,12 @@ internal sealed partial class SessionPump(
         live.Closed.TrySetResult();
     }
 
-    /// <summary>The node is not what it was: the managers are told without delay. Any thread.</summary>
+    /// <summary>Reports a changed node description to the managers without delay. Thread-safe.</summary>
     public void DescribeNow() => _describing.Release();
 
-    /// <summary>This node leaves, and its managers are told so, in this session or the next. Called by the loop, again and again.</summary>
+    /// <summary>
+    /// Reports that this node is leaving, in this session or the next. The event loop calls it repeatedly.
+    /// </summary>
     public void Depart(bool isIdle)
     {
         if (_announcer.Depart(isIdle)) _describing.Release();
@@ -72,7 +77,13 @@ internal sealed partial class SessionPump(
         Live live = new(++_lastNumber, session, Channel.CreateBounded<AgentMessage>(OutboundLimit), new TaskCompletionSource(
             TaskCreationOptions.RunContinuationsAsynchronously));
         LogPublisher logs = new(options.Runtime, session, options.Logger, ending.Token);
-        ExecServer commands = new(options.Runtime, options.Images, session, options.TimeProvider, options.Logger, ending.Token);
+        ExecServer commands =
+            new(options.Runtime, options.Images, session, options.TimeProvider, options.Logger, ending.Token)
+        {
+            Proxy = options.Proxy,
+            OpenSocketAsync = options.OpenSocketAsync,
+        };
+        LoadReporter load = new(options, assigned, message => Send(live.Number, message));
         _live = live;
         _announcer.Begin(description);
         LogOpened(options.Logger, session.Manager, session.Welcome.SessionId);
@@ -81,7 +92,8 @@ internal sealed partial class SessionPump(
         [
             GuardAsync(session.Manager, () => live.Closed.Task.WaitAsync(ending.Token)),
             GuardAsync(session.Manager, () => WriteAsync(live, ending.Token)),
-            GuardAsync(session.Manager, () => ReadAsync(live, logs, commands, ending.Token)),
+            GuardAsync(session.Manager, () => ReadAsync(live, logs, commands, load, ending.Token)),
+            GuardAsync(session.Manager, () => load.RunAsync(ending.Token)),
             GuardAsync(session.Manager, () => WatchNodeAsync(live, ending.Token)),
         ];
         await Task.WhenAny(parts);
@@ -89,9 +101,10 @@ internal sealed partial class SessionPump(
         await ending.CancelAsync();
         await Task.WhenAll(parts);
 
-        // A command in a container whose file server is away may hang in the kernel; the next session must not wait for it.
+        // A command may hang in the kernel if its container's file server is unreachable. The next session must not
+        // wait for it.
         Task drained = Task.WhenAll(logs.DrainAsync(), commands.DrainAsync());
-        await Task.WhenAny(drained, Task.Delay(DrainPatience, options.TimeProvider, CancellationToken.None));
+        await Task.WhenAny(drained, Task.Delay(DrainTimeout, options.TimeProvider, CancellationToken.None));
         ct.ThrowIfCancellationRequested();
         await post(new AgentEvent.SessionClosed(live.Number), ct);
     }
@@ -101,7 +114,8 @@ internal sealed partial class SessionPump(
         await foreach (AgentMessage message in live.Outbound.Reader.ReadAllAsync(ct)) await live.Session.SendAsync(message, ct);
     }
 
-    private async Task ReadAsync(Live live, LogPublisher logs, ExecServer commands, CancellationToken ct)
+    private async Task ReadAsync(
+        Live live, LogPublisher logs, ExecServer commands, LoadReporter load, CancellationToken ct)
     {
         await foreach (ManagerMessage message in live.Session.ReadAsync(ct))
         {
@@ -109,6 +123,9 @@ internal sealed partial class SessionPump(
             {
                 case ManagerMessage.LogRequest request:
                     logs.Start(request);
+                    break;
+                case ManagerMessage.LoadWatch watch:
+                    load.Watch(watch.Services);
                     break;
                 case ManagerMessage.LogClose close:
                     logs.Stop(close.SubscriptionId);
@@ -119,8 +136,23 @@ internal sealed partial class SessionPump(
                 case ManagerMessage.ImageRequest request:
                     commands.Start(request);
                     break;
+                case ManagerMessage.CsiRequest request:
+                    commands.Start(request, options.Csi);
+                    break;
                 case ManagerMessage.UsageRequest request:
                     commands.Start(request);
+                    break;
+                case ManagerMessage.VolumeDataRequest request:
+                    commands.Start(request, options.VolumeRequests);
+                    break;
+                case ManagerMessage.ForwardRequest request:
+                    commands.Start(request);
+                    break;
+                case ManagerMessage.ProxyRequest request:
+                    commands.Start(request);
+                    break;
+                case ManagerMessage.Question question:
+                    commands.Start(question, options.Insight);
                     break;
                 case ManagerMessage.ExecClose close:
                     commands.Stop(close.ExecId);
@@ -134,7 +166,7 @@ internal sealed partial class SessionPump(
         _hasLeft = _announcer.HasSaidFarewell;
     }
 
-    /// <summary>Says what this node is now, whenever that is not what was said last.</summary>
+    /// <summary>Sends a node status update whenever the status differs from the last one sent.</summary>
     private async Task WatchNodeAsync(Live live, CancellationToken ct)
     {
         Task asked = _describing.WaitAsync(ct);
@@ -142,7 +174,7 @@ internal sealed partial class SessionPump(
         {
             if (_announcer.Next(await options.DescribeAsync(ct)) is { } news)
             {
-                LogNews(options.Logger, news.Departure);
+                LogNews(options.Logger, news.Leave);
                 Send(live.Number, news);
             }
 
@@ -151,7 +183,7 @@ internal sealed partial class SessionPump(
         }
     }
 
-    /// <summary>The end of one part ends the session, whatever the reason; none of them is worth more than a line in the log.</summary>
+    /// <summary>The session ends when any of its parts ends, for whatever reason. A failure is only logged.</summary>
     private async Task GuardAsync(string manager, Func<Task> part)
     {
         try
@@ -177,15 +209,15 @@ internal sealed partial class SessionPump(
     [LoggerMessage(Level = LogLevel.Information, Message = "session {SessionId} with manager {Manager} is open")]
     private static partial void LogOpened(ILogger logger, string manager, string sessionId);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "session with manager {Manager} is given up: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent ends its session with manager {Manager}: {Reason}")]
     private static partial void LogGivenUp(ILogger logger, string manager, string reason);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "session with manager {Manager} was lost: {Reason}")]
     private static partial void LogLost(ILogger logger, string manager, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "session with manager {Manager} ended in a way that was not foreseen")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "session with manager {Manager} failed unexpectedly")]
     private static partial void LogBroken(ILogger logger, Exception exception, string manager);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "this node is not what it was: the managers are told (departure: {Departure})")]
-    private static partial void LogNews(ILogger logger, Departure departure);
+    [LoggerMessage(Level = LogLevel.Information, Message = "the agent reports a change of this node to the managers (departure: {Departure})")]
+    private static partial void LogNews(ILogger logger, LeaveState departure);
 }

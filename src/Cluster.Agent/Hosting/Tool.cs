@@ -3,15 +3,15 @@ using System.Diagnostics;
 
 namespace Cluster.Agent.Hosting;
 
-/// <summary>Runs one of the programs that people manage machines with, in the network namespace of the calling thread.</summary>
+/// <summary>Runs a system administration program in the network namespace of the calling thread.</summary>
 public static class Tool
 {
-    /// <param name="program">Its name.</param>
-    /// <param name="package">Which has it.</param>
-    /// <param name="arguments">Each as it is.</param>
-    /// <param name="input">What it reads; null: nothing.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <exception cref="MissingProgramException">It is not installed.</exception>
+    /// <param name="program">The program's name.</param>
+    /// <param name="package">The package that provides it.</param>
+    /// <param name="arguments">Passed verbatim.</param>
+    /// <param name="input">Its standard input. Null if there is none.</param>
+    /// <param name="ct">Cancels the wait and kills the program.</param>
+    /// <exception cref="MissingProgramException">The program is not installed.</exception>
     public static async Task<(int Code, string Output, string Errors)> RunAsync(
         string program, string package, string[] arguments, string? input, CancellationToken ct)
     {

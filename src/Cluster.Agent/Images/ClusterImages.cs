@@ -4,15 +4,19 @@ using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Grpc.Core;
 using ImagePart = Cluster.Agent.Runtime.ImagePart;
+using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Agent.Images;
 
-/// <summary>Asks a manager: it knows who has an image, and nodes need not reach each other.</summary>
-/// <param name="open">A channel to a manager, for one call; null: there is none at the moment.</param>
-/// <param name="timeProvider">For how long a silent node is waited for.</param>
+/// <summary>
+/// Fetches images and registry settings through a manager. The manager knows which node has an image, and nodes need
+/// not reach each other.
+/// </summary>
+/// <param name="open">Opens a channel to a manager for one call. Returns null if none is available.</param>
+/// <param name="timeProvider">Measures the timeout for a node that sends nothing.</param>
 public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProvider) : IClusterImages
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30), RetryPeriod = TimeSpan.FromMilliseconds(100);
 
     public async Task<Model.Objects.Registry?> GetRegistryAsync(string name, CancellationToken ct)
     {
@@ -32,7 +36,9 @@ public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProv
 
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(ImagePart part, [EnumeratorCancellation] CancellationToken ct)
     {
-        ChannelBase channel = Open();
+        // Only a manager can resolve a name, so a daemon that has just started waits for one. An image with a digest
+        // can also come from a registry.
+        ChannelBase channel = part.Digest.Length > 0 ? Open() : await OpenAsync(ct);
         using IDisposable? owned = channel as IDisposable;
         ReadImageRequest request = new() { Reference = part.Reference, Digest = part.Digest, Offset = part.Offset };
         using AsyncServerStreamingCall<Api.V1.ImagePart> call = new ImageRelay.ImageRelayClient(channel).ReadImage(request, cancellationToken: ct);
@@ -41,15 +47,26 @@ public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProv
 
     private ChannelBase Open() => open() ?? throw new RuntimeException("this node has no session with a manager", IsTemporary: true);
 
+    private async Task<ChannelBase> OpenAsync(CancellationToken ct)
+    {
+        long since = timeProvider.GetTimestamp();
+        while (true)
+        {
+            if (open() is { } channel) return channel;
+            if (timeProvider.GetElapsedTime(since) > Timeout) return Open();
+            await Task.Delay(RetryPeriod, timeProvider, ct);
+        }
+    }
+
     private async Task<bool> MoveNextAsync(IAsyncStreamReader<Api.V1.ImagePart> stream, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(Patience, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource timeout = new(Timeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
             return await stream.MoveNext(either.Token);
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && patience.IsCancellationRequested && e is OperationCanceledException or RpcException)
+        catch (Exception e) when (!ct.IsCancellationRequested && timeout.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
             throw new RuntimeException("another node that has it sends nothing", IsTemporary: true, e);
         }

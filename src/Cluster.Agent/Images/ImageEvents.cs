@@ -1,10 +1,13 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Model.Parsing;
 
 namespace Cluster.Agent.Images;
 
-/// <summary>Tells what people do to the images of this machine, in Docker's words: some by the image's id, some by its name.</summary>
+/// <summary>
+/// Publishes Docker's events for user actions on this machine's images. Some events carry the image's id, others its
+/// name.
+/// </summary>
 internal sealed class ImageEvents(IImageStore images, LocalEvents events)
 {
     public void TellMoved(string action, string reference) => events.Tell(ObjectEvent.OfImage(action, reference, reference));
@@ -20,8 +23,8 @@ internal sealed class ImageEvents(IImageStore images, LocalEvents events)
         }
     }
 
-    /// <param name="removeAsync">Gives the names that are gone, and the ids of images that are.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="removeAsync">Removes images, and returns the removed names and image ids.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public async Task<IReadOnlyList<string>> RemoveAsync(Func<Task<IReadOnlyList<string>>> removeAsync, CancellationToken ct)
     {
         IReadOnlyList<ImageInfo> before = await images.ListAsync(ct);

@@ -1,14 +1,19 @@
 using System.Threading.Channels;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Grpc.Core;
-using static Cluster.Agent.Hosting.LocalAnswers;
+using static Cluster.Agent.Hosting.LocalRpcErrors;
 using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Agent.Images;
 
-/// <summary>The node's images on the daemon's local socket. The archive is streamed: it is never whole in memory.</summary>
+/// <summary>
+/// The gRPC service for the node's images on the daemon's local socket. Archives are streamed and never held in memory
+/// as a whole.
+/// </summary>
 internal sealed class ImageService(IImageStore images, ImageEvents events) : Api.V1.Images.ImagesBase
 {
     public override async Task<LoadImageResponse> LoadImage(IAsyncStreamReader<LoadImageRequest> requestStream, ServerCallContext context)
@@ -36,11 +41,13 @@ internal sealed class ImageService(IImageStore images, ImageEvents events) : Api
 
     public override Task PullImage(PullImageRequest request, IServerStreamWriter<PullImageResponse> responseStream, ServerCallContext context) =>
         FollowAsync(
-            "pull", report => images.PullAsync(request.Reference, report, context.CancellationToken), responseStream, context.CancellationToken);
+            "pull", request, report => images.PullAsync(request.Reference, report, context.CancellationToken),
+            responseStream, context.CancellationToken);
 
     public override Task PushImage(PullImageRequest request, IServerStreamWriter<PullImageResponse> responseStream, ServerCallContext context) =>
         FollowAsync(
-            "push", report => images.PushAsync(request.Reference, report, context.CancellationToken), responseStream, context.CancellationToken);
+            "push", request, report => images.PushAsync(request.Reference, report, context.CancellationToken),
+            responseStream, context.CancellationToken);
 
     public override Task<TagImageResponse> TagImage(TagImageRequest request, ServerCallContext context) => GuardAsync(async () =>
     {
@@ -68,11 +75,12 @@ internal sealed class ImageService(IImageStore images, ImageEvents events) : Api
     private async Task<RemoveImagesResponse> RemoveAsync(Func<Task<IReadOnlyList<string>>> removeAsync, ServerCallContext context) =>
         new() { References = { await events.RemoveAsync(removeAsync, context.CancellationToken) } };
 
-    /// <summary>Who asks is told of the latest progress as fast as it takes it.</summary>
+    /// <summary>Streams the latest progress to the client, as fast as the client reads.</summary>
     private async Task FollowAsync(
-        string action, Func<Action<PullProgress>, Task<ImageInfo>> transferAsync, IServerStreamWriter<PullImageResponse> responseStream,
-        CancellationToken ct)
+        string action, PullImageRequest request, Func<Action<PullProgress>, Task<ImageInfo>> transferAsync,
+        IServerStreamWriter<PullImageResponse> responseStream, CancellationToken ct)
     {
+        RequestLogins.Use(request.Logins.Select(RegistryCodec.ToModel));
         Channel<PullProgress> latest = Channel.CreateBounded<PullProgress>(
             new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
         Task<ImageInfo> transferring = TransferAsync();
@@ -113,4 +121,13 @@ internal sealed class ImageService(IImageStore images, ImageEvents events) : Api
         SizeBytes = image.SizeBytes,
         CreatedAtTicks = ClusterTime.FromUtc(image.MadeAt).Ticks,
     };
+}
+
+/// <summary>Binds the image service, so that any gRPC server can host it.</summary>
+public static class ImageServices
+{
+    /// <param name="images">The node's image store.</param>
+    /// <param name="containers">Owns the event stream, which also carries image events.</param>
+    public static ServerServiceDefinition Bind(IImageStore images, StandaloneContainers containers) =>
+        Api.V1.Images.BindService(new ImageService(images, new ImageEvents(images, containers.Events)));
 }

@@ -1,14 +1,17 @@
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Logs;
 
-/// <summary>The log requests of one session: one publication each, until it is done, the manager closes it, or the session ends.</summary>
+/// <summary>
+/// Serves the log requests of one session. Each request has one publication, which runs until it completes, the manager
+/// closes it, or the session ends.
+/// </summary>
 internal sealed partial class LogPublisher(IContainerRuntime runtime, IDispatcherSession session, ILogger logger, CancellationToken ending)
 {
-    /// <summary>More at once are refused with an error in the answer.</summary>
+    /// <summary>Concurrent requests beyond this limit are answered with an error.</summary>
     public const int Limit = 64;
 
     private readonly RequestedWork _work = new(ending);
@@ -27,9 +30,9 @@ internal sealed partial class LogPublisher(IContainerRuntime runtime, IDispatche
             IAsyncEnumerable<TaskLogLines> lines = isTooMany ? Refuse(request.TaskIds) : new TaskLogMerger(runtime, request).ReadAsync(ct);
             await session.PublishLogsAsync(request.SubscriptionId, lines, ct);
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (ct.IsCancellationRequested || e is OperationCanceledException)
         {
-            // The manager wants no more, or the session has ended.
+            // The manager closed the subscription, or the session has ended.
         }
         catch (Exception e) // the edge: a log that cannot be read must not end the session
         {
@@ -47,6 +50,6 @@ internal sealed partial class LogPublisher(IContainerRuntime runtime, IDispatche
         await Task.CompletedTask;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "logs of subscription {SubscriptionId} could not be published: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent could not send logs to the manager (subscription {SubscriptionId}): {Reason}")]
     private static partial void LogNotPublished(ILogger logger, string subscriptionId, string reason);
 }

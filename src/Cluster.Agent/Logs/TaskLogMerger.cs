@@ -1,13 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 
 namespace Cluster.Agent.Logs;
 
 /// <summary>
-/// The logs of several tasks as one sequence of batches. A batch ends when no further line is at hand, so that followers see lines at
-/// once, or when it is large. Readers wait while the consumer does not take batches.
+/// Merges the logs of several tasks into one sequence of batches. A batch ends when it is large, or when no further
+/// line is available, so that followers see lines at once. The readers block while the consumer is not reading.
 /// </summary>
 internal sealed class TaskLogMerger(IContainerRuntime runtime, ManagerMessage.LogRequest request)
 {

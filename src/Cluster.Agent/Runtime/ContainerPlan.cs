@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
+
 namespace Cluster.Agent.Runtime;
 
-/// <summary>A container to be made: placeholders are expanded, the network is attached.</summary>
+/// <summary>Describes a container to create, with templates expanded and the network attached.</summary>
 public sealed record ContainerPlan
 {
     public required TaskId TaskId { get; init; }
@@ -14,28 +16,69 @@ public sealed record ContainerPlan
 
     public ResourceRequirements Resources { get; init; } = new();
 
-    /// <summary>Another container of this machine that runs, and whose processes it is with; none: it has its own.</summary>
+    /// <summary>The running container whose PID namespace this one joins. None if it has its own.</summary>
     public TaskId ProcessesOf { get; init; }
+
+    /// <summary>The domain behind the host name. Empty: none.</summary>
+    public string DomainName { get; init; } = "";
 
     public CgroupLimits Cgroup { get; init; } = CgroupLimits.None;
 
-    /// <summary>Of other containers of this machine, as <see cref="ILocalRuntime.ReadMountsAsync"/> gave them.</summary>
+    /// <summary>
+    /// Mounts shared from other containers on this machine, as returned by <see cref="ILocalRuntime.ReadMountsAsync"/>.
+    /// </summary>
     public ValueList<Mount> SharedMounts { get; init; } = [];
 
     public LogDriver? LogDriver { get; init; }
 
+    /// <summary>The cluster volumes of type block, which the container gets as devices.</summary>
+    public ValueList<Model.Parsing.DeviceMapping> BlockVolumes { get; init; } = [];
+
     public required Networking.NetworkSandbox Network { get; init; }
 
     /// <summary>The container's secrets and configs.</summary>
-    public ValueList<ContainerFile> Files { get; init; } = [];
+    public ValueList<ContainerSecret> Secrets { get; init; } = [];
 
-    /// <summary>It may be prepared again after its end, and has its files then. Its image, given with a digest, is kept for that, whatever becomes of
-    /// the name.</summary>
+    /// <summary>
+    /// The container may be prepared again after it exits, and keeps its files. Its image, given by digest, is retained
+    /// for that even if the name is removed or moved.
+    /// </summary>
     public bool IsKept { get; init; }
 
-    /// <summary>What it prints goes by <see cref="IContainerRuntime.CarryAsync"/> before it is in its log.</summary>
+    /// <summary>
+    /// The container's output passes through <see cref="IContainerRuntime.CarryAsync"/> before it reaches the log.
+    /// </summary>
     public bool HasPipes { get; init; }
 
-    /// <summary>By the same way somebody may type.</summary>
+    /// <summary>Clients may send input through the same pipes.</summary>
     public bool IsInteractive { get; init; }
+
+    /// <summary>Its files may be opened only while it runs: the files of a task must not be made again.</summary>
+    public bool MustRun { get; init; }
+}
+
+/// <summary>
+/// A secret or config to be mounted as a file in a container. Its content is kept only in memory and is never printed.
+/// </summary>
+/// <param name="Target">The path in the container. It may be relative: to <c>/run/secrets</c> for a secret, to <c>/</c>
+/// for a config.</param>
+/// <param name="Mode">The permission bits.</param>
+/// <param name="Refresh">Null if the content never changes. Otherwise the container may have been created with
+/// different content.</param>
+public sealed record ContainerSecret(
+    SecretKind Kind, string Target, int Uid, int Gid, int Mode, ImmutableArray<byte> Content, HotReload? Refresh = null)
+{
+    public override string ToString() => $"{Kind} {Target} ***";
+}
+
+/// <summary>
+/// The images and volumes that must stay on the node for a container, even one that the runtime does not know yet.
+/// </summary>
+/// <param name="TaskId">The container's id.</param>
+/// <param name="Images">The references of its image and of the images that it mounts.</param>
+/// <param name="Volumes">The names of its volumes.</param>
+public sealed record ContainerNeeds(TaskId TaskId, ValueList<string> Images, ValueList<string> Volumes)
+{
+    /// <summary>The container's record is unreadable, so it may need any volume of this machine's containers.</summary>
+    public bool IsUnknown { get; init; }
 }

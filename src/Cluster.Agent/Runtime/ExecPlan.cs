@@ -1,44 +1,49 @@
 namespace Cluster.Agent.Runtime;
 
-/// <summary>A command to run in a container that runs. What is empty is as with the container's first process.</summary>
+/// <summary>
+/// A command to execute in a running container. Empty fields default to those of the container's first process.
+/// </summary>
 public sealed record ExecPlan(ValueList<string> Command)
 {
-    /// <summary>NAME=VALUE, beside those of the first process.</summary>
+    /// <summary>NAME=VALUE entries, added to those of the first process.</summary>
     public ValueList<string> Env { get; init; } = [];
 
-    /// <summary>There is no command: what runs in the container is printed.</summary>
+    /// <summary>The container's first process gets this signal in place of a command; empty: none.</summary>
+    public string Signal { get; init; } = "";
+
+    /// <summary>The processes of the container are printed. The command has the arguments of ps, if any.</summary>
     public bool ListsProcesses { get; init; }
 
     public string User { get; init; } = "";
 
     public string WorkingDirectory { get; init; } = "";
 
-    /// <summary>Somebody may type.</summary>
+    /// <summary>The client may send input.</summary>
     public bool IsInteractive { get; init; }
 
-    /// <summary>Null: it has no terminal.</summary>
+    /// <summary>Null if the command has no terminal.</summary>
     public TerminalSize? Terminal { get; init; }
 }
 
 public readonly record struct TerminalSize(int Columns, int Rows);
 
-/// <summary>What comes for a command that runs.</summary>
+/// <summary>Input from the client to a running command.</summary>
 public abstract record ExecInput
 {
     public sealed record Typed(ReadOnlyMemory<byte> Data) : ExecInput;
 
-    /// <summary>Nothing more is typed.</summary>
+    /// <summary>The end of standard input.</summary>
     public sealed record End : ExecInput;
 
     public sealed record Resized(TerminalSize Size) : ExecInput;
 }
 
-/// <summary>Who has a command run.</summary>
+/// <summary>The client of an exec: it supplies the input and receives the output.</summary>
 public interface IExecClient
 {
-    /// <summary>Enumerated once.</summary>
+    /// <summary>May be enumerated only once.</summary>
     IAsyncEnumerable<ExecInput> ReadAsync(CancellationToken ct);
 
-    /// <summary>Any thread.</summary>
+    /// <summary>Thread-safe.</summary>
     Task WriteAsync(ContainerStream stream, ReadOnlyMemory<byte> data, CancellationToken ct);
 }

@@ -1,13 +1,14 @@
 namespace Cluster.Agent.Runtime;
 
-/// <summary>How a container's health is checked, with nothing left open.</summary>
-public sealed record HealthPlan
+/// <summary>A container's health check configuration, with all defaults resolved.</summary>
+public sealed record HealthCheckConfig
 {
     /// <summary>
-    /// For containers without a health check that have published ports: one that listens on none yet would refuse who comes. It is looked at often,
-    /// as that costs little; after the start period it runs, whatever it does.
+    /// The check for containers that publish ports but have no health check: until such a container listens, it would
+    /// refuse clients. The check is cheap and runs often. After the start period the container counts as running
+    /// regardless.
     /// </summary>
-    public static readonly HealthPlan OfPorts = new()
+    public static readonly HealthCheckConfig OfPorts = new()
     {
         Command = [], StartPeriod = TimeSpan.FromSeconds(30), StartInterval = TimeSpan.FromMilliseconds(500),
     };
@@ -15,7 +16,7 @@ public sealed record HealthPlan
     private const string None = "NONE", Program = "CMD", Shell = "CMD-SHELL";
     private static readonly string[] DefaultShell = ["/bin/sh", "-c"];
 
-    /// <summary>Program and arguments, run in the container.</summary>
+    /// <summary>The program and its arguments, run in the container.</summary>
     public required ValueList<string> Command { get; init; }
 
     public bool IsOfPorts => Command.IsEmpty;
@@ -31,15 +32,16 @@ public sealed record HealthPlan
     public TimeSpan StartInterval { get; init; } = HealthCheck.DefaultStartInterval;
 
     /// <summary>
-    /// As Docker merges them (moby daemon/commit.go): what the service leaves open, or gives as 0, is as the image says, else Docker's default.
+    /// Merges the settings as Docker does (moby daemon/commit.go): a value that the service omits or sets to 0 comes
+    /// from the image, or else from Docker's default.
     /// </summary>
-    /// <param name="shell">What the image runs a line with; empty: <c>/bin/sh -c</c>.</param>
-    /// <returns>Null: the health is not checked.</returns>
+    /// <param name="shell">The image's shell. Empty means <c>/bin/sh -c</c>.</param>
+    /// <returns>Null if there is no health check.</returns>
     /// <exception cref="RuntimeException">The test has none of the known forms.</exception>
-    public static HealthPlan? Of(HealthCheck? service, HealthCheck? image, IReadOnlyList<string> shell)
+    public static HealthCheckConfig? Of(HealthCheck? service, HealthCheck? image, IReadOnlyList<string> shell)
     {
         if (CommandOf(service is { Test.IsEmpty: false } ? service.Test : image?.Test ?? [], shell) is not { } command) return null;
-        return new HealthPlan
+        return new HealthCheckConfig
         {
             Command = command,
             Interval = FirstGiven(service?.Interval, image?.Interval, HealthCheck.DefaultInterval),
@@ -56,7 +58,7 @@ public sealed record HealthPlan
         if (test.Count > 1 && test[0] == Program) return test.Skip(1).ToValueList();
         if (test.Count > 1 && test[0] == Shell) return (shell.Count > 0 ? shell : DefaultShell).Concat(test.Skip(1)).ToValueList();
         throw new RuntimeException(
-            $"health check: the test '{string.Join(' ', test)}' is none of '{None}', '{Program}' with a program and its arguments, "
+            $"health check: the test '{string.Join(' ', test)}' is not one of '{None}', '{Program}' with a program and its arguments, "
                 + $"and '{Shell}' with a line for the shell",
             IsTemporary: false);
     }

@@ -1,25 +1,32 @@
 namespace Cluster.Agent.Runtime;
 
-/// <summary>How a container ended. <paramref name="OutOfMemory"/>: the kernel killed it at its memory limit.</summary>
-public sealed record ContainerExit(int ExitCode, DateTimeOffset At, bool OutOfMemory);
+/// <summary>How a container ended.</summary>
+/// <param name="OutOfMemory">The kernel has killed one of its processes for lack of memory, at any time.</param>
+/// <param name="WasNodeFull">That happened because the node had no memory left, not at the container's limit.</param>
+public sealed record ContainerExit(int ExitCode, DateTimeOffset At, bool OutOfMemory, bool WasNodeFull = false);
 
-/// <summary>Null: as the image says, else SIGTERM.</summary>
+/// <summary>How to stop a container. A null signal means the image's stop signal, or else SIGTERM.</summary>
 public sealed record StopOptions(string? Signal, TimeSpan Grace)
 {
-    /// <summary>Swarm's, where nobody names one.</summary>
+    /// <summary>Swarm's default grace period.</summary>
     public static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
 
-    /// <summary>By the container's own rules; null: they are not known any more.</summary>
+    /// <summary>
+    /// Returns the container's own stop options, or the defaults if its spec is no longer known (null).
+    /// </summary>
     public static StopOptions Of(ContainerSpec? container) => new(container?.StopSignal, container?.StopGracePeriod ?? DefaultGrace);
 }
 
 public enum RuntimeTaskState { Absent, Created, Running, Stopped }
 
-/// <summary>What the machine holds of a task. <see cref="RuntimeTaskState.Absent"/>: no container, but a snapshot, mount or log.</summary>
+/// <summary>
+/// A task as found in the runtime. <see cref="RuntimeTaskState.Absent"/> means that there is no container, but a
+/// snapshot, mount or log remains.
+/// </summary>
 public sealed record RuntimeTask(TaskId TaskId, RuntimeTaskState State, int Pid, int? ExitCode)
 {
-    /// <summary>As <see cref="IContainerRuntime.PrepareAsync"/> gave it.</summary>
-    public HealthPlan? Health { get; init; }
+    /// <summary>The health check that <see cref="IContainerRuntime.PrepareAsync"/> returned.</summary>
+    public HealthCheckConfig? Health { get; init; }
 }
 
 public enum ContainerStream { Stdout, Stderr }
@@ -28,25 +35,38 @@ public sealed record LogQuery(bool Follow, long Tail, DateTimeOffset? Since)
 {
     public static readonly LogQuery All = new(false, -1, null);
 
-    /// <summary>Later lines are as if they were not there; null: none is.</summary>
+    /// <summary>Lines after this time are ignored. Null if there is no limit.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
-/// <summary>One line without its line end, or a part of a long one.</summary>
+/// <summary>One log line without its line ending, or a part of a long line.</summary>
 public sealed record ContainerLogLine(DateTimeOffset At, ContainerStream Stream, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>Labels and variables that the log driver's options name: <c>key=value</c>, with commas, escaped as in URLs.</summary>
+    /// <summary>
+    /// The labels and variables that the log driver's options select, as comma-separated, URL-escaped <c>key=value</c>
+    /// pairs.
+    /// </summary>
     public string Details { get; init; } = "";
 
-    /// <summary>The next one of the same stream is a part of the same line.</summary>
+    /// <summary>The line continues in the next entry of the same stream.</summary>
     public bool GoesOn { get; init; }
 }
 
-/// <param name="IsTemporary">False: the task itself is wrong and will be rejected. True: try again.</param>
+/// <param name="IsTemporary">True if the operation should be retried; false if the task itself is invalid and will be
+/// rejected.</param>
 public sealed class RuntimeException(string message, bool IsTemporary, Exception? cause = null) : Exception(message, cause)
 {
     public bool IsTemporary { get; } = IsTemporary;
 
-    /// <summary>There is nothing that is called so.</summary>
+    /// <summary>The named object does not exist.</summary>
     public bool IsMissing { get; init; }
+}
+
+public static class RuntimeResult
+{
+    /// <summary>
+    /// Returns the value, or throws a permanent error. For invalid input, where a retry would not help.
+    /// </summary>
+    public static T OrReject<T>(this Result<T> result) =>
+        result.Error is { } error ? throw new RuntimeException(error.Message, IsTemporary: false) : result.Value;
 }

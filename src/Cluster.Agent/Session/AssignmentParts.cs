@@ -1,17 +1,20 @@
 using Cluster.Api.Codec;
 
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
-/// <summary>Puts a change together that came in several messages: it counts as a whole, with the version and digest of its last part.</summary>
+/// <summary>
+/// Reassembles an assignment change that arrived in several messages. The change applies as a whole, with the version
+/// and digest of its last part.
+/// </summary>
 internal sealed class AssignmentParts
 {
-    /// <summary>More than a cluster has: a manager that sends more is broken.</summary>
+    /// <summary>More items than any cluster has; a manager that sends more is broken.</summary>
     public const int ItemLimit = 2_000_000;
 
     private readonly List<ManagerMessage.Assignments> _parts = [];
     private int _items;
 
-    /// <returns>The whole change; null: more of it follows.</returns>
+    /// <returns>The complete change, or null if more parts follow.</returns>
     public ManagerMessage.Assignments? Add(ManagerMessage.Assignments part, bool isMoreComing)
     {
         _items += part.Put.Count + part.Removed.Count;

@@ -1,17 +1,24 @@
 using Cluster.Api.Codec;
+using Cluster.Model.Certificates;
 using Grpc.Core;
+using Microsoft.Extensions.Logging;
 
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
 /// <summary>
-/// Sessions over the cluster's own RPC. Cycles through the managers, follows the lists of managers that they send, and gives up only
-/// when all of them say that this node is not theirs. One thread at a time uses it; list updates come from the session's reader.
+/// Opens sessions over the cluster's own RPC. Cycles through the managers, follows the manager lists that they send,
+/// and gives up only when all of them reject this node as unknown. One thread at a time uses it; list updates come from
+/// the session's reader.
 /// </summary>
 public sealed partial class DispatcherClient(DispatcherClientOptions options) : IDispatcherClient
 {
     private readonly Lock _lock = new();
-    private readonly ManagerRing _ring = new(options.Managers, options.Random);
+    private readonly ManagerRemotes _remotes = new(options.Managers, options.Random);
     private long? _openedAt;
+    private volatile string? _lastFailure;
+
+    /// <summary>The manager that was tried last, and why that failed. Null once a session has opened.</summary>
+    public string? LastFailure => _lastFailure;
 
     /// <summary>The managers that would be tried now.</summary>
     public ValueList<string> Managers => Ask(ring => ring.Addresses);
@@ -28,20 +35,26 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
             {
                 IDispatcherSession session = await TryOpenAsync(manager, hello, ct);
                 _openedAt = options.TimeProvider.GetTimestamp();
+                _lastFailure = null;
                 return session;
             }
             catch (RpcException e) when (!ct.IsCancellationRequested)
             {
-                // What a manager cannot tell from the certificate alone may be due to its clock, which somebody sets right.
+                // Only PermissionDenied is final. Other rejections may be due to the manager's clock, which can be
+                // corrected.
                 bool isGone = e.StatusCode == StatusCode.PermissionDenied;
                 delay = Ask(ring => isGone ? ring.Refused() : ring.Failed()) ?? throw Refused(manager, e);
+                _lastFailure = $"{manager}: {(isGone ? "it does not know this node" : e.Status.Detail)}";
                 if (e.StatusCode == StatusCode.FailedPrecondition) options.RenewalWanted?.Invoke();
-                LogAttemptFailed(options.Logger, manager, $"{e.StatusCode}: {e.Status.Detail}");
+
+                // The manager's advice is not logged: it counts only when all managers agree.
+                LogAttemptFailed(options.Logger, manager, isGone ? "it does not know this node" : $"{e.StatusCode}: {e.Status.Detail}");
             }
             catch (Exception e) when (e is SessionLostException or CodecException or IOException or InvalidOperationException
                 && !ct.IsCancellationRequested)
             {
                 delay = Ask(ring => ring.Failed());
+                _lastFailure = $"{manager}: {e.Message}";
                 LogAttemptFailed(options.Logger, manager, e.Message);
             }
         }
@@ -55,7 +68,7 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
             manager, options.NodeId, channel, ending, FollowManagers, identity => options.IdentityWanted?.Invoke(identity), options.TimeProvider);
         try
         {
-            await session.OpenAsync(hello, ManagerRing.WelcomePatience);
+            await session.OpenAsync(hello, ManagerRemotes.WelcomeTimeout);
             return session;
         }
         catch
@@ -69,9 +82,7 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
     private NodeRefusedException Refused(string manager, RpcException cause)
     {
         LogRefused(options.Logger, options.NodeId, manager, cause.Status.Detail);
-        return new NodeRefusedException(
-            $"every manager refuses this node ({options.NodeId}): {cause.Status.Detail}. It was removed from the cluster: "
-                + "run 'cluster node leave' here and join again", cause);
+        return new NodeRefusedException($"every manager refuses this node: {cause.Status.Detail}", cause);
     }
 
     private void FollowManagers(ValueList<string> addresses)
@@ -79,8 +90,56 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
         if (Ask(ring => ring.Update(addresses))) options.ManagersChanged?.Invoke(addresses);
         }
 
-    private T Ask<T>(Func<ManagerRing, T> question)
+    private T Ask<T>(Func<ManagerRemotes, T> question)
     {
-        lock (_lock) return question(_ring);
+        lock (_lock) return question(_remotes);
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot connect to manager {Manager}: {Reason}")]
+    private static partial void LogAttemptFailed(ILogger logger, string manager, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Critical,
+        Message = "the certificate of node {NodeId} was refused by manager {Manager} and all others: {Reason}; containers keep running, "
+            + "but the cluster does not manage them")]
+    private static partial void LogRefused(ILogger logger, NodeId nodeId, string manager, string reason);
+}
+
+public sealed record DispatcherClientOptions
+{
+    public required NodeId NodeId { get; init; }
+
+    /// <summary>The initial manager addresses; at least one.</summary>
+    public required ValueList<string> Managers { get; init; }
+
+    /// <summary>
+    /// Opens a channel to a manager's address, with this node's certificate. The channel is disposed with its session.
+    /// It should detect a dead peer (keep-alive pings) and accept messages as large as a complete assignment set (about
+    /// 1 KiB per task).
+    /// </summary>
+    public required Func<string, ChannelBase> OpenChannel { get; init; }
+
+    /// <summary>
+    /// Called on the session's thread when a manager sends a different manager list, so that the list can be stored.
+    /// </summary>
+    public Action<ValueList<string>>? ManagersChanged { get; init; }
+
+    /// <summary>
+    /// Called on the session's thread with this node's desired identity, at the start of each session and on every
+    /// change.
+    /// </summary>
+    public Action<DesiredIdentity>? IdentityWanted { get; init; }
+
+    /// <summary>
+    /// Called on the session's thread when a manager requires this node to renew its certificate before it opens a
+    /// session.
+    /// </summary>
+    public Action? RenewalWanted { get; init; }
+
+    public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+
+    /// <summary>The source of jitter for delays.</summary>
+    public required Random Random { get; init; }
+
+    public required ILogger Logger { get; init; }
 }

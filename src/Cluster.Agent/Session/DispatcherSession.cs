@@ -3,11 +3,15 @@ using Cluster.Agent.Runtime;
 using Cluster.Api.Codec;
 using Cluster.Api.Sealing;
 using Cluster.Model.Certificates;
+using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
-/// <summary>One duplex call to one manager, with the channel that carries it and the log publications. Owned by the session's pump.</summary>
+/// <summary>
+/// One duplex call to one manager, with the channel that carries it and the log publications. Owned by the session
+/// runner.
+/// </summary>
 internal sealed class DispatcherSession : IDispatcherSession
 {
     private readonly NodeId _nodeId;
@@ -15,9 +19,9 @@ internal sealed class DispatcherSession : IDispatcherSession
     private readonly CancellationTokenSource _ending;
     private readonly AsyncDuplexStreamingCall<Api.V1.AgentMessage, Api.V1.ManagerMessage> _call;
     private readonly AssignmentParts _parts = new();
-    private readonly FileSeal _seal = new();
+    private readonly SecretSeal _seal = new();
     private readonly Action<ValueList<string>> _followManagers;
-    private readonly Action<WantedIdentity> _followIdentity;
+    private readonly Action<DesiredIdentity> _followIdentity;
     private readonly TimeProvider _timeProvider;
 
     public DispatcherSession(
@@ -26,7 +30,7 @@ internal sealed class DispatcherSession : IDispatcherSession
         ChannelBase channel,
         CancellationTokenSource ending,
         Action<ValueList<string>> followManagers,
-        Action<WantedIdentity> followIdentity,
+        Action<DesiredIdentity> followIdentity,
         TimeProvider timeProvider)
     {
         (Manager, _nodeId, _channel, _ending, _followManagers, _followIdentity, _timeProvider) =
@@ -38,11 +42,11 @@ internal sealed class DispatcherSession : IDispatcherSession
 
     public SessionWelcome Welcome { get; private set; } = new("", TimeSpan.Zero, 0, []);
 
-    /// <summary>Says hello and waits for the welcome.</summary>
-    /// <exception cref="RpcException">The manager refused, or cannot be reached.</exception>
-    public async Task OpenAsync(SessionHello hello, TimeSpan patience)
+    /// <summary>Sends the hello and waits for the welcome.</summary>
+    /// <exception cref="RpcException">The manager rejected the session, or is unreachable.</exception>
+    public async Task OpenAsync(SessionHello hello, TimeSpan timeout)
     {
-        using CancellationTokenSource impatience = new(patience, _timeProvider);
+        using CancellationTokenSource impatience = new(timeout, _timeProvider);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token, impatience.Token);
         try
         {
@@ -51,13 +55,13 @@ internal sealed class DispatcherSession : IDispatcherSession
             await written;
             if (!hasFirst || _call.ResponseStream.Current.MessageCase != Api.V1.ManagerMessage.MessageOneofCase.Welcome)
             {
-                throw new SessionLostException("the manager ended the session without a welcome");
+                throw new SessionLostException("the manager ended the session before it began");
             }
         }
         catch (Exception e) when (impatience.IsCancellationRequested
             && e is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })
         {
-            throw new SessionLostException($"no welcome within {patience.TotalSeconds:0} s", e);
+            throw new SessionLostException($"the manager did not answer within {timeout.TotalSeconds:0} s", e);
         }
 
         Welcome = SessionCodec.ToModel(_call.ResponseStream.Current.Welcome);
@@ -116,7 +120,7 @@ internal sealed class DispatcherSession : IDispatcherSession
             using AsyncDuplexStreamingCall<Api.V1.ExecOutput, Api.V1.ExecInput> call =
                 new Api.V1.ExecRelay.ExecRelayClient(_channel).Attach(cancellationToken: ct);
             await call.RequestStream.WriteAsync(new Api.V1.ExecOutput { ExecId = execId }, ct);
-            ExecCall client = new(call.ResponseStream, call.RequestStream);
+            RelayedExecClient client = new(call.ResponseStream, call.RequestStream);
             Api.V1.ExecOutput end = new();
             try
             {
@@ -167,14 +171,34 @@ internal sealed class DispatcherSession : IDispatcherSession
         }
         catch (CodecException e)
         {
-            throw new SessionLostException($"manager {Manager} said something that is not well-formed: {e.Message}", e);
+            throw new SessionLostException($"the manager sent a malformed message: {e.Message}", e);
         }
     }
 
-    private SessionLostException Lost(Exception cause) =>
-        new(
-            cause is RpcException rpc
-                ? $"the session with manager {Manager} ended: {rpc.StatusCode}: {rpc.Status.Detail}"
-                : $"the session with manager {Manager} broke: {cause.Message}",
-            cause);
+    private static SessionLostException Lost(Exception cause) =>
+        new(cause is RpcException rpc ? $"{rpc.StatusCode}: {rpc.Status.Detail}" : cause.Message, cause);
+}
+
+/// <summary>Encodes log lines for sending to the manager.</summary>
+internal static class LogPublications
+{
+    public static Api.V1.LogPublication ToProto(string subscriptionId, NodeId nodeId, TaskLogLines next)
+    {
+        string taskId = next.TaskId.ToString();
+        string node = nodeId.ToString();
+        Api.V1.LogPublication publication = new() { SubscriptionId = subscriptionId, EndOfTask = next.IsEnd ? taskId : "", Error = next.Error ?? "" };
+        publication.Lines.AddRange(next.Lines.Select(line => ToProto(line, taskId, node)));
+        return publication;
+    }
+
+    public static Api.V1.LogLine ToProto(ContainerLogLine line, string taskId, string nodeId) => new()
+    {
+        TaskId = taskId,
+        NodeId = nodeId,
+        Stream = line.Stream == ContainerStream.Stderr ? Api.V1.LogStream.Stderr : Api.V1.LogStream.Stdout,
+        AtTicks = line.At.UtcTicks,
+        Data = ByteString.CopyFrom(line.Data.Span),
+        Details = line.Details,
+        GoesOn = line.GoesOn,
+    };
 }

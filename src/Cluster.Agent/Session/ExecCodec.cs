@@ -1,9 +1,9 @@
 using Cluster.Agent.Runtime;
 using Cluster.Api.Codec;
 
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
-/// <summary>Commands for containers, as they come from the managers.</summary>
+/// <summary>Decodes the exec commands and input that the managers send.</summary>
 internal static class ExecCodec
 {
     private const uint LargestTerminal = ushort.MaxValue;
@@ -15,10 +15,11 @@ internal static class ExecCodec
         WorkingDirectory = start.WorkingDirectory,
         IsInteractive = start.Interactive,
         ListsProcesses = start.ListProcesses,
+        Signal = start.Signal,
         Terminal = start.Terminal is { } size ? ToModel(size) : null,
     };
 
-    /// <summary>Null: nothing that this version knows.</summary>
+    /// <summary>Returns null for input that this version does not know.</summary>
     public static ExecInput? ToModel(Api.V1.ExecInput input) => input.InputCase switch
     {
         Api.V1.ExecInput.InputOneofCase.Data => new ExecInput.Typed(input.Data.Memory),

@@ -1,45 +1,56 @@
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
-/// <summary>The agent's way to the managers. One caller at a time, one session at a time.</summary>
+/// <summary>The agent's client for the managers' dispatcher. One caller and one session at a time.</summary>
 public interface IDispatcherClient
 {
-    /// <summary>Tries the known managers in turn, backing off in between, until one serves this node; only the token ends it earlier.</summary>
-    /// <exception cref="NodeRefusedException">The managers say that this node is not the cluster's: there is no use in trying again.</exception>
+    /// <summary>
+    /// Tries the known managers in turn, with back-off, until one accepts this node or the token is cancelled.
+    /// </summary>
+    /// <exception cref="NodeRefusedException">The managers report that this node is not a member of the cluster;
+    /// retrying is pointless.</exception>
     Task<IDispatcherSession> OpenAsync(SessionHello hello, CancellationToken ct);
 }
 
-/// <summary>A session that a manager has welcomed. Disposing it ends it.</summary>
+/// <summary>A session that a manager has accepted. Disposing it ends the session.</summary>
 public interface IDispatcherSession : IAsyncDisposable
 {
-    /// <summary>The address of the manager, for messages.</summary>
+    /// <summary>The manager's address, for use in messages.</summary>
     string Manager { get; }
 
     SessionWelcome Welcome { get; }
 
-    /// <summary>What the manager says, in order, until it ends the session. Enumerated once.</summary>
-    /// <exception cref="SessionLostException">The connection broke, or the manager said something that is not well-formed.</exception>
+    /// <summary>
+    /// Returns the manager's messages in order, until it ends the session. May be enumerated only once.
+    /// </summary>
+    /// <exception cref="SessionLostException">The connection broke, or the manager sent a malformed
+    /// message.</exception>
     IAsyncEnumerable<ManagerMessage> ReadAsync(CancellationToken ct);
 
     /// <summary>One call at a time.</summary>
     /// <exception cref="SessionLostException">The connection broke.</exception>
     Task SendAsync(AgentMessage message, CancellationToken ct);
 
-    /// <summary>Carries log lines to the manager as fast as it takes them; completes when the lines end or the manager wants no more.</summary>
+    /// <summary>
+    /// Streams log lines to the manager as fast as it reads them. Completes when the lines end or the manager closes
+    /// the subscription.
+    /// </summary>
     /// <exception cref="SessionLostException">The connection broke.</exception>
     Task PublishLogsAsync(string subscriptionId, IAsyncEnumerable<TaskLogLines> lines, CancellationToken ct);
 
-    /// <summary>Brings who wants a command run and the command together, and tells its exit code, or why it cannot be run.</summary>
+    /// <summary>
+    /// Connects an exec client with its command, and reports the exit code or the reason why the command cannot run.
+    /// </summary>
     /// <exception cref="SessionLostException">The connection broke.</exception>
     Task ServeExecAsync(string execId, Func<Runtime.IExecClient, CancellationToken, Task<int>> run, CancellationToken ct);
 }
 
 /// <summary>The next lines of a task's log.</summary>
 /// <param name="IsEnd">No more lines of this task follow.</param>
-/// <param name="Error">Why lines are missing; null: none are.</param>
+/// <param name="Error">The reason why lines are missing. Null if none are.</param>
 public sealed record TaskLogLines(Model.Ids.TaskId TaskId, IReadOnlyList<Runtime.ContainerLogLine> Lines, bool IsEnd, string? Error);
 
 /// <summary>The session has ended; open another.</summary>
 public sealed class SessionLostException(string message, Exception? cause = null) : Exception(message, cause);
 
-/// <summary>This node is no member of the cluster any more, as far as every manager is concerned.</summary>
+/// <summary>Every manager reports that this node is no longer a member of the cluster.</summary>
 public sealed class NodeRefusedException(string message, Exception? cause = null) : Exception(message, cause);

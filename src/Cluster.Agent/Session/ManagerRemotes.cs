@@ -1,16 +1,17 @@
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
 /// <summary>
-/// Which manager this node calls next, and when: the known ones in turn, after 100 ms, doubled each round, until a round takes 8 s,
-/// less a random part. A new leader waits for 15 s before it takes a node for lost, and it may be the only one that answers. One caller at a time.
+/// Chooses which manager this node dials next, and when. The known managers are tried in turn, with a delay that starts
+/// at 100 ms and doubles each round until a round takes 8 s, minus jitter. The cap matters because a new leader marks a
+/// node down after 15 s, and may be the only manager that answers. One caller at a time.
 /// </summary>
-public sealed class ManagerRing
+public sealed class ManagerRemotes
 {
-    /// <summary>More than a cluster can have; a longer list is cut.</summary>
+    /// <summary>More managers than a cluster can have; a longer list is truncated.</summary>
     public const int Limit = 64;
 
-    /// <summary>For connection, call and welcome together.</summary>
-    public static readonly TimeSpan WelcomePatience = TimeSpan.FromSeconds(5);
+    /// <summary>The total timeout for connecting, calling and receiving the welcome.</summary>
+    public static readonly TimeSpan WelcomeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A session that ends sooner counts as a failed attempt, so that a broken manager is not called in a tight loop.</summary>
     private static readonly TimeSpan ShortSession = TimeSpan.FromSeconds(8);
@@ -23,7 +24,7 @@ public sealed class ManagerRing
     private int _failures;
     private int _refusals;
 
-    public ManagerRing(ValueList<string> addresses, Random random)
+    public ManagerRemotes(ValueList<string> addresses, Random random)
     {
         if (addresses.IsEmpty) throw new ArgumentException("at least one manager must be known", nameof(addresses));
         _random = random;
@@ -35,7 +36,10 @@ public sealed class ManagerRing
 
     public string Current => Addresses[_next];
 
-    /// <summary>An empty list is ignored: an agent that knows no manager is lost. True: the list is another one.</summary>
+    /// <summary>
+    /// Replaces the list, and returns whether it changed. An empty list is ignored: without a manager the agent could
+    /// never reconnect.
+    /// </summary>
     public bool Update(ValueList<string> addresses)
     {
         if (addresses.IsEmpty) return false;
@@ -47,17 +51,20 @@ public sealed class ManagerRing
         return true;
     }
 
-    /// <summary>Moves on to the next manager and says how long to wait before trying it.</summary>
+    /// <summary>Moves on to the next manager, and returns how long to wait before trying it.</summary>
     public TimeSpan Failed()
     {
         _refusals = 0;
         return MoveOn();
     }
 
-    /// <summary>The same when the manager says that this node is not the cluster's. Null: all of them do, one after the other.</summary>
+    /// <summary>
+    /// Like <see cref="Failed"/>, when the manager rejects this node as unknown. Returns null once all managers have
+    /// done so in a row.
+    /// </summary>
     public TimeSpan? Refused() => ++_refusals >= Addresses.Count ? null : MoveOn();
 
-    /// <summary>The same when a session has ended.</summary>
+    /// <summary>Like <see cref="Failed"/>, when a session has ended.</summary>
     public TimeSpan Ended(TimeSpan lasted)
     {
         if (lasted >= ShortSession) _failures = 0;

@@ -3,10 +3,10 @@ using Cluster.Agent.Runtime;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
-/// <summary>Who has a command run, at the other end of a call.</summary>
-internal sealed class ExecCall(IAsyncStreamReader<Api.V1.ExecInput> inputs, IAsyncStreamWriter<Api.V1.ExecOutput> outputs) : IExecClient
+/// <summary>An exec client at the other end of a gRPC call.</summary>
+internal sealed class RelayedExecClient(IAsyncStreamReader<Api.V1.ExecInput> inputs, IAsyncStreamWriter<Api.V1.ExecOutput> outputs) : IExecClient
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private Task<bool>? _next;
@@ -19,7 +19,7 @@ internal sealed class ExecCall(IAsyncStreamReader<Api.V1.ExecInput> inputs, IAsy
         }
     }
 
-    /// <summary>What was typed too late is of no use; completes when the other side knows of the end.</summary>
+    /// <summary>Discards late input. Completes when the other side has seen the end of the command.</summary>
     public async Task DrainAsync(CancellationToken ct)
     {
         while (await HasNextAsync(ct)) { }
@@ -41,7 +41,9 @@ internal sealed class ExecCall(IAsyncStreamReader<Api.V1.ExecInput> inputs, IAsy
         }
     }
 
-    /// <summary>Who stops waiting leaves the call as it is: a token that the stream knows would end all of it.</summary>
+    /// <summary>
+    /// Cancelling the wait leaves the call intact; passing the token to the stream would cancel the whole call.
+    /// </summary>
     private async Task<bool> HasNextAsync(CancellationToken ct)
     {
         bool hasNext = await (_next ??= inputs.MoveNext(CancellationToken.None)).WaitAsync(ct);

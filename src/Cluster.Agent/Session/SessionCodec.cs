@@ -3,15 +3,17 @@ using Cluster.Api.Sealing;
 using Cluster.Model.Certificates;
 using Google.Protobuf;
 
-namespace Cluster.Agent.Sessions;
+namespace Cluster.Agent.Session;
 
-/// <summary>The session's messages as they travel. A message that is not well-formed is a <see cref="CodecException"/>.</summary>
+/// <summary>
+/// Encodes and decodes the session's messages. A malformed message causes a <see cref="CodecException"/>.
+/// </summary>
 internal static class SessionCodec
 {
     private const string IdFormat = "an id is 25 characters of 0-9 and a-z";
 
-    /// <param name="hello">What the agent presents.</param>
-    /// <param name="sealKey">For what is in secrets and configs.</param>
+    /// <param name="hello">The agent's hello.</param>
+    /// <param name="sealKey">The public key for sealing the contents of secrets and configs.</param>
     public static Api.V1.AgentMessage ToProto(SessionHello hello, ByteString sealKey) => new()
     {
         Hello = new Api.V1.Hello
@@ -24,7 +26,7 @@ internal static class SessionCodec
         },
     };
 
-    /// <param name="now">This machine's clock, which a heartbeat tells.</param>
+    /// <param name="now">This machine's wall clock, which a heartbeat reports.</param>
     public static Api.V1.AgentMessage ToProto(AgentMessage message, DateTimeOffset now)
     {
         switch (message)
@@ -47,11 +49,19 @@ internal static class SessionCodec
                         Items = { held.Items.Select(item => new PackedItem(item.Key, item.Digest, ByteString.Empty).ToProto()) },
                     },
                 };
-            case AgentMessage.News news:
+            case AgentMessage.NodeStatusUpdate news:
                 return new Api.V1.AgentMessage
                 {
-                    News = new Api.V1.NodeNews { Description = news.Description.ToProto(), Departure = news.Departure.ToProto() },
+                    News = new Api.V1.NodeNews { Description = news.Description.ToProto(), Departure = news.Leave.ToProto() },
                 };
+            case AgentMessage.VolumeReport report:
+                return new Api.V1.AgentMessage
+                {
+                    Volumes = new() { Sequence = report.Sequence,
+                        Statuses = { report.Volumes.Select(ManagedVolumeCodec.ToProto) } },
+                };
+            case AgentMessage.Load load:
+                return new Api.V1.AgentMessage { Load = load.Report.ToProto() };
             default:
                 throw new ArgumentOutOfRangeException(nameof(message));
         }
@@ -66,14 +76,15 @@ internal static class SessionCodec
             ? null
             : IdentityOf(welcome.Role, welcome.RootsDigest, welcome.HasRaftMemberId ? welcome.RaftMemberId : null, welcome.Incarnation));
 
-    private static WantedIdentity IdentityOf(Api.V1.NodeRole role, ByteString rootsDigest, ulong? member, ulong incarnation) =>
+    private static DesiredIdentity IdentityOf(Api.V1.NodeRole role, ByteString rootsDigest, ulong? member, ulong incarnation) =>
         new(role.ToModel("role")) { RootsDigest = rootsDigest.ToModel(), RaftMemberId = member, Incarnation = incarnation };
 
     private static ManagerMessage.RoleChange ToModel(Api.V1.RoleChange change) =>
         new(IdentityOf(change.Role, change.RootsDigest, change.HasRaftMemberId ? change.RaftMemberId : null, change.Incarnation));
 
-    /// <returns>Null: a part of a change that goes on, or a message that this version does not know, to be ignored.</returns>
-    public static ManagerMessage? ToModel(Api.V1.ManagerMessage message, AssignmentParts parts, FileSeal seal) => message.MessageCase switch
+    /// <returns>Null if the message is to be ignored: it is a non-final part of a change, or unknown to this
+    /// version.</returns>
+    public static ManagerMessage? ToModel(Api.V1.ManagerMessage message, AssignmentParts parts, SecretSeal seal) => message.MessageCase switch
     {
         Api.V1.ManagerMessage.MessageOneofCase.Assignments => parts.Add(ToModel(message.Assignments, seal), message.Assignments.More),
         Api.V1.ManagerMessage.MessageOneofCase.StatusAck => new ManagerMessage.StatusAcknowledgement(message.StatusAck.Sequence),
@@ -85,11 +96,16 @@ internal static class SessionCodec
         Api.V1.ManagerMessage.MessageOneofCase.RoleChange => ToModel(message.RoleChange),
         Api.V1.ManagerMessage.MessageOneofCase.LogRequest => ToModel(message.LogRequest),
         Api.V1.ManagerMessage.MessageOneofCase.ExecRequest => ToModel(message.ExecRequest),
+        Api.V1.ManagerMessage.MessageOneofCase.Volumes =>
+            new ManagerMessage.VolumeAnswer(
+                message.Volumes.Sequence, [.. message.Volumes.Advice.Select(ManagedVolumeCodec.ToModel)]),
+        Api.V1.ManagerMessage.MessageOneofCase.LoadWatch =>
+            new ManagerMessage.LoadWatch([.. message.LoadWatch.Services.Select(ScalingCodec.ToModel)]),
         Api.V1.ManagerMessage.MessageOneofCase.Welcome => throw new CodecException("welcome", "comes once, as the first message"),
         _ => null,
     };
 
-    private static ManagerMessage.Assignments ToModel(Api.V1.Assignments message, FileSeal seal) => new(
+    private static ManagerMessage.Assignments ToModel(Api.V1.Assignments message, SecretSeal seal) => new(
         message.Incarnation,
         message.Version,
         message.Complete,
@@ -117,8 +133,15 @@ internal static class SessionCodec
         if (request.Close) return new ManagerMessage.ExecClose(request.ExecId);
         if (request.Start?.ReadImage is { } part)
             return new ManagerMessage.ImageRequest(request.ExecId, new Runtime.ImagePart(part.Reference, part.Digest, part.Offset));
+        if (request.Start?.CsiCall is { } call) return new ManagerMessage.CsiRequest(request.ExecId, call);
+        if (request.Start?.VolumeRequest is { IsEmpty: false } volume)
+            return new ManagerMessage.VolumeDataRequest(request.ExecId, volume.Memory);
         if (request.Start?.ReadUsage == true) return new ManagerMessage.UsageRequest(request.ExecId);
+        if (request.Start?.Question is { } question) return new ManagerMessage.Question(request.ExecId, question);
+        if (request.Start?.ReadProxy == true) return new ManagerMessage.ProxyRequest(request.ExecId);
         TaskId task = TaskIdOf(request.Start?.TaskId ?? "", "start.task_id");
+        if (request.Start is { ForwardPort: > 0 and <= ushort.MaxValue } forward)
+            return new ManagerMessage.ForwardRequest(request.ExecId, task, forward.ForwardPort, forward.ForwardOnHost);
         return new ManagerMessage.ExecRequest(request.ExecId, task, ExecCodec.ToModel(request.Start!));
     }
 

@@ -1,17 +1,18 @@
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Grpc.Core;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>The call of somebody who is attached to a process, both ways.</summary>
-internal sealed class AttachedCall(ExecCall call, AttachedPeople people)
+/// <summary>The bidirectional call of one client that is attached to a process.</summary>
+internal sealed class AttachedCall(RelayedExecClient call, AttachedClients people)
 {
-    /// <summary>Until nothing more is printed.</summary>
-    /// <param name="printed">What is for them.</param>
-    /// <param name="endsInput">When who types has typed all, or has gone, nobody else types. Who only watches ends nothing.</param>
-    /// <param name="ct">They have gone.</param>
-    public async Task ServeAsync(IAsyncEnumerable<AttachedPeople.Printed> printed, bool endsInput, CancellationToken ct)
+    /// <summary>Serves the call until the output ends.</summary>
+    /// <param name="printed">The output for this client.</param>
+    /// <param name="endsInput">Closes the process's input when a client that has sent input ends it or disconnects. A
+    /// client that only watches closes nothing.</param>
+    /// <param name="ct">Cancelled when the client disconnects.</param>
+    public async Task ServeAsync(IAsyncEnumerable<AttachedClients.Printed> printed, bool endsInput, CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Task typing = TypeAsync(endsInput, ending.Token);
@@ -41,7 +42,7 @@ internal sealed class AttachedCall(ExecCall call, AttachedPeople people)
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or IOException or InvalidOperationException)
         {
-            // They have gone, or the process has.
+            // The client has disconnected, or the process has exited.
         }
 
         if (endsInput && isTyping) people.EndInput();

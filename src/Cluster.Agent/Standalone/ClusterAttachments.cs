@@ -2,20 +2,21 @@ using Cluster.Agent.Runtime;
 using Cluster.Model.Addresses;
 using Cluster.Model.Validation;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// Containers of this machine on networks of the cluster. What they want goes to the managers with what the node says of itself, for as long as they
-/// run; what they got comes back with what the node is to hold. So whatever was lost on the way is right again with the next word. Any thread.
+/// Tracks the attachments of standalone containers to cluster networks. While a container runs, its request is part of
+/// the node description; the managers' answer arrives with the assignments. A lost message is therefore repaired by the
+/// next one. Thread-safe.
 /// </summary>
 internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvider)
 {
-    /// <summary>An election and a new session take less.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    /// <summary>Longer than an election plus a new session.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan PatienceAtEnd = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimeoutAtEnd = TimeSpan.FromSeconds(2);
 
-    /// <summary>In place of a number: what was given before the daemon was started again still counts.</summary>
+    /// <summary>A special request number: the attachment granted before the daemon restarted is still valid.</summary>
     private const ulong AsBefore = 0;
 
     private readonly Lock _lock = new();
@@ -24,7 +25,10 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
     private TaskCompletionSource _news = New();
     private volatile Action? _tellManagers;
 
-    /// <summary>Tells the managers without delay what this node is now; null: it is in no cluster, or not yet since the daemon began.</summary>
+    /// <summary>
+    /// Sends the node description to the managers without delay. Null if the node is in no cluster, or has not rejoined
+    /// it since the daemon started.
+    /// </summary>
     public Action? TellManagers
     {
         get => _tellManagers;
@@ -35,8 +39,11 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         }
     }
 
-    /// <summary>Whether this process has heard of the managers what containers have.</summary>
+    /// <summary>Whether this process has received the containers' attachments from the managers.</summary>
     public bool IsTold { get; private set; }
+
+    /// <summary>The networks of the cluster that this node takes part in.</summary>
+    public ValueList<NetworkAssignment> Networks { get; set; } = [];
 
     public ValueList<ContainerAttachment> Wanted
     {
@@ -46,8 +53,11 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         }
     }
 
-    /// <summary>It has run before this process began. One for which there is no room any more is told so when it starts again.</summary>
-    public void Remember(LocalContainer container)
+    /// <summary>
+    /// Registers a container that ran before this process started. If it exceeds the limit, it gets the error when it
+    /// next starts.
+    /// </summary>
+    public void Remember(StandaloneContainer container)
     {
         try
         {
@@ -55,17 +65,17 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         }
         catch (RuntimeException)
         {
-            // The daemon has to start with whatever is stored.
+            // The daemon must start regardless of what is stored.
         }
     }
 
-    /// <summary>It is to have the networks of the cluster that its specification names, from now on.</summary>
-    /// <returns>Whether that is news, to be waited for.</returns>
-    /// <exception cref="RuntimeException">There are too many.</exception>
-    public bool Want(LocalContainer container) => Want(container, (ulong)ids.Next() | 1);
+    /// <summary>Requests the cluster networks that the container's spec names.</summary>
+    /// <returns>Whether the request changed, so that the caller must wait for the answer.</returns>
+    /// <exception cref="RuntimeException">There are too many attachments.</exception>
+    public bool Want(StandaloneContainer container) => Want(container, (ulong)ids.Next() | 1);
 
-    /// <summary>Until the managers have given it what it wants.</summary>
-    /// <exception cref="RuntimeException">They do not, or do not answer.</exception>
+    /// <summary>Waits until the managers have granted the container's request.</summary>
+    /// <exception cref="RuntimeException">The managers reject the request, or do not answer.</exception>
     public async Task WaitAsync(TaskId id, CancellationToken ct)
     {
         if (Wanted.FirstOrDefault(one => one.Id == id) is not { Request: not AsBefore } wanted) return;
@@ -75,21 +85,24 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         {
             given = Find(id);
             return !_wanted.TryGetValue(id, out ContainerAttachment? now) || given?.Request == now.Request;
-        }, Patience, ct);
+        }, Timeout, ct);
         if (!isAnswered && TellManagers is null)
             throw new RuntimeException($"network {names} not found on this machine, which is in no cluster", IsTemporary: false);
         if (!isAnswered)
             throw new RuntimeException(
-                $"Could not attach to network {names}: no manager has answered within {Patience.TotalSeconds:0} s: try again when one does",
+                $"Could not attach to network {names}: no manager has answered within {Timeout.TotalSeconds:0} s: try again when one does",
                 IsTemporary: true);
         if (given is { Obstacle.Length: > 0 }) throw new RuntimeException(given.Obstacle, IsTemporary: false);
     }
 
-    /// <summary>Until the managers have taken back what it had, so that who removes the network next finds it unused; but not for long.</summary>
+    /// <summary>
+    /// Waits briefly until the managers have released the container's attachments, so that a following network removal
+    /// finds the network unused.
+    /// </summary>
     public Task WhenReleasedAsync(TaskId id, CancellationToken ct) =>
-        UntilAsync(() => TellManagers is null || _wanted.ContainsKey(id) || Find(id) is null, PatienceAtEnd, ct);
+        UntilAsync(() => TellManagers is null || _wanted.ContainsKey(id) || Find(id) is null, TimeoutAtEnd, ct);
 
-    /// <summary>It does not run any more: others may get its addresses.</summary>
+    /// <summary>Withdraws the request of a container that no longer runs, which frees its addresses.</summary>
     public void Forget(TaskId id)
     {
         lock (_lock)
@@ -100,7 +113,7 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         TellManagers?.Invoke();
     }
 
-    /// <summary>What the managers told last.</summary>
+    /// <summary>Stores the latest attachments from the managers.</summary>
     public void Take(ValueList<ContainerAttachment> given)
     {
         lock (_lock)
@@ -111,8 +124,8 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         }
     }
 
-    /// <summary>The container with what it has of the cluster: ids of networks, and its addresses there.</summary>
-    public LocalContainer Complete(LocalContainer container)
+    /// <summary>Returns the container with the ids of its cluster networks and its addresses on them.</summary>
+    public StandaloneContainer Complete(StandaloneContainer container)
     {
         ContainerAttachment? given;
         lock (_lock) given = _wanted.ContainsKey(container.Id) ? Find(container.Id) : null;
@@ -124,33 +137,33 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         };
     }
 
-    /// <summary>Nobody would know on which of the two an address is.</summary>
-    /// <param name="container">A complete one.</param>
-    /// <param name="subnets">Of all networks, with their names.</param>
-    /// <exception cref="RuntimeException">Two of its networks have addresses in common.</exception>
-    public static void CheckSubnets(LocalContainer container, IEnumerable<(NetworkId Id, string Name, Subnet Subnet)> subnets)
+    /// <summary>Rejects overlapping subnets, since an address could belong to either network.</summary>
+    /// <param name="container">A container as returned by <see cref="Complete"/>.</param>
+    /// <param name="subnets">The subnets and names of all networks.</param>
+    /// <exception cref="RuntimeException">Two of the container's networks overlap.</exception>
+    public static void CheckSubnets(StandaloneContainer container, IEnumerable<(NetworkId Id, string Name, Subnet Subnet)> subnets)
     {
         if (container.Addresses.Count < 2) return;
         (NetworkId Id, string Name, Subnet Subnet)[] own = [.. subnets.Where(one => container.Addresses.Any(address => address.NetworkId == one.Id))];
         foreach ((NetworkId id, string name, Subnet subnet) in own)
             if (own.FirstOrDefault(other => other.Id != id && other.Subnet.Overlaps(subnet)).Name is { } second)
                 throw new RuntimeException(
-                    $"networks {name} and {second} have addresses in common: a container can be on one of them", IsTemporary: false);
+                    $"networks {name} and {second} overlap: a container can connect to only one of them", IsTemporary: false);
     }
 
-    /// <param name="isSo">Is asked under the lock.</param>
-    /// <returns>False: it has taken longer than that.</returns>
+    /// <param name="isSo">The condition, evaluated under the lock.</param>
+    /// <returns>False on timeout.</returns>
     private async Task<bool> UntilAsync(Func<bool> isSo, TimeSpan longest, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(longest, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, patience.Token);
+        using CancellationTokenSource timeout = new(longest, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         while (true)
         {
             Task news;
             lock (_lock)
             {
                 if (isSo()) return true;
-                if (patience.IsCancellationRequested) return false;
+                if (timeout.IsCancellationRequested) return false;
                 news = _news.Task;
             }
 
@@ -160,19 +173,25 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
             }
             catch (OperationCanceledException) when (!ct.IsCancellationRequested)
             {
-                // It is looked at once more.
+                // The condition is checked once more.
             }
         }
     }
 
-    private bool Want(LocalContainer container, ulong request)
+    private bool Want(StandaloneContainer container, ulong request)
     {
+        string[] own = container.Spec.Container.Hostname is { } hostname && TextRules.IsHostname(hostname)
+            ? [container.Id.ShortText, hostname]
+            : [container.Id.ShortText];
         ContainerAttachment wanted = new()
         {
             Id = container.Id,
-            Name = container.Name,
+            Name = container.NameOnNetworks,
             Networks = container.NetworksOfCluster
-                .Select(network => network with { Aliases = [.. network.Aliases, container.Id.ShortText] }).ToValueList(),
+                .Select(network => network with
+                {
+                    Aliases = StandaloneSpecValidator.ResolvableOf([.. network.Aliases, .. own]),
+                }).ToValueList(),
             Request = request,
         };
         if (wanted.Networks.IsEmpty)
@@ -185,8 +204,8 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         {
             ContainerAttachment? before = _wanted.GetValueOrDefault(container.Id);
             if (before is not null && before == wanted with { Request = before.Request }) return false;
-            if (ContainerAttachmentValidator.Validate([.. _wanted.Values.Where(other => other.Id != wanted.Id), wanted]) is { } refusal)
-                throw new RuntimeException(refusal.Message, IsTemporary: false);
+            if (ContainerAttachmentValidator.Validate([.. _wanted.Values.Where(other => other.Id != wanted.Id), wanted]) is { } error)
+                throw new RuntimeException(error.Message, IsTemporary: false);
             _wanted[container.Id] = wanted;
         }
 
@@ -194,7 +213,7 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
         return true;
     }
 
-    /// <summary>Whoever waits looks again. Under the lock.</summary>
+    /// <summary>Wakes all waiters. The caller must hold the lock.</summary>
     private void Wake()
     {
         _news.TrySetResult();
@@ -203,7 +222,7 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
 
     private ContainerAttachment? Find(TaskId id) => _given.FirstOrDefault(one => one.Id == id);
 
-    /// <summary>People name networks by the beginning of their id, too.</summary>
+    /// <summary>Users may also name a network by an id prefix.</summary>
     private static NetworkAttachment Named(NetworkAttachment network, ContainerAttachment given) =>
         network.Id.IsNone && given.Networks.FirstOrDefault(one => !one.Id.IsNone
             && (one.Name == network.Name || one.Id.ToString().StartsWith(network.Name, StringComparison.Ordinal))) is { } known

@@ -1,31 +1,34 @@
 using Cluster.Agent.Runtime;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>The runtime as the cluster's agent has it: containers that people run on this machine are none of its business.</summary>
+/// <summary>The runtime as the cluster's agent sees it: standalone containers are hidden.</summary>
 internal sealed class ClusterRuntime(IContainerRuntime runtime, Func<TaskId, bool> isLocal) : IContainerRuntime
 {
-    /// <summary>A container that goes just now may be told of: then the agent, too, finds that nothing of it is there.</summary>
+    /// <summary>
+    /// A standalone container that is just being removed may be listed; the agent then finds nothing left of it.
+    /// </summary>
     public async Task<IReadOnlyList<RuntimeTask>> ListAsync(CancellationToken ct) =>
         [.. (await runtime.ListAsync(ct)).Where(task => !isLocal(task.TaskId))];
 
     public async Task<IReadOnlyList<TaskUsage>> ReadUsageAsync(CancellationToken ct) =>
         [.. (await runtime.ReadUsageAsync(ct)).Where(usage => !isLocal(usage.TaskId))];
 
-    public Task<HealthPlan?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => runtime.PrepareAsync(plan, ct);
+    public Task<HealthCheckConfig?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => runtime.PrepareAsync(plan, ct);
 
     public Task<int> StartAsync(TaskId taskId, CancellationToken ct) => runtime.StartAsync(taskId, ct);
 
     public Task<ContainerExit> WaitAsync(TaskId taskId, CancellationToken ct) => runtime.WaitAsync(taskId, ct);
 
-    public Task<HealthResult> CheckHealthAsync(TaskId taskId, HealthPlan plan, CancellationToken ct) => runtime.CheckHealthAsync(taskId, plan, ct);
+    public Task<HealthResult> CheckHealthAsync(TaskId taskId, HealthCheckConfig plan, CancellationToken ct) =>
+        runtime.CheckHealthAsync(taskId, plan, ct);
 
     public Task<int> ExecAsync(TaskId taskId, ExecPlan plan, IExecClient client, CancellationToken ct) => runtime.ExecAsync(taskId, plan, client, ct);
 
     public Task CarryAsync(TaskId taskId, IExecClient people, CancellationToken ct) => runtime.CarryAsync(taskId, people, ct);
 
-    public Task RefreshFilesAsync(TaskId taskId, ValueList<ContainerFile> files, CancellationToken ct) =>
-        runtime.RefreshFilesAsync(taskId, files, ct);
+    public Task ReloadSecretsAsync(TaskId taskId, ValueList<ContainerSecret> files, CancellationToken ct) =>
+        runtime.ReloadSecretsAsync(taskId, files, ct);
 
     public Task StopAsync(TaskId taskId, StopOptions options, CancellationToken ct) => runtime.StopAsync(taskId, options, ct);
 

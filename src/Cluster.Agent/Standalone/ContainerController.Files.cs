@@ -1,12 +1,15 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>What people do with the files of a container, which it may have for itself meanwhile.</summary>
-internal sealed partial class ContainerKeeper
+/// <summary>User access to a container's files, which the container may be using at the same time.</summary>
+internal sealed partial class ContainerController
 {
-    /// <summary>Taken by whoever starts it, and by who has its files while it does not run: it would not see what is written then.</summary>
+    /// <summary>
+    /// Held while the container is being started, and while the files of a stopped container are open: a container
+    /// started meanwhile would not see those writes.
+    /// </summary>
     private readonly SemaphoreSlim _files = new(1, 1);
 
     public async Task<T> WithFilesAsync<T>(Func<IContainerFiles, Task<T>> workAsync, CancellationToken ct)
@@ -34,6 +37,6 @@ internal sealed partial class ContainerKeeper
     public Task<IReadOnlyList<FileChange>> CompareFilesAsync(CancellationToken ct) =>
         options.Runtime.CompareFilesAsync(Container.PlanIn(NoNetwork), ct);
 
-    /// <summary>For what has nothing to do with it.</summary>
+    /// <summary>A placeholder for operations that do not involve the network.</summary>
     private static NetworkSandbox NoNetwork => new(NetworkMode.None, null, [], []);
 }

@@ -2,17 +2,17 @@ using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>What goes on beside the wait for the end of a container that runs.</summary>
-internal sealed partial class ContainerKeeper
+/// <summary>The work that runs while the controller waits for a running container to exit.</summary>
+internal sealed partial class ContainerController
 {
-    /// <summary>As the container was prepared with it; null: its health is not checked.</summary>
-    public HealthPlan? Health { get; set; }
+    /// <summary>The health check that the container was prepared with. Null if there is none.</summary>
+    public HealthCheckConfig? Health { get; set; }
 
     /// <summary>
-    /// What is remembered meets what the machine has, before anything else is done. Completes at once, unless that cannot be stored: then it is tried
-    /// again. Never throws.
+    /// Reconciles the stored state with the runtime's, before any other step. Completes at once, unless the result
+    /// cannot be stored; then it retries. Never throws.
     /// </summary>
     public Task AdoptAsync(RuntimeTask? found, bool isNewBoot, CancellationToken ct)
     {
@@ -28,7 +28,7 @@ internal sealed partial class ContainerKeeper
     {
         using CancellationTokenSource watching = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Task beside = Task.WhenAll(
-            PersistAsync("keeping the network", KeepNetworkAsync, watching.Token),
+            PersistAsync("maintaining the network", KeepNetworkAsync, watching.Token),
             PersistAsync("checking the health", CheckHealthAsync, watching.Token));
         try
         {
@@ -41,7 +41,7 @@ internal sealed partial class ContainerKeeper
         }
     }
 
-    /// <summary>Until it is done or cancelled. Never throws.</summary>
+    /// <summary>Retries the work until it succeeds or is cancelled. Never throws.</summary>
     private async Task PersistAsync(string what, Func<CancellationToken, Task> work, CancellationToken ct)
     {
         while (!ct.IsCancellationRequested)
@@ -64,12 +64,15 @@ internal sealed partial class ContainerKeeper
         }
     }
 
-    /// <summary>Name servers end with a process, and a container may get another name, and other networks.</summary>
+    /// <summary>
+    /// Keeps the network up to date: DNS servers stop with the daemon's process, and a container may be renamed or
+    /// change networks.
+    /// </summary>
     private async Task KeepNetworkAsync(CancellationToken ct)
     {
         while (true)
         {
-            LocalContainer known = Container;
+            StandaloneContainer known = Container;
             NetworkSandbox? network = await networks.KeepLocalAsync(known, ct);
             if (network is not null && known.Status.Attached != known.Places)
             {
@@ -84,7 +87,7 @@ internal sealed partial class ContainerKeeper
     private async Task CheckHealthAsync(CancellationToken ct)
     {
         if (Health is not { } plan) return;
-        HealthWatch watch = new(plan, Container.Status.StartedAt);
+        HealthMonitor watch = new(plan, Container.Status.StartedAt);
         while (true)
         {
             await UntilAsync(static container => !container.Status.IsPaused, ct);

@@ -2,26 +2,26 @@ using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// Has one container of this machine: does what <see cref="ContainerLife"/> says, one step at a time, and cuts a step off when something else is
-/// to be done. Every change is on the disk before anybody sees it.
+/// Controls one standalone container: runs the steps that <see cref="ContainerStateMachine"/> returns, one at a time,
+/// and cancels a step when a different one is due. Every change is on disk before it becomes visible.
 /// </summary>
-internal sealed partial class ContainerKeeper(
-    LocalContainer container, LocalContainerOptions options, LocalContainerFiles files, SharedNetworks networks, LocalEvents events)
+internal sealed partial class ContainerController(
+    StandaloneContainer container, StandaloneOptions options, StandaloneContainerStore files, SharedNetworks networks, LocalEvents events)
 {
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private LocalContainer _container = container;
+    private StandaloneContainer _container = container;
     private StopOptions? _stopping;
     private TaskCompletionSource _changed = New();
     private int _readers;
-    private AttachedPeople _people = new(), _leaving = new(), _hearing = new();
+    private AttachedClients _people = new(), _leaving = new(), _hearing = new();
     private Task? _carrying;
 
-    public LocalContainer Container
+    public StandaloneContainer Container
     {
         get
         {
@@ -29,8 +29,10 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    /// <summary>Who is with it until it has ended and stays so. They are there before it is started, too.</summary>
-    public AttachedPeople People
+    /// <summary>
+    /// The clients attached until the container exits without a restart. They can attach before it starts.
+    /// </summary>
+    public AttachedClients People
     {
         get
         {
@@ -38,15 +40,15 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    /// <summary>How often it has ended and stayed so, since this process has it.</summary>
+    /// <summary>How often the container has exited without a restart since this process started.</summary>
     public int Ends { get; private set; }
 
-    /// <summary>Nothing of it is left.</summary>
+    /// <summary>The container has been removed completely.</summary>
     public bool IsGone { get; private set; }
 
     private ClusterTime Now => ClusterTime.FromUtc(options.TimeProvider.GetUtcNow());
 
-    /// <summary>Until it is gone.</summary>
+    /// <summary>Runs until the container has been removed.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
         while (!IsGone)
@@ -68,11 +70,12 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    /// <summary>What somebody wants of it.</summary>
-    /// <param name="change">Of what it is now.</param>
-    /// <param name="stopping">How it is to be stopped, also when that is under way; null: as was said before.</param>
-    /// <exception cref="RuntimeException">The change cannot be stored: all is as before.</exception>
-    public void Change(Func<LocalContainer, LocalContainer> change, StopOptions? stopping = null)
+    /// <summary>Applies a requested change to the container.</summary>
+    /// <param name="change">Maps the current state to the new one.</param>
+    /// <param name="stopping">The stop options, which also apply to a stop in progress. Null keeps the previous
+    /// ones.</param>
+    /// <exception cref="RuntimeException">The change cannot be stored; nothing has changed.</exception>
+    public void Change(Func<StandaloneContainer, StandaloneContainer> change, StopOptions? stopping = null)
     {
         try
         {
@@ -86,19 +89,19 @@ internal sealed partial class ContainerKeeper(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RuntimeException($"what is to become of container {Container.Name} cannot be stored: {e.Message}", IsTemporary: true, e);
+            throw new RuntimeException($"the desired state of container {Container.Name} cannot be stored: {e.Message}", IsTemporary: true, e);
         }
     }
 
-    /// <summary>Whatever happens to it goes on.</summary>
+    /// <summary>Renames the container without interrupting the current step.</summary>
     public void Rename(string name) => Change(container => container with { Spec = container.Spec with { Name = name } });
 
-    /// <summary>Completes when it is so, or nothing of it is left.</summary>
-    public async Task<LocalContainer> UntilAsync(Func<LocalContainer, bool> isSo, CancellationToken ct)
+    /// <summary>Completes when the condition holds or the container has been removed.</summary>
+    public async Task<StandaloneContainer> UntilAsync(Func<StandaloneContainer, bool> isSo, CancellationToken ct)
     {
         while (true)
         {
-            LocalContainer container;
+            StandaloneContainer container;
             Task changed;
             lock (_lock) (container, changed) = (_container, _changed.Task);
             if (IsGone || isSo(container)) return container;
@@ -106,7 +109,7 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    /// <summary>Its log stays until this is disposed of.</summary>
+    /// <summary>Keeps the container's log until the result is disposed.</summary>
     public IDisposable Read()
     {
         lock (_lock) _readers++;
@@ -118,23 +121,23 @@ internal sealed partial class ContainerKeeper(
         lock (_lock) return (_container.Next(_stopping, Now), _changed.Task);
     }
 
-    /// <summary>Under the lock.</summary>
-    private void Become(LocalContainer next)
+    /// <summary>The caller must hold the lock.</summary>
+    private void Become(StandaloneContainer next)
     {
         if (IsGone || next == _container) return;
         if (next.Lasting != _container.Lasting) Store(next);
         if (_container.IsAlive && !next.IsAlive)
         {
             Ends++;
-            (_leaving, _people) = (_people, new AttachedPeople());
+            (_leaving, _people) = (_people, new AttachedClients());
         }
 
-        foreach (LocalAction action in ContainerLife.Between(_container, next)) events.Tell(action, next);
+        foreach (LocalAction action in ContainerStateMachine.Between(_container, next)) events.Tell(action, next);
         _container = next;
         Tell();
     }
 
-    private void Store(LocalContainer next)
+    private void Store(StandaloneContainer next)
     {
         try
         {
@@ -143,7 +146,7 @@ internal sealed partial class ContainerKeeper(
         catch (Exception e) when (e is IOException or UnauthorizedAccessException
             && next.Status is { IsStopped: true } or { State: LocalState.Removing })
         {
-            // It ends all the same: it may be what fills the disk.
+            // Stop or remove the container anyway: it may be what fills the disk.
         }
     }
 
@@ -153,7 +156,7 @@ internal sealed partial class ContainerKeeper(
         _changed = New();
     }
 
-    /// <summary>Never throws. What was cut off is found out again.</summary>
+    /// <summary>Never throws. The result of a cancelled step is discovered again later.</summary>
     private async Task PerformAsync(LocalStep step, CancellationToken ct)
     {
         try
@@ -162,7 +165,7 @@ internal sealed partial class ContainerKeeper(
         }
         catch (OperationCanceledException) when (ct.IsCancellationRequested)
         {
-            // Something else is to be done.
+            // A different step is due.
         }
         catch (Exception e) // the edge: a container must not end the others
         {
@@ -191,12 +194,12 @@ internal sealed partial class ContainerKeeper(
                 await NoteEndAsync(ct);
                 break;
             case LocalStep.Clear clear:
-                using (CancellationTokenSource patience = new(clear.Patience, options.TimeProvider)) await FinishAsync(patience.Token, ct);
+                using (CancellationTokenSource timeout = new(clear.Timeout, options.TimeProvider)) await FinishAsync(timeout.Token, ct);
                 await networks.DetachLocalAsync(id, isRemoved: false, ct);
                 lock (_lock) Become(_container.Cleared());
                 break;
             case LocalStep.Remove remove:
-                await RemoveAsync(remove.Patience, ct);
+                await RemoveAsync(remove.Timeout, ct);
                 break;
             case LocalStep.Pause pause:
                 TimeSpan left = pause.Until - Now;
@@ -211,7 +214,7 @@ internal sealed partial class ContainerKeeper(
     private async Task StartAsync(CancellationToken ct)
     {
         await _files.WaitAsync(ct);
-        LocalContainer container = Container;
+        StandaloneContainer container = Container;
         try
         {
             NetworkSandbox network = await networks.AttachLocalAsync(container, ct);
@@ -233,7 +236,9 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    /// <summary>Beside the steps of a run, to its last word. Never throws.</summary>
+    /// <summary>
+    /// Forwards the input and output of a run, concurrently with its steps, until the output ends. Never throws.
+    /// </summary>
     private async Task CarryAsync(CancellationToken ct)
     {
         try
@@ -246,13 +251,15 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    /// <summary>The run is over, and so it is for people, unless it goes on with the next by itself.</summary>
-    /// <param name="patience">Ends for who does not take what was printed: the run is not over before they have.</param>
-    /// <param name="ct">Cuts it off.</param>
-    private async Task FinishAsync(CancellationToken patience, CancellationToken ct)
+    /// <summary>Finishes the run and disconnects its clients, unless the container restarts automatically.</summary>
+    /// <param name="timeout">Disconnects clients that do not read their output; the run cannot finish until they
+    /// have.</param>
+    /// <param name="ct">Cancels the operation.</param>
+    private async Task FinishAsync(CancellationToken timeout, CancellationToken ct)
     {
-        await using (patience.Register(_hearing.End)) await options.Runtime.FinishAsync(_container.Id, ct);
+        await using (timeout.Register(_hearing.End)) await options.Runtime.FinishAsync(_container.Id, ct);
         _carrying = null;
+        _hearing.EndRun();
         _leaving.End();
     }
 
@@ -262,25 +269,27 @@ internal sealed partial class ContainerKeeper(
         lock (_lock) Become(_container.Exited(exit.ExitCode, exit.OutOfMemory, ClusterTime.FromUtc(exit.At)));
     }
 
-    /// <summary>Who follows its log has come to the end when the run is finished.</summary>
+    /// <summary>Finishes the run first, so that log followers reach the end of the log.</summary>
     private async Task RemoveAsync(TimeSpan forReaders, CancellationToken ct)
     {
         TaskId id = _container.Id;
-        using CancellationTokenSource patience = new(forReaders, options.TimeProvider);
-        await FinishAsync(patience.Token, ct);
+        using CancellationTokenSource timeout = new(forReaders, options.TimeProvider);
+        await FinishAsync(timeout.Token, ct);
         _people.End();
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
             await UntilAsync(_ => _readers == 0, either.Token);
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            // They were told to go on reading what is gone.
+            // The readers took too long; the log is removed anyway.
         }
 
         await options.Runtime.RemoveAsync(id, ct);
+        if (!Container.RemovesVolumes) await options.Runtime.KeepVolumesAsync(id, ct);
         await options.Runtime.RemoveLogsAsync(id, ct);
+        if (Container.RemovesVolumes) await RemoveVolumesAsync(ct);
         await networks.DetachLocalAsync(id, isRemoved: true, ct);
         lock (_lock)
         {
@@ -291,26 +300,43 @@ internal sealed partial class ContainerKeeper(
         }
     }
 
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    private sealed class Reading(ContainerKeeper keeper) : IDisposable
+    /// <summary>Volumes that another container uses are kept.</summary>
+    private async Task RemoveVolumesAsync(CancellationToken ct)
     {
-        public void Dispose()
+        foreach (string name in Container.AnonymousVolumes)
         {
-            lock (keeper._lock)
+            try
             {
-                keeper._readers--;
-                keeper.Tell();
+                await options.Volumes.RemoveAsync(name, ct);
+                events.Tell(ObjectEvent.OfVolume("destroy", name, Labels.Empty));
+            }
+            catch (RuntimeException e) when (!e.IsTemporary)
+            {
+                // Another container uses the volume, or this one never ran.
             }
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Step} of container {Name} ({TaskId}) failed, and is tried again: {Reason}")]
+    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private sealed class Reading(ContainerController controller) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (controller._lock)
+            {
+                controller._readers--;
+                controller.Tell();
+            }
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Step} of container {Name} ({TaskId}) failed; clusterd tries again: {Reason}")]
     private static partial void LogFailed(ILogger logger, string step, string name, TaskId taskId, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "what container {Name} ({TaskId}) prints reaches nobody any more: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "clusterd stopped forwarding the output of container {Name} ({TaskId}): {Reason}")]
     private static partial void LogNotCarried(ILogger logger, string name, TaskId taskId, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "what is done with container {Name} failed in a way that was not foreseen")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "an operation on container {Name} failed unexpectedly")]
     private static partial void LogBroken(ILogger logger, Exception exception, string name);
 }

@@ -1,52 +1,52 @@
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// The life of a container of this machine: what each event makes of it, and what is to be done next. Pure. Restarts go by Docker's rules: 100 ms
-/// after the end, doubled up to a minute, from the beginning when it had run for 10 s.
+/// The lifecycle of a standalone container: the transition for each event, and the next step. Pure. Restarts follow
+/// Docker's rules: the delay starts at 100 ms, doubles up to a minute, and is reset after a run of 10 s.
 /// </summary>
-internal static class ContainerLife
+internal static class ContainerStateMachine
 {
-    /// <summary>What Docker says of an end that nobody saw.</summary>
+    /// <summary>Docker's exit code for an exit that was not observed.</summary>
     public const int UnseenExitCode = 255;
 
     private const int KilledExitCode = 137, NotStartedExitCode = 127;
 
     private static readonly TimeSpan
         FirstDelay = TimeSpan.FromMilliseconds(100), LongestDelay = TimeSpan.FromMinutes(1), GoodRun = TimeSpan.FromSeconds(10),
-        ReadersPatience = TimeSpan.FromSeconds(5);
+        ReadersTimeout = TimeSpan.FromSeconds(5);
 
-    /// <param name="stopping">What somebody who wants it to be stopped has said of that; null: as its specification says.</param>
-    public static LocalStep Next(this LocalContainer container, StopOptions? stopping, ClusterTime now) => container.Status switch
+    /// <param name="stopping">The options of the stop request. Null means those of the container's spec.</param>
+    public static LocalStep Next(this StandaloneContainer container, StopOptions? stopping, ClusterTime now) => container.Status switch
     {
-        { State: LocalState.Removing } => new LocalStep.Remove(PatienceOf(container.Status)),
+        { State: LocalState.Removing } => new LocalStep.Remove(TimeoutOf(container.Status)),
         { State: LocalState.Running, IsStopped: true } => new LocalStep.Stop(stopping ?? container.Stopping),
         { State: LocalState.Running } => new LocalStep.Watch(),
-        { IsClear: false } => new LocalStep.Clear(PatienceOf(container.Status)),
+        { IsClear: false } => new LocalStep.Clear(TimeoutOf(container.Status)),
         { State: LocalState.Restarting, NextStartAt: var at, RestartDelay: var most } when at > now && at - now <= most => new LocalStep.Pause(at),
         { State: LocalState.Starting or LocalState.Restarting } => new LocalStep.Start(),
         _ => new LocalStep.Rest(),
     };
 
-    /// <summary>Somebody wants it to run.</summary>
-    public static LocalContainer Start(this LocalContainer container) => container.Status.State is LocalState.Created or LocalState.Exited
+    /// <summary>Handles a start request.</summary>
+    public static StandaloneContainer Start(this StandaloneContainer container) => container.Status.State is LocalState.Created or LocalState.Exited
         or LocalState.Restarting
         ? container.With(status => status with
         {
             State = LocalState.Starting, IsStopped = false, IsStartedAgain = false, Error = "", Restarts = 0, RestartDelay = TimeSpan.Zero,
-            NextStartAt = default,
+            NextStartAt = default, IsKilled = false,
         })
         : container;
 
-    /// <summary>Somebody wants it not to run.</summary>
-    /// <param name="container">One that does not run stays as it is.</param>
-    /// <param name="now">When it ends, if it has not begun.</param>
-    /// <param name="isStartedAgain">As soon as it has ended, so it does not go by itself.</param>
-    public static LocalContainer Stop(this LocalContainer container, ClusterTime now, bool isStartedAgain = false)
+    /// <summary>Handles a stop request.</summary>
+    /// <param name="container">The container; unchanged if it is not running.</param>
+    /// <param name="now">The exit time, if the container has not started yet.</param>
+    /// <param name="isStartedAgain">The container is restarted right after it exits, so it is not auto-removed.</param>
+    public static StandaloneContainer Stop(this StandaloneContainer container, ClusterTime now, bool isStartedAgain = false)
     {
-        LocalContainer stopped = container.With(status => status with { IsStopped = true, IsStartedAgain = isStartedAgain, IsPaused = false });
+        StandaloneContainer stopped = container.With(status => status with { IsStopped = true, IsStartedAgain = isStartedAgain, IsPaused = false });
         return container.Status.State switch
         {
             LocalState.Running or LocalState.Removing => stopped,
@@ -56,10 +56,18 @@ internal static class ContainerLife
         };
     }
 
-    /// <summary>One that runs is killed.</summary>
-    public static LocalContainer Remove(this LocalContainer container) => container.With(static status => status with
+    /// <summary>Handles a request for SIGKILL. A stop that is under way stays one.</summary>
+    public static StandaloneContainer Kill(this StandaloneContainer container, ClusterTime now) =>
+        container.Status.IsStopped ? container
+            : container.Stop(now).With(static status => status with { IsKilled = true });
+
+    /// <summary>Handles a remove request. A running container is killed.</summary>
+    /// <param name="container">The container, which may already be in removal.</param>
+    /// <param name="withVolumes">Also removes its anonymous volumes.</param>
+    public static StandaloneContainer Remove(this StandaloneContainer container, bool withVolumes = false) => container.With(status => status with
     {
         State = LocalState.Removing,
+        RemovesVolumes = status.RemovesVolumes || withVolumes,
         IsStopped = true,
         IsPaused = false,
         Pid = 0,
@@ -67,9 +75,9 @@ internal static class ContainerLife
         ExitCode = status.State == LocalState.Running ? KilledExitCode : status.ExitCode,
     });
 
-    /// <param name="isChecked">Its health is.</param>
-    public static LocalContainer Started(
-        this LocalContainer container, int pid, ValueList<string> addresses, ClusterTime now, bool isChecked = false) =>
+    /// <param name="isChecked">The container has a health check.</param>
+    public static StandaloneContainer Started(
+        this StandaloneContainer container, int pid, ValueList<string> addresses, ClusterTime now, bool isChecked = false) =>
         container.Status.State is LocalState.Starting or LocalState.Restarting
             ? container.With(status => status with
             {
@@ -78,46 +86,49 @@ internal static class ContainerLife
             })
             : container;
 
-    /// <summary>Who has asked for it is told; when it was to start by itself, it is as if it had run and failed.</summary>
-    public static LocalContainer StartFailed(this LocalContainer container, string error, ClusterTime now)
+    /// <summary>
+    /// A failed manual start is reported to the caller; a failed automatic restart counts as a run that failed.
+    /// </summary>
+    public static StandaloneContainer StartFailed(this StandaloneContainer container, string error, ClusterTime now)
     {
-        LocalContainer next = container.Status.State switch
+        int exitCode = ProgramExit.OfFailedStart(error) ?? NotStartedExitCode;
+        StandaloneContainer next = container.Status.State switch
         {
-            LocalState.Starting => container.End(NotStartedExitCode, now),
-            LocalState.Restarting => container.EndOrRestart(NotStartedExitCode, ran: TimeSpan.Zero, now),
+            LocalState.Starting => container.End(exitCode, now),
+            LocalState.Restarting => container.EndOrRestart(exitCode, ran: TimeSpan.Zero, now),
             _ => container,
         };
         return next == container ? container : next.With(status => status with { Error = error, IsClear = false });
     }
 
-    public static LocalContainer Exited(this LocalContainer container, int exitCode, bool isOutOfMemory, ClusterTime at)
+    public static StandaloneContainer Exited(this StandaloneContainer container, int exitCode, bool isOutOfMemory, ClusterTime at)
     {
         if (container.Status.State != LocalState.Running) return container;
         TimeSpan ran = at > container.Status.StartedAt ? at - container.Status.StartedAt : TimeSpan.Zero;
         return container.EndOrRestart(exitCode, ran, at).With(status => status with { WasOutOfMemory = isOutOfMemory, IsClear = false });
     }
 
-    /// <summary>Its processes wait, or go on.</summary>
-    public static LocalContainer Pause(this LocalContainer container, bool isPaused) => container.Status.State == LocalState.Running
+    /// <summary>Marks the container as paused or resumed.</summary>
+    public static StandaloneContainer Pause(this StandaloneContainer container, bool isPaused) => container.Status.State == LocalState.Running
         ? container.With(status => status with { IsPaused = isPaused })
         : container;
 
-    /// <summary>It is on its networks as they are now.</summary>
-    public static LocalContainer Attached(this LocalContainer container, LocalPlaces networks, ValueList<string> addresses) =>
+    /// <summary>Records that the container is attached to its current networks.</summary>
+    public static StandaloneContainer Attached(this StandaloneContainer container, LocalPlaces networks, ValueList<string> addresses) =>
         container.Status.State == LocalState.Running
             ? container.With(status => status with { Attached = networks, Addresses = addresses })
             : container;
 
-    /// <summary>Of one that has ended meanwhile nobody wants to know.</summary>
-    public static LocalContainer Checked(
-        this LocalContainer container, HealthResult result, HealthWatch watch, ClusterTime beganAt, ClusterTime now) =>
+    /// <summary>Records a health check result, unless the container has exited meanwhile.</summary>
+    public static StandaloneContainer Checked(
+        this StandaloneContainer container, HealthResult result, HealthMonitor watch, ClusterTime beganAt, ClusterTime now) =>
         container.Status.State != LocalState.Running ? container
             : container.With(status => status with { Health = (status.Health ?? LocalHealth.Unknown).After(result, watch, beganAt, now) });
 
-    public static LocalContainer Cleared(this LocalContainer container) => container.With(static status => status with { IsClear = true });
+    public static StandaloneContainer Cleared(this StandaloneContainer container) => container.With(static status => status with { IsClear = true });
 
-    /// <summary>What has happened to it, for people to hear.</summary>
-    public static IEnumerable<LocalAction> Between(LocalContainer before, LocalContainer after)
+    /// <summary>Returns the events to publish for a transition.</summary>
+    public static IEnumerable<LocalAction> Between(StandaloneContainer before, StandaloneContainer after)
     {
         bool ran = before.Status.State == LocalState.Running, runs = after.Status.State == LocalState.Running;
         if (before.Name != after.Name) yield return LocalAction.Rename;
@@ -128,21 +139,21 @@ internal static class ContainerLife
         if (runs && after.Status.Health is { State: not LocalHealthState.Starting } health && health.State != before.Status.Health?.State)
             yield return LocalAction.Health;
         if (ran && !runs) yield return LocalAction.Die;
-        if (ran && !runs && before.Status.IsStopped) yield return LocalAction.Stop;
+        if (ran && !runs && before.Status is { IsStopped: true, IsKilled: false }) yield return LocalAction.Stop;
     }
 
-    /// <summary>After a restart of the daemon: what is remembered meets what the machine has.</summary>
-    /// <param name="container">As it was stored.</param>
-    /// <param name="found">Null: nothing.</param>
+    /// <summary>Reconciles the stored state with the runtime's after a restart of the daemon.</summary>
+    /// <param name="container">The stored container.</param>
+    /// <param name="found">The container as found in the runtime. Null if it is absent.</param>
     /// <param name="isNewBoot">The machine itself was restarted.</param>
-    /// <param name="now">Also of an end that nobody saw.</param>
-    public static LocalContainer Adopt(this LocalContainer container, RuntimeTask? found, bool isNewBoot, ClusterTime now)
+    /// <param name="now">The current time, also used for an exit that was not observed.</param>
+    public static StandaloneContainer Adopt(this StandaloneContainer container, RuntimeTask? found, bool isNewBoot, ClusterTime now)
     {
         container = container.With(static status => status with { IsClear = false });
         switch (container.Status.State)
         {
             case LocalState.Starting or LocalState.Restarting when found?.State is RuntimeTaskState.Running or RuntimeTaskState.Stopped:
-                // If it has ended, waiting for that ends at once.
+                // If the container has already exited, the wait for it completes at once.
                 return container.Started(found.Pid, container.Status.Addresses, now, isChecked: found.Health is not null).OnItsNetworks();
             case LocalState.Running when found?.State is RuntimeTaskState.Running or RuntimeTaskState.Stopped:
                 return container.OnItsNetworks();
@@ -155,13 +166,17 @@ internal static class ContainerLife
         }
     }
 
-    private static LocalContainer OnItsNetworks(this LocalContainer container) => container.Attached(container.Places, container.Status.Addresses);
+    private static StandaloneContainer OnItsNetworks(this StandaloneContainer container) =>
+        container.Attached(container.Places, container.Status.Addresses);
 
-    /// <summary>For who reads what the last run has printed: as long as it takes, unless somebody waits for what comes next.</summary>
-    private static TimeSpan PatienceOf(LocalStatus status) =>
-        status is { IsStopped: false, State: LocalState.Exited or LocalState.Removing } ? Timeout.InfiniteTimeSpan : ReadersPatience;
+    /// <summary>
+    /// Returns how long clients may take to read the last run's output: unlimited, unless a request or restart is
+    /// waiting for the next step.
+    /// </summary>
+    private static TimeSpan TimeoutOf(LocalStatus status) =>
+        status is { IsStopped: false, State: LocalState.Exited or LocalState.Removing } ? Timeout.InfiniteTimeSpan : ReadersTimeout;
 
-    private static LocalContainer EndOrRestart(this LocalContainer container, int exitCode, TimeSpan ran, ClusterTime now)
+    private static StandaloneContainer EndOrRestart(this StandaloneContainer container, int exitCode, TimeSpan ran, ClusterTime now)
     {
         LocalStatus before = container.Status;
         bool isRestarted = !before.IsStopped && container.Spec.Restart switch
@@ -170,7 +185,7 @@ internal static class ContainerLife
             LocalRestart.OnFailure => exitCode != 0 && (container.Spec.RestartAttempts == 0 || before.Restarts < container.Spec.RestartAttempts),
             _ => false,
         };
-        LocalContainer ended = container.End(exitCode, now);
+        StandaloneContainer ended = container.End(exitCode, now);
         if (!isRestarted) return ended;
         TimeSpan delay = ran >= GoodRun || before.RestartDelay == TimeSpan.Zero ? FirstDelay
             : before.RestartDelay < LongestDelay / 2 ? 2 * before.RestartDelay : LongestDelay;
@@ -180,7 +195,7 @@ internal static class ContainerLife
         });
     }
 
-    private static LocalContainer End(this LocalContainer container, int exitCode, ClusterTime now) => container.With(status => status with
+    private static StandaloneContainer End(this StandaloneContainer container, int exitCode, ClusterTime now) => container.With(status => status with
     {
         State = container.Spec.IsRemovedAtEnd && !status.IsStartedAgain ? LocalState.Removing
             : status.StartedAt == default ? LocalState.Created : LocalState.Exited,
@@ -192,6 +207,6 @@ internal static class ContainerLife
         Attached = default,
     });
 
-    private static LocalContainer With(this LocalContainer container, Func<LocalStatus, LocalStatus> change) =>
+    private static StandaloneContainer With(this StandaloneContainer container, Func<LocalStatus, LocalStatus> change) =>
         container with { Status = change(container.Status) };
 }

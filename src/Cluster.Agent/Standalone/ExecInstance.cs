@@ -1,14 +1,15 @@
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.V1;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>A command for a container that runs on this machine: one call runs it, others ask of it. Any thread.</summary>
 /// <param name="id">That it is asked for by.</param>
 /// <param name="container">Which may be a task's.</param>
 /// <param name="start">With the container's id as its task.</param>
-internal sealed class LocalCommand(string id, TaskId container, ExecStart start)
+/// <param name="tell">Sends an event with this action and these attributes.</param>
+internal sealed class ExecInstance(string id, TaskId container, ExecStart start, Action<string, Labels> tell)
 {
     private volatile State _state = new(WasStarted: false, ExitCode: null);
 
@@ -16,18 +17,19 @@ internal sealed class LocalCommand(string id, TaskId container, ExecStart start)
 
     public ExecStart Start => start;
 
-    public AttachedPeople People { get; } = new();
+    public AttachedClients People { get; } = new();
 
     public bool IsRunning => _state is { WasStarted: true, ExitCode: null };
 
-    /// <summary>Once.</summary>
-    /// <returns>Its exit code, which others know then, too.</returns>
+    /// <summary>Runs the command. May be called only once.</summary>
+    /// <returns>The exit code, which other callers can then query too.</returns>
     public async Task<int> RunAsync(IContainerRuntime runtime, CancellationToken ct)
     {
         State before = _state;
         if (before.WasStarted || Interlocked.CompareExchange(ref _state, before with { WasStarted = true }, before) != before)
             throw new RuntimeException($"command {id} was run already: create another one", IsTemporary: false);
         int exitCode = HealthResult.NotRun;
+        tell($"exec_start: {string.Join(' ', start.Command)}", Labels.Empty);
         try
         {
             return exitCode = await runtime.ExecAsync(container, ExecCodec.ToModel(start), People, ct);
@@ -35,6 +37,7 @@ internal sealed class LocalCommand(string id, TaskId container, ExecStart start)
         finally
         {
             _state = _state with { ExitCode = exitCode };
+            tell("exec_die", Labels.Empty.With("exitCode", $"{exitCode}"));
             People.End();
         }
     }

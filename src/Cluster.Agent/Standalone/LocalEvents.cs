@@ -3,24 +3,37 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Cluster.Agent.Runtime;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// What happens to containers of this machine, and to what people make for them, for whoever wants to hear of it: also what happened lately, until
-/// the daemon ends. Any thread.
+/// Publishes the events of standalone containers and of this machine's images, volumes and networks. Recent events are
+/// kept until the daemon exits. Thread-safe.
 /// </summary>
 internal sealed class LocalEvents(TimeProvider timeProvider)
 {
-    /// <summary>That are remembered, and that may wait for one who listens; who is slower than that is cut off.</summary>
+    /// <summary>
+    /// The number of events kept, and of events queued for a listener. A slower listener is disconnected.
+    /// </summary>
     private const int Limit = 1_000;
 
     private readonly Lock _lock = new();
     private readonly Queue<LocalEvent> _past = new();
     private ImmutableList<Channel<LocalEvent>> _listeners = [];
 
-    public void Tell(LocalAction action, LocalContainer container) => Tell(new LocalEvent(action, container));
+    public void Tell(LocalAction action, StandaloneContainer container) => Tell(new LocalEvent(action, container));
 
     public void Tell(ObjectEvent other) => Tell(new LocalEvent(default, null) { Other = other });
+
+    /// <summary>Something was done to a container that does not change its state, such as <c>kill</c>.</summary>
+    public void Tell(string action, StandaloneContainer container, Labels details) =>
+        Tell(new LocalEvent(default, container)
+        {
+            Other = new ObjectEvent("container", action, container.Id.ToString(), Labels.From(
+            [
+                .. container.Spec.Container.Labels.Items, .. details.Items,
+                new("image", container.Spec.Container.Image), new("name", container.Name),
+            ])),
+        });
 
     private void Tell(LocalEvent what)
     {
@@ -31,16 +44,16 @@ internal sealed class LocalEvents(TimeProvider timeProvider)
             if (_past.Count > Limit) _past.Dequeue();
             foreach (Channel<LocalEvent> slow in _listeners.Where(listener => !listener.Writer.TryWrite(next)))
             {
-                slow.Writer.TryComplete(new RuntimeException("more happens than is listened to", IsTemporary: true));
+                slow.Writer.TryComplete(new RuntimeException("events arrive faster than the client reads them", IsTemporary: true));
                 _listeners = _listeners.Remove(slow);
             }
         }
     }
 
-    /// <summary>Nothing is missed from this call on.</summary>
-    /// <param name="since">Also what is remembered from then on; none: nothing.</param>
-    /// <param name="until">Ends it; none: only the token does.</param>
-    /// <param name="ct">Ends it.</param>
+    /// <summary>Returns every event from this call on.</summary>
+    /// <param name="since">Also returns the kept events from this time on. None returns no past events.</param>
+    /// <param name="until">The end time. None means until the token is cancelled.</param>
+    /// <param name="ct">Ends the stream.</param>
     public IAsyncEnumerable<LocalEvent> Listen(ClusterTime since, ClusterTime until, CancellationToken ct)
     {
         Channel<LocalEvent> listener = Channel.CreateBounded<LocalEvent>(2 * Limit);
@@ -71,16 +84,16 @@ internal sealed class LocalEvents(TimeProvider timeProvider)
     }
 }
 
-/// <param name="Action">On the container.</param>
-/// <param name="Container">As it was then; null: it is about something else.</param>
-internal sealed record LocalEvent(LocalAction Action, LocalContainer? Container)
+/// <param name="Action">The action on the container.</param>
+/// <param name="Container">The container's state at that time. Null if the event concerns another object.</param>
+internal sealed record LocalEvent(LocalAction Action, StandaloneContainer? Container)
 {
     public ClusterTime At { get; init; }
 
     public ObjectEvent? Other { get; init; }
 }
 
-/// <summary>What people did to an image, a volume or a network of this machine, in Docker's words.</summary>
+/// <summary>A user action on an image, volume or network of this machine, with Docker's event names.</summary>
 internal sealed record ObjectEvent(string Type, string Action, string Id, Labels Attributes)
 {
     public static ObjectEvent OfImage(string action, string id, string name) => new("image", action, id, Labels.Empty.With("name", name));
@@ -92,25 +105,25 @@ internal sealed record ObjectEvent(string Type, string Action, string Id, Labels
         new("network", action, network.Id.ToString(), network.Spec.Labels.With("name", network.Spec.Name).With("type", "bridge"));
 }
 
-/// <summary>In Docker's words.</summary>
+/// <summary>The container events, named as in Docker.</summary>
 internal enum LocalAction
 {
     Create,
     Start,
 
-    /// <summary>Its process has ended.</summary>
+    /// <summary>The container's process has exited.</summary>
     Die,
 
-    /// <summary>And somebody wanted that.</summary>
+    /// <summary>The container exited because of a stop request.</summary>
     Stop,
     Rename,
     Pause,
     Unpause,
 
-    /// <summary>It has other limits, or starts again at other times.</summary>
+    /// <summary>The container's limits or restart policy changed.</summary>
     Update,
 
-    /// <summary>It is healthy now, or no more.</summary>
+    /// <summary>The container became healthy or unhealthy.</summary>
     Health,
     Destroy,
 }

@@ -3,11 +3,11 @@ using Cluster.Api.Codec;
 using Cluster.Model.Hashing;
 using Google.Protobuf;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// What this machine has on its disk of one kind, a file for each: magic, version, checksum, content. When a method returns, the change survives a
-/// crash; until then the file is as it was. Used by one thread at a time for each file.
+/// Stores records of one kind on this machine's disk, one file each: magic, version, checksum, content. A change
+/// survives a crash once the method returns; until then the file is unchanged. One thread at a time may use each file.
 /// </summary>
 internal abstract class LocalFiles<TId, T>(string directory)
     where TId : struct, ITypedId<TId>
@@ -16,12 +16,14 @@ internal abstract class LocalFiles<TId, T>(string directory)
     private const string Unfinished = ".new";
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>How each begins.</summary>
+    /// <summary>The first bytes of each file.</summary>
     protected abstract ReadOnlySpan<byte> Magic { get; }
 
     private int HeaderBytes => Magic.Length + 4 + 4;
 
-    /// <summary>What can be read, and why the rest cannot be: nothing may happen to that.</summary>
+    /// <summary>
+    /// Returns the readable records, and the reason for each unreadable one. Unreadable records must be left untouched.
+    /// </summary>
     public (IReadOnlyList<T> Stored, IReadOnlyDictionary<TId, string> Unreadable) Load()
     {
         Directory.CreateDirectory(directory, OnlyOwner | UnixFileMode.UserExecute);

@@ -1,7 +1,7 @@
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 public enum LocalHealthState
 {
@@ -11,9 +11,9 @@ public enum LocalHealthState
     Unhealthy,
 }
 
-/// <summary>What is known of the health of a container of this machine. It is shown, and nothing follows from it: who runs it decides.</summary>
-/// <param name="Failures">Counted ones, since the last check that succeeded.</param>
-/// <param name="Checks">The last few, oldest first. Not stored for their own sake.</param>
+/// <summary>The health of a standalone container. It is only displayed; acting on it is up to the user.</summary>
+/// <param name="Failures">The counted failures since the last successful check.</param>
+/// <param name="Checks">The last few checks, oldest first. A change to them alone is not written to disk.</param>
 public sealed record LocalHealth(LocalHealthState State, int Failures, ValueList<LocalCheck> Checks)
 {
     /// <summary>As many as Docker shows.</summary>
@@ -21,9 +21,9 @@ public sealed record LocalHealth(LocalHealthState State, int Failures, ValueList
 
     public static readonly LocalHealth Unknown = new(LocalHealthState.Starting, 0, []);
 
-    /// <summary>After one check more.</summary>
-    /// <param name="watch">That counts them, and has not heard of this one.</param>
-    internal LocalHealth After(HealthResult result, HealthWatch watch, ClusterTime beganAt, ClusterTime now)
+    /// <summary>Returns the health after one more check.</summary>
+    /// <param name="watch">The monitor that counts failures. It must not have seen this result yet.</param>
+    internal LocalHealth After(HealthResult result, HealthMonitor watch, ClusterTime beganAt, ClusterTime now)
     {
         bool isUnhealthy = watch.End(result, State == LocalHealthState.Starting);
         string output = result.IsHealthy ? result.Output : watch.Explain(result);
@@ -34,9 +34,9 @@ public sealed record LocalHealth(LocalHealthState State, int Failures, ValueList
     }
 }
 
-/// <param name="Output">What it printed, or why it failed.</param>
+/// <param name="Output">The check's output, or the reason why it failed.</param>
 public sealed record LocalCheck(ClusterTime BeganAt, ClusterTime EndedAt, int ExitCode, string Output)
 {
-    /// <summary>Docker's exit code of a check that did not end in time.</summary>
+    /// <summary>Docker's exit code for a check that timed out.</summary>
     public const int TimedOut = -1;
 }

@@ -1,6 +1,6 @@
 using Cluster.Api.Codec;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 internal static class LocalHealthCodec
 {

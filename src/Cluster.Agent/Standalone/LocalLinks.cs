@@ -1,44 +1,45 @@
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// Containers by the names that others give them. Everybody on the network of both finds them so: a name that means another one already is refused.
-/// Pure.
+/// The rules for links, which give one container an alias for another. All containers on the shared network can resolve
+/// the alias, so an alias that already refers to another container is rejected. Pure.
 /// </summary>
 internal static class LocalLinks
 {
-    /// <summary>Null: all that the container names are there, and can have these names.</summary>
-    public static Refusal? Check(LocalContainer container, IReadOnlyCollection<LocalContainer> others)
+    /// <summary>Returns null if all linked containers exist and can have these aliases.</summary>
+    public static ClusterError? Check(StandaloneContainer container, IReadOnlyCollection<StandaloneContainer> others)
     {
         foreach (LocalLink link in container.Spec.Links)
         {
             string text = $"link {link.Container}:{link.Alias}";
             if (others.FirstOrDefault(other => other.Name == link.Container) is not { } target)
-                return Refusal.Invalid($"{text}: there is no container {link.Container} on this machine");
+                return ClusterError.Invalid($"{text}: there is no container {link.Container} on this machine");
 
-            // None yet where clients connect it to the others later.
+            // There may be no common network yet, if the client connects the container later.
             IEnumerable<NetworkId> common = NetworksOf(container).Intersect(NetworksOf(target));
             foreach (NetworkId network in common.Where(network => !NamesOf(target, network, others).Contains(link.Alias)))
             {
                 if (others.FirstOrDefault(other => !container.Spec.Links.Contains(new LocalLink(other.Name, link.Alias))
                     && NamesOf(other, network, others).Contains(link.Alias)) is { } known)
-                    return Refusal.Invalid($"{text}: container {known.Name} is found as {link.Alias} there: use another name");
+                    return ClusterError.Invalid($"{text}: container {known.Name} is found as {link.Alias} there: use another name");
             }
         }
 
         return null;
     }
 
-    /// <summary>What others call it on a network.</summary>
-    public static IEnumerable<string> AliasesOf(LocalContainer target, NetworkId network, IEnumerable<LocalContainer> containers) => containers
+    /// <summary>Returns the aliases that links give the target on a network.</summary>
+    public static IEnumerable<string> AliasesOf(StandaloneContainer target, NetworkId network, IEnumerable<StandaloneContainer> containers) =>
+        containers
         .Where(container => NetworksOf(container).Contains(network))
         .SelectMany(static container => container.Spec.Links)
         .Where(link => link.Container == target.Name)
         .Select(static link => link.Alias);
 
-    private static IEnumerable<string> NamesOf(LocalContainer container, NetworkId network, IEnumerable<LocalContainer> containers) =>
+    private static IEnumerable<string> NamesOf(StandaloneContainer container, NetworkId network, IEnumerable<StandaloneContainer> containers) =>
         container.Spec.Networks.Where(own => own.Id == network)
             .SelectMany(own => own.Aliases.Append(container.Name).Concat(AliasesOf(container, network, containers)));
 
-    private static IEnumerable<NetworkId> NetworksOf(LocalContainer container) =>
+    private static IEnumerable<NetworkId> NetworksOf(StandaloneContainer container) =>
         container.Spec.Networks.Select(static network => network.Id).Where(static id => !id.IsNone);
 }

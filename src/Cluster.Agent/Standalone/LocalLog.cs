@@ -1,19 +1,21 @@
 using System.Runtime.CompilerServices;
 using Cluster.Agent.Logs;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>What one container of this machine printed and prints, through all of its runs.</summary>
-internal sealed class LocalLog(ContainerKeeper keeper, IContainerRuntime runtime, TimeProvider timeProvider)
+/// <param name="isOneRun">Following ends with the run, as in Docker: Compose opens the log again at each start.</param>
+internal sealed class LocalLog(
+    ContainerController controller, IContainerRuntime runtime, TimeProvider timeProvider, bool isOneRun = false)
 {
-    /// <param name="query">Following ends when the container has ended and is not started again by itself.</param>
-    /// <param name="ct">Ends it, too.</param>
+    /// <param name="query">The query. Following ends when the container exits without an automatic restart.</param>
+    /// <param name="ct">Also ends the stream.</param>
     public async IAsyncEnumerable<IReadOnlyList<ContainerLogLine>> ReadAsync(LogQuery query, [EnumeratorCancellation] CancellationToken ct)
     {
-        using IDisposable reading = keeper.Read();
-        TaskId id = keeper.Container.Id;
+        using IDisposable reading = controller.Read();
+        TaskId id = controller.Container.Id;
         if (IsOver(query)) query = query with { Follow = false };
         do
         {
@@ -26,30 +28,35 @@ internal sealed class LocalLog(ContainerKeeper keeper, IContainerRuntime runtime
                 yield return next.Lines;
             }
         }
-        while (query.Follow && !IsOver(query) && await RunsAgainAsync(ct));
+        while (query.Follow && !isOneRun && !IsOver(query) && await RunsAgainAsync(ct));
     }
 
-    /// <summary>The same from this call on, also when it is still to be started, and as it was printed, but for the end of its last line.</summary>
-    public IAsyncEnumerable<AttachedPeople.Printed> Attach(CancellationToken ct) =>
-        PrintAsync(keeper.Container.Status.State, keeper.Ends, timeProvider.GetUtcNow(), ct);
+    /// <summary>
+    /// Follows the output from this call on, even if the container has not started yet. The output is verbatim, except
+    /// for the last line's ending.
+    /// </summary>
+    public IAsyncEnumerable<AttachedClients.Printed> Attach(CancellationToken ct) =>
+        PrintAsync(controller.Container.Status.State, controller.Ends, timeProvider.GetUtcNow(), ct);
 
-    private async IAsyncEnumerable<AttachedPeople.Printed> PrintAsync(
+    private async IAsyncEnumerable<AttachedClients.Printed> PrintAsync(
         LocalState state, int ends, DateTimeOffset since, [EnumeratorCancellation] CancellationToken ct)
     {
-        if (state is LocalState.Created or LocalState.Exited)
-            await keeper.UntilAsync(container => container.Status.State == LocalState.Running || keeper.Ends != ends, ct);
+        if (state is LocalState.Created or LocalState.Exited || (isOneRun && state != LocalState.Running))
+            await controller.UntilAsync(container => container.Status.State == LocalState.Running || controller.Ends != ends, ct);
         await foreach (IReadOnlyList<ContainerLogLine> lines in ReadAsync(new LogQuery(Follow: true, Tail: -1, since), ct))
             foreach (ContainerLogLine line in lines)
-                yield return new AttachedPeople.Printed(line.Stream, line.GoesOn ? line.Data : (byte[])[.. line.Data.Span, (byte)'\n']);
+                yield return new AttachedClients.Printed(line.Stream, line.GoesOn ? line.Data : (byte[])[.. line.Data.Span, (byte)'\n']);
     }
 
-    /// <summary>Nothing more can come that is asked for.</summary>
+    /// <summary>Returns whether the query's end time has passed.</summary>
     private bool IsOver(LogQuery query) => query.Until <= timeProvider.GetUtcNow();
 
-    /// <summary>The reader has come to the end of a run.</summary>
+    /// <summary>
+    /// Returns whether the container runs again. Called when the reader has reached the end of a run.
+    /// </summary>
     private async Task<bool> RunsAgainAsync(CancellationToken ct)
     {
-        LocalContainer now = await keeper.UntilAsync(
+        StandaloneContainer now = await controller.UntilAsync(
             static container => container.Status.State is not (LocalState.Starting or LocalState.Restarting), ct);
         return now.Status.State == LocalState.Running;
     }

@@ -1,9 +1,9 @@
 using Cluster.Api.Codec;
 using Google.Protobuf;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>The networks of this machine on its disk.</summary>
+/// <summary>Stores the local networks on disk.</summary>
 internal sealed class LocalNetworkFiles(string directory) : LocalFiles<NetworkId, NetworkRecord>(directory)
 {
     protected override ReadOnlySpan<byte> Magic => "CLUSTNET"u8;

@@ -3,12 +3,12 @@ using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Model.Addresses;
 using Grpc.Core;
-using static Cluster.Agent.Hosting.LocalAnswers;
+using static Cluster.Agent.Hosting.LocalRpcErrors;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>The networks of this machine on the daemon's local socket.</summary>
-internal sealed class LocalNetworkService(LocalContainers containers) : LocalNetworks.LocalNetworksBase
+/// <summary>The gRPC service for local networks on the daemon's local socket.</summary>
+internal sealed class LocalNetworkService(StandaloneContainers containers) : LocalNetworks.LocalNetworksBase
 {
     public override Task<LocalNetworkResponse> CreateLocalNetwork(CreateLocalNetworkRequest request, ServerCallContext context) =>
         GuardAsync(async () =>
@@ -22,6 +22,7 @@ internal sealed class LocalNetworkService(LocalContainers containers) : LocalNet
         IReadOnlyList<NetworkRecord> all = containers.Networks;
         if (request.Network.Length > 0) all = [LocalNetworkRules.Find(all, request.Network).OrThrow()];
         ListLocalNetworksResponse response = new() { Networks = { all.Select(static network => network.ToProto()) } };
+        response.BridgeSubnet = containers.BridgeSubnet.ToString();
         return System.Threading.Tasks.Task.FromResult(response);
     }
 
@@ -30,31 +31,31 @@ internal sealed class LocalNetworkService(LocalContainers containers) : LocalNet
 
     public override Task<ContainerResponse> ConnectContainer(ConnectContainerRequest request, ServerCallContext context) => GuardAsync(async () =>
     {
-        ContainerKeeper keeper = await FindAsync(request.Container, context);
+        ContainerController controller = await FindAsync(request.Container, context);
         if (!NetworkAddress.TryParse(request.Address, out NetworkAddress address))
-            throw Refusal.Invalid($"'{request.Address}' is not an IP address").ToRpcException();
-        (await containers.ConnectAsync(keeper, Read(request.Network, NetworkCodec.ToModel), address, context.CancellationToken)).OrThrow();
-        return await AnswerAsync(keeper, context);
+            throw ClusterError.Invalid($"'{request.Address}' is not an IP address").ToRpcException();
+        (await containers.ConnectAsync(controller, Read(request.Network, NetworkCodec.ToModel), address, context.CancellationToken)).OrThrow();
+        return await AnswerAsync(controller, context);
     });
 
     public override Task<ContainerResponse> DisconnectContainer(DisconnectContainerRequest request, ServerCallContext context) =>
         GuardAsync(async () =>
         {
-            ContainerKeeper keeper = await FindAsync(request.Container, context);
-            containers.Disconnect(keeper, request.Network).OrThrow();
-            return await AnswerAsync(keeper, context);
+            ContainerController controller = await FindAsync(request.Container, context);
+            containers.Disconnect(controller, request.Network).OrThrow();
+            return await AnswerAsync(controller, context);
         });
 
-    private async Task<ContainerKeeper> FindAsync(string name, ServerCallContext context)
+    private async Task<ContainerController> FindAsync(string name, ServerCallContext context)
     {
         await containers.WhenRunningAsync(context.CancellationToken);
         return containers.Find(name).OrThrow();
     }
 
-    /// <summary>When one that runs is where it is to be.</summary>
-    private async Task<ContainerResponse> AnswerAsync(ContainerKeeper keeper, ServerCallContext context) => new()
+    /// <summary>Responds once a running container is attached to its desired networks.</summary>
+    private async Task<ContainerResponse> AnswerAsync(ContainerController controller, ServerCallContext context) => new()
     {
-        Container = containers.Complete(await keeper.UntilAsync(
+        Container = containers.Complete(await controller.UntilAsync(
             static container => container.Status.State != LocalState.Running || container.Status.Attached == container.Places,
             context.CancellationToken)).ToProto(),
     };

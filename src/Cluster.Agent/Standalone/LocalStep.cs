@@ -1,26 +1,28 @@
 using Cluster.Agent.Runtime;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>What is to be done with a container now. Each can be cut off, and done again from the start.</summary>
+/// <summary>
+/// The next step for a standalone container. Every step can be cancelled and repeated from the start.
+/// </summary>
 internal abstract record LocalStep
 {
     public sealed record Start : LocalStep;
 
-    /// <summary>Waits for its end.</summary>
+    /// <summary>Waits for the container to exit.</summary>
     public sealed record Watch : LocalStep;
 
     public sealed record Stop(StopOptions Options) : LocalStep;
 
-    /// <summary>Takes away what the last run has left, but for files and log.</summary>
-    /// <param name="Patience">For who reads what it has printed.</param>
-    public sealed record Clear(TimeSpan Patience) : LocalStep;
+    /// <summary>Cleans up after the last run, keeping the files and the log.</summary>
+    /// <param name="Timeout">How long clients may take to read the remaining output.</param>
+    public sealed record Clear(TimeSpan Timeout) : LocalStep;
 
     public sealed record Pause(ClusterTime Until) : LocalStep;
 
-    /// <summary>Nothing, until somebody wants something.</summary>
+    /// <summary>Idles until the next request.</summary>
     public sealed record Rest : LocalStep;
 
-    /// <param name="Patience">As in <see cref="Clear"/>.</param>
-    public sealed record Remove(TimeSpan Patience) : LocalStep;
+    /// <param name="Timeout">As in <see cref="Clear"/>.</param>
+    public sealed record Remove(TimeSpan Timeout) : LocalStep;
 }

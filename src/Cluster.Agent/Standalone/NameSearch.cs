@@ -1,9 +1,9 @@
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>What people mean by a name on this machine: a name, an id, or the beginning of one.</summary>
+/// <summary>Finds an object on this machine by name, id or id prefix.</summary>
 internal static class NameSearch
 {
-    /// <param name="missing">What is said when there is none.</param>
+    /// <param name="missing">The error message if there is no match.</param>
     public static Result<T> Find<T>(IReadOnlyList<T> all, string name, Func<T, string> nameOf, Func<T, string> idOf, string missing)
         where T : class
     {
@@ -11,9 +11,9 @@ internal static class NameSearch
         T[] some = [.. all.Where(one => name.Length > 0 && idOf(one).StartsWith(name, StringComparison.Ordinal))];
         return some.Length switch
         {
-            0 => Refusal.NotFound(missing),
+            0 => ClusterError.NotFound(missing),
             1 => some[0],
-            _ => Refusal.Invalid($"several have an id that begins with {name}: give more of it"),
+            _ => ClusterError.Invalid($"several ids begin with {name}: use a longer prefix"),
         };
     }
 }

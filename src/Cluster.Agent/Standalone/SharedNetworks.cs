@@ -3,44 +3,47 @@ using Cluster.Agent.Runtime;
 using Cluster.Model.Addresses;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
 /// <summary>
-/// The node's networks for two who do not know of each other: the cluster's agent, which has them as an <see cref="INetworkPlane"/>, and the
-/// containers that people run on this machine. What one brings in line with its wishes, it does with those of the other; no port leads to both.
-/// Where several containers are on the network of one, that is there as long as any of them runs.
+/// Shares the node's network driver between two users that do not know of each other: the cluster's agent, which sees
+/// an <see cref="INetworkDriver"/>, and the standalone containers. Reconciling for one includes the desired state of
+/// the other, and no port is given to both. A network that several containers share exists as long as any of them runs.
 /// </summary>
-/// <param name="plane">Has them.</param>
-/// <param name="cluster">What containers of this machine have on networks of the cluster.</param>
-/// <param name="networks">Those that people made here.</param>
-/// <param name="find">Gives a container of this machine; null: it has gone.</param>
+/// <param name="driver">The underlying network driver.</param>
+/// <param name="cluster">The attachments of standalone containers to cluster networks.</param>
+/// <param name="networks">Returns the local networks.</param>
+/// <param name="find">Returns a standalone container, or null if it has been removed.</param>
 internal sealed class SharedNetworks(
-    ILocalNetworkPlane plane, ClusterAttachments cluster, Func<IReadOnlyList<NetworkRecord>> networks, Func<TaskId, LocalContainer?> find)
-    : INetworkPlane, IDisposable
+    ILocalNetworkDriver driver, ClusterAttachments cluster, Func<IReadOnlyList<NetworkRecord>> networks, Func<TaskId, StandaloneContainer?> find)
+    : INetworkDriver, IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <summary>Those whose network is there.</summary>
-    private readonly Dictionary<TaskId, LocalContainer> _local = [];
+    /// <summary>The standalone containers whose network is set up.</summary>
+    private readonly Dictionary<TaskId, StandaloneContainer> _local = [];
 
-    /// <summary>Containers that run, by whose network they are on.</summary>
+    /// <summary>Maps each running container to the container whose network it uses.</summary>
     private readonly Dictionary<TaskId, TaskId> _owners = [];
 
     /// <summary>
-    /// They run and lack something: what the process before this one had for them, such as name servers, has ended with it, or their networks are
-    /// others.
+    /// Running containers that must be attached again: resources such as DNS servers ended with the previous daemon
+    /// process, or their networks have changed.
     /// </summary>
     private readonly HashSet<TaskId> _lacking = [];
 
-    /// <summary>The addresses with which they are on their networks, also on those of the cluster.</summary>
+    /// <summary>The addresses that each container is attached with, including those on cluster networks.</summary>
     private readonly Dictionary<TaskId, ValueList<AttachedAddress>> _attached = [];
 
     private readonly Dictionary<TaskId, NetworkRequest> _ofCluster = [];
     private NetworkTable _table = NetworkTable.Empty;
     private NetworkTable? _told;
 
-    /// <summary>Of a container that may have run before this process: it keeps its network. Before anybody else uses this.</summary>
-    public void Remember(LocalContainer container)
+    /// <summary>
+    /// Registers a container that may have run before this process, so that it keeps its network. Must be called before
+    /// any other member.
+    /// </summary>
+    public void Remember(StandaloneContainer container)
     {
         if (OwnerOf(container) is not { } owner) return;
         _owners[container.Id] = owner.Id;
@@ -49,19 +52,23 @@ internal sealed class SharedNetworks(
         cluster.Remember(owner);
     }
 
-    public Task<ValueList<Subnet>> ReadOccupiedAsync(CancellationToken ct) => plane.ReadOccupiedAsync(ct);
+    public Task<ValueList<Subnet>> ReadOccupiedAsync(CancellationToken ct) => driver.ReadOccupiedAsync(ct);
 
-    /// <exception cref="RuntimeException">One of its ports leads elsewhere, or the managers do not let it be on a network of the cluster.</exception>
-    public async Task<NetworkSandbox> AttachLocalAsync(LocalContainer container, CancellationToken ct)
+    /// <exception cref="RuntimeException">One of the container's ports is in use, or the managers reject its attachment
+    /// to a cluster network.</exception>
+    public async Task<NetworkSandbox> AttachLocalAsync(StandaloneContainer container, CancellationToken ct)
     {
-        LocalContainer owner = await InTurnAsync(() => Task.FromResult(Expect(container)), ct);
+        StandaloneContainer owner = await LockedAsync(() => ExpectAsync(container, ct), ct);
         await cluster.WaitAsync(owner.Id, ct); // nobody else waits for the managers
-        return await InTurnAsync(() => AttachInTurnAsync(owner, ct), ct);
+        return await LockedAsync(() => AttachLockedAsync(owner, ct), ct);
     }
 
-    /// <summary>Of one that runs: whether the managers would let it be on these networks of the cluster. Else it keeps those that it has.</summary>
-    /// <exception cref="RuntimeException">They do not.</exception>
-    public async Task AskAsync(LocalContainer container, CancellationToken ct)
+    /// <summary>
+    /// Asks the managers whether a running container may join these cluster networks. If not, it keeps its current
+    /// ones.
+    /// </summary>
+    /// <exception cref="RuntimeException">The managers reject the request.</exception>
+    public async Task AskAsync(StandaloneContainer container, CancellationToken ct)
     {
         try
         {
@@ -79,14 +86,14 @@ internal sealed class SharedNetworks(
         }
     }
 
-    private LocalContainer Expect(LocalContainer container)
+    private async Task<StandaloneContainer> ExpectAsync(StandaloneContainer container, CancellationToken ct)
     {
-        LocalContainer owner = OwnerOf(container)
+        StandaloneContainer owner = OwnerOf(container)
             ?? throw new RuntimeException(
-                $"container {container.Spec.NetworkOf}, on whose network {container.Name} is to be, has gone: create this one anew",
+                $"container {container.Spec.NetworkOf}, whose network {container.Name} uses, no longer exists: recreate this container",
                 IsTemporary: false);
         foreach (LocalPort port in owner.Network.Ports)
-            if (UserOf(port, owner.Id) is { } user) throw Taken(port, user);
+            if ((await FindLocalUserAsync(port, owner.Id, ct) ?? FindClusterUser(port, owner.Id)) is { } user) throw Taken(port, user);
         _owners[container.Id] = owner.Id;
         _local[owner.Id] = owner;
         cluster.Want(owner);
@@ -94,40 +101,41 @@ internal sealed class SharedNetworks(
     }
 
     /// <summary>
-    /// Of one that runs: it gets the networks that it is to have now, what ended with an earlier process is made again, and it is found by the name
-    /// that it has now.
+    /// Updates a running container: attaches its desired networks, recreates resources that ended with an earlier
+    /// process, and publishes its current name.
     /// </summary>
-    /// <returns>Null: all but the name is as it was.</returns>
-    public async Task<NetworkSandbox?> KeepLocalAsync(LocalContainer container, CancellationToken ct)
+    /// <returns>Null if nothing changed except possibly the name.</returns>
+    public async Task<NetworkSandbox?> KeepLocalAsync(StandaloneContainer container, CancellationToken ct)
     {
         if (container.NetworkOwner == container.Id && cluster.Want(container)) await cluster.WaitAsync(container.Id, ct);
-        return await InTurnAsync<NetworkSandbox?>(async () =>
+        return await LockedAsync<NetworkSandbox?>(async () =>
         {
             if (OwnerOf(container) is not { } owner) return null;
             if (_local.GetValueOrDefault(owner.Id)?.Places != owner.Places) _lacking.Add(owner.Id);
             _local[owner.Id] = owner;
             if (IsUntold(owner)) return null;
             if (_lacking.Contains(owner.Id) || (owner.Id == container.Id && container.Status.Attached != container.Places))
-                return await AttachInTurnAsync(owner, ct);
+                return await AttachLockedAsync(owner, ct);
             await TellAsync(ct);
             return null;
         }, ct);
     }
 
-    /// <param name="taskId">A container that does not run any more.</param>
-    /// <param name="isRemoved">Then whoever is still on its network has none: others may get its addresses.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="taskId">A container that no longer runs.</param>
+    /// <param name="isRemoved">The container is being removed: containers that share its network lose that network, and
+    /// its addresses are freed.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public async Task DetachLocalAsync(TaskId taskId, bool isRemoved, CancellationToken ct)
     {
-        await InTurnAsync(() => DetachInTurnAsync(taskId, isRemoved, ct), ct);
+        await LockedAsync(() => DetachLockedAsync(taskId, isRemoved, ct), ct);
         await cluster.WhenReleasedAsync(taskId, ct);
     }
 
-    private async Task<bool> DetachInTurnAsync(TaskId taskId, bool isRemoved, CancellationToken ct)
+    private async Task<bool> DetachLockedAsync(TaskId taskId, bool isRemoved, CancellationToken ct)
     {
         TaskId owner = _owners.GetValueOrDefault(taskId, taskId);
         if (!(isRemoved && owner == taskId) && _owners.Any(user => user.Value == owner && user.Key != taskId)) return _owners.Remove(taskId);
-        await plane.DetachAsync(owner, ct);
+        await driver.DetachAsync(owner, ct);
         _owners.Remove(taskId);
         _lacking.Remove(owner);
         _local.Remove(owner);
@@ -137,28 +145,28 @@ internal sealed class SharedNetworks(
         return true;
     }
 
-    /// <summary>There is a network more, or less.</summary>
-    public Task FollowAsync(CancellationToken ct) => InTurnAsync(async () =>
+    /// <summary>Updates the driver after a local network was added or removed.</summary>
+    public Task FollowAsync(CancellationToken ct) => LockedAsync(async () =>
     {
         await TellAsync(ct);
         return true;
     }, ct);
 
-    public Task<NetworkSandbox> AttachAsync(NetworkRequest request, CancellationToken ct) => InTurnAsync(async () =>
+    public Task<NetworkSandbox> AttachAsync(NetworkRequest request, CancellationToken ct) => LockedAsync(async () =>
     {
         foreach (LocalPort port in request.Ports)
-            if (FindUser(Local, port, request.TaskId) is { } user) throw Taken(port, $"container {user} of this machine");
+            if (await FindLocalUserAsync(port, request.TaskId, ct) is { } user) throw Taken(port, user + " of this machine");
         _ofCluster[request.TaskId] = request;
-        return await plane.AttachAsync(request, ct);
+        return await driver.AttachAsync(request, ct);
     }, ct);
 
-    public Task DetachAsync(TaskId taskId, CancellationToken ct) => InTurnAsync(async () =>
+    public Task DetachAsync(TaskId taskId, CancellationToken ct) => LockedAsync(async () =>
     {
-        await plane.DetachAsync(taskId, ct);
+        await driver.DetachAsync(taskId, ct);
         return _ofCluster.Remove(taskId);
     }, ct);
 
-    public Task ReconcileAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct) => InTurnAsync(async () =>
+    public Task ReconcileAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct) => LockedAsync(async () =>
     {
         try
         {
@@ -166,30 +174,34 @@ internal sealed class SharedNetworks(
         }
         catch (RuntimeException)
         {
-            // That is said where it matters: when one of those containers gets its network. The cluster's tasks do not wait for it.
+            // The error is reported when one of those containers is attached. The cluster's tasks must not wait for it.
         }
 
-        await plane.ReconcileAsync(WithLocal(wanted), ct);
+        await driver.ReconcileAsync(WithLocal(wanted), ct);
         return true;
     }, ct);
 
     public Task<IReadOnlyList<string>> VerifyAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct) =>
-        InTurnAsync(() => plane.VerifyAsync(WithLocal(wanted), ct), ct);
+        LockedAsync(() => driver.VerifyAsync(WithLocal(wanted), ct), ct);
 
-    /// <summary>Containers of this machine follow what the managers have given them on these networks.</summary>
-    public Task ApplyAsync(NetworkTable table, CancellationToken ct) => InTurnAsync(async () =>
+    /// <summary>
+    /// Applies the table, and updates standalone containers to the attachments that the managers granted.
+    /// </summary>
+    public Task ApplyAsync(NetworkTable table, CancellationToken ct) => LockedAsync(async () =>
     {
         _table = table;
+        cluster.Networks = table.Networks;
         cluster.Take(table.Attachments); // whoever waits for it has its turn when the networks are there
-        await plane.ApplyAsync(table, ct);
-        LocalContainer[] others = [.. _local.Values.Where(container => _attached.TryGetValue(container.Id, out ValueList<AttachedAddress> present)
+        await driver.ApplyAsync(table, ct);
+        StandaloneContainer[] others =
+            [.. _local.Values.Where(container => _attached.TryGetValue(container.Id, out ValueList<AttachedAddress> present)
             ? present != cluster.Complete(container).Addresses
             : _lacking.Contains(container.Id))];
-        foreach (LocalContainer container in others)
+        foreach (StandaloneContainer container in others)
         {
             try
             {
-                await AttachInTurnAsync(container, ct);
+                await AttachLockedAsync(container, ct);
             }
             catch (RuntimeException)
             {
@@ -200,13 +212,13 @@ internal sealed class SharedNetworks(
         return true;
     }, ct);
 
-    public Task<bool> IsOpenAsync(TaskId taskId, ValueList<HostPort> ports, CancellationToken ct) => plane.IsOpenAsync(taskId, ports, ct);
+    public Task<bool> IsOpenAsync(TaskId taskId, ValueList<HostPort> ports, CancellationToken ct) => driver.IsOpenAsync(taskId, ports, ct);
 
-    public Task CloseAsync(NetworkRequest request, CancellationToken ct) => plane.CloseAsync(request, ct);
+    public Task CloseAsync(NetworkRequest request, CancellationToken ct) => driver.CloseAsync(request, ct);
 
-    public Task<int> CountConnectionsAsync(TaskId taskId, CancellationToken ct) => plane.CountConnectionsAsync(taskId, ct);
+    public Task<int> CountConnectionsAsync(TaskId taskId, CancellationToken ct) => driver.CountConnectionsAsync(taskId, ct);
 
-    public Task FlushAsync(TaskId taskId, CancellationToken ct) => plane.FlushAsync(taskId, ct);
+    public Task FlushAsync(TaskId taskId, CancellationToken ct) => driver.FlushAsync(taskId, ct);
 
     public void Dispose() => _turn.Dispose();
 
@@ -219,44 +231,56 @@ internal sealed class SharedNetworks(
 
     private IEnumerable<NetworkRequest> Local => _local.Values.Select(container => cluster.Complete(container).Network);
 
-    /// <summary>As it was when its network was made: that it has other ones now, it has to find itself.</summary>
-    private LocalContainer? OwnerOf(LocalContainer container) => container.NetworkOwner == container.Id ? container
+    /// <summary>
+    /// Returns the network's owner as it was when the network was set up; the owner handles later changes itself.
+    /// </summary>
+    private StandaloneContainer? OwnerOf(StandaloneContainer container) => container.NetworkOwner == container.Id ? container
         : _local.GetValueOrDefault(container.NetworkOwner) ?? find(container.NetworkOwner);
 
-    private async Task<NetworkSandbox> AttachInTurnAsync(LocalContainer container, CancellationToken ct)
+    private async Task<NetworkSandbox> AttachLockedAsync(StandaloneContainer container, CancellationToken ct)
     {
-        LocalContainer complete = cluster.Complete(container);
+        StandaloneContainer complete = cluster.Complete(container);
         CheckSubnets(complete);
         await TellAsync(ct);
-        NetworkSandbox sandbox = await plane.AttachAsync(complete.Network, ct);
+        NetworkSandbox sandbox = await driver.AttachAsync(complete.Network, ct);
         _lacking.Remove(container.Id);
         _attached[container.Id] = complete.Addresses;
         return sandbox;
     }
 
     /// <summary>
-    /// It ran before this process, and nobody has said yet what it has of the cluster: it keeps what the kernel has for it, since it would else lose
-    /// that for as long.
+    /// Returns whether the container predates this process and the managers have not sent its attachments yet. It keeps
+    /// its kernel state meanwhile; otherwise it would lose its cluster networks until they do.
     /// </summary>
-    private bool IsUntold(LocalContainer owner) => _lacking.Contains(owner.Id) && !cluster.IsTold && owner.NetworksOfCluster.Any();
+    private bool IsUntold(StandaloneContainer owner) => _lacking.Contains(owner.Id) && !cluster.IsTold && owner.NetworksOfCluster.Any();
 
-    private void CheckSubnets(LocalContainer complete) => ClusterAttachments.CheckSubnets(complete, [
+    private void CheckSubnets(StandaloneContainer complete) => ClusterAttachments.CheckSubnets(complete, [
         .. networks().Select(static network => (network.Id, network.Spec.Name, network.Subnet)),
         .. _table.Networks.Select(static network => (network.Id, network.Name, network.Subnet))]);
 
-    /// <summary>Who is on the networks of this machine, by which names.</summary>
+    /// <summary>Sends the driver the local networks, with their containers and names.</summary>
     private async Task TellAsync(CancellationToken ct)
     {
         NetworkTable table = LocalNetworkTable.Of(networks(), _local.Values);
         if (table == _told) return;
         _told = null;
-        await plane.ApplyLocalAsync(table, ct);
+        await driver.ApplyLocalAsync(table, ct);
         _told = table;
     }
 
-    private string? UserOf(LocalPort port, TaskId self)
+    /// <summary>
+    /// An exited container holds its ports until it is cleaned up. This detaches it at once, so that the caller need
+    /// not wait.
+    /// </summary>
+    private async Task<string?> FindLocalUserAsync(LocalPort port, TaskId self, CancellationToken ct)
     {
-        if (FindUser(Local, port, self) is { } other) return $"container {other}";
+        if (FindUser(Local, port, self) is { } ended && find(ended)?.Status.State is LocalState.Created or LocalState.Exited)
+            await DetachLockedAsync(ended, isRemoved: false, ct);
+        return FindUser(Local, port, self) is { } other ? $"container {other}" : null;
+    }
+
+    private string? FindClusterUser(LocalPort port, TaskId self)
+    {
         if (FindUser(_ofCluster.Values, port, self) is { } task) return $"task {task} of the cluster";
         ServiceEndpoint? service = _table.Services.FirstOrDefault(service => service.PublishedPorts.Any(published =>
             published.Mode == PublishMode.Ingress && published.Protocol == port.Protocol && published.PublishedPort == port.PublishedPort));
@@ -274,9 +298,9 @@ internal sealed class SharedNetworks(
         && (a.Address.IsNone || b.Address.IsNone || a.Address == b.Address);
 
     private static RuntimeException Taken(LocalPort port, string user) =>
-        new($"port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is already allocated: it leads to {user}", IsTemporary: true);
+        new($"port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is already allocated: it is used by {user}", IsTemporary: true);
 
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> work, CancellationToken ct)
+    private async Task<T> LockedAsync<T>(Func<Task<T>> work, CancellationToken ct)
     {
         await _turn.WaitAsync(ct);
         try

@@ -1,33 +1,48 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Model.Parsing;
+using Cluster.Model.Validation;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>A container that somebody runs on this machine. To runtime and networks it is a task, of which no manager knows.</summary>
-/// <param name="Id">Of that task.</param>
-/// <param name="Spec">With a name, and without ports that are still to be chosen.</param>
-/// <param name="ImageDigest">What its image's name stood for at its creation: it stays with that.</param>
-public sealed record LocalContainer(TaskId Id, LocalContainerSpec Spec, string ImageDigest, ClusterTime CreatedAt, LocalStatus Status)
+/// <summary>
+/// A container that a user runs directly on this machine. The runtime and the network driver treat it as a task, but no
+/// manager knows it.
+/// </summary>
+/// <param name="Id">The id of that task.</param>
+/// <param name="Spec">The spec, with the name and all published ports filled in.</param>
+/// <param name="ImageDigest">The digest that the image name resolved to at creation. It never changes.</param>
+public sealed record StandaloneContainer(TaskId Id, StandaloneSpec Spec, string ImageDigest, ClusterTime CreatedAt, LocalStatus Status)
 {
     public string Name => Spec.Name;
 
-    /// <summary>On each of its networks that only this machine has; it keeps them as long as it is there.</summary>
+    /// <summary>It shows a task of the cluster (<see cref="LocalTaskContainers"/>), and is never stored.</summary>
+    public bool IsTask { get; init; }
+
+    /// <summary>Its name on networks. The short id stands in for a name that is too long for DNS.</summary>
+    internal string NameOnNetworks => StandaloneSpecValidator.IsLongName(Name) ? Id.ShortText : Name;
+
+    /// <summary>The container's address on each of its local networks. It keeps them until it is removed.</summary>
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
-    /// <summary>What it has of others; those may have gone since.</summary>
+    /// <summary>
+    /// The mounts taken from other containers, which may no longer exist, and the container's anonymous volumes under
+    /// their generated names.
+    /// </summary>
     public ValueList<Mount> SharedMounts { get; init; } = [];
 
-    /// <summary>What it runs, with what is its image's of that; none where nobody has noted it.</summary>
+    /// <summary>
+    /// The container's command, including the parts that come from its image. Empty if it was not recorded.
+    /// </summary>
     public ValueList<string> Process { get; init; } = [];
 
-    /// <summary>Whose network it is on: its own, or that of another one.</summary>
+    /// <summary>The container whose network this one uses: itself or another.</summary>
     internal TaskId NetworkOwner => TaskId.TryParse(Spec.NetworkOf, out TaskId other) && !other.IsNone ? other : Id;
 
-    /// <summary>Those of its networks that the managers have: no id of them is stored here.</summary>
+    /// <summary>The container's cluster networks. Their ids are not stored here.</summary>
     internal IEnumerable<NetworkAttachment> NetworksOfCluster => Spec.Networks.Where(static network => network.Id.IsNone);
 
-    /// <summary>Where it is to be.</summary>
+    /// <summary>The container's desired networks and addresses.</summary>
     internal LocalPlaces Places => new(Addresses, Spec.Networks);
 
     public NetworkRequest Network => new(
@@ -42,15 +57,16 @@ public sealed record LocalContainer(TaskId Id, LocalContainerSpec Spec, string I
 
     internal ContainerNeeds Needs => new(Id, [Image, .. MountedOf(MountType.Image)], [.. MountedOf(MountType.Volume)]);
 
-    /// <summary>It runs, or is about to.</summary>
+    /// <summary>The container is running or about to run.</summary>
     internal bool IsAlive => Status.State is LocalState.Starting or LocalState.Running or LocalState.Restarting;
 
-    /// <summary>What a restart of the daemon must not lose.</summary>
-    internal LocalContainer Lasting => this with
+    /// <summary>The part of the state that must survive a restart of the daemon.</summary>
+    internal StandaloneContainer Lasting => this with
     {
         Status = Status with
         {
             IsClear = false, IsStartedAgain = false, Attached = default, Health = Status.Health is { } health ? health with { Checks = [] } : null,
+            IsKilled = false,
         },
     };
 
@@ -64,6 +80,7 @@ public sealed record LocalContainer(TaskId Id, LocalContainerSpec Spec, string I
         Container = Spec.Container with { Image = Image, Mounts = [.. Spec.Container.Mounts.Where(mount => !IsReplaced(mount))] },
         Resources = Spec.Resources,
         ProcessesOf = TaskId.TryParse(Spec.ProcessesOf, out TaskId other) ? other : default,
+        DomainName = Spec.DomainName,
         Cgroup = Spec.Cgroup,
         SharedMounts = SharedMounts,
         LogDriver = Spec.LogDriver,
@@ -75,15 +92,31 @@ public sealed record LocalContainer(TaskId Id, LocalContainerSpec Spec, string I
 
     private string Image => $"{ImageReference.Parse(Spec.Container.Image).Value.FamiliarName}@{ImageDigest}";
 
-    /// <summary>As with Docker, what other containers have takes the place of a volume without a name.</summary>
+    /// <summary>
+    /// Whether <see cref="AnonymousVolumes"/> are removed with the container, as requested at removal or at creation.
+    /// </summary>
+    internal bool RemovesVolumes => Status.RemovesVolumes || Spec.IsRemovedAtEnd;
+
+    internal IEnumerable<string> AnonymousVolumes =>
+        SharedMounts.Where(static mount => AnonymousVolume.Is(mount.VolumeLabels)).Select(static mount => mount.Source);
+
+    /// <summary>Returns the container with these newly named volumes.</summary>
+    internal StandaloneContainer WithNamed(ValueList<Mount> volumes) => volumes.IsEmpty ? this : this with
+    {
+        SharedMounts = [.. SharedMounts.Where(mount => volumes.All(named => PlaceOf(named) != PlaceOf(mount))), .. volumes],
+    };
+
+    /// <summary>As in Docker, a mount from another container replaces an anonymous volume.</summary>
     internal static bool IsNameless(Mount mount) => mount is { Type: MountType.Volume, Source: "", Storage: null };
 
-    /// <summary>People also write <c>/data/</c>.</summary>
+    /// <summary>Users may also write <c>/data/</c>.</summary>
     internal static string PlaceOf(Mount mount) => mount.Target.TrimEnd('/');
 
     private bool IsReplaced(Mount mount) => IsNameless(mount) && SharedMounts.Any(shared => PlaceOf(shared) == PlaceOf(mount));
 
-    /// <summary>Those without a source are its own, and there when it is.</summary>
+    /// <summary>
+    /// Mounts without a source are skipped: they belong to the container and exist as long as it does.
+    /// </summary>
     private IEnumerable<string> MountedOf(MountType type) =>
         Spec.Container.Mounts.Concat(SharedMounts).Where(mount => mount.Type == type && mount.Source.Length > 0).Select(static mount => mount.Source);
 }

@@ -1,11 +1,11 @@
 using Cluster.Api.Codec;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>Containers of this machine as it stores them, and tells of them.</summary>
-internal static class LocalContainerCodec
+/// <summary>Encodes standalone containers for storage and for the API.</summary>
+internal static class StandaloneContainerCodec
 {
-    public static Api.V1.LocalContainer ToProto(this LocalContainer model) => new()
+    public static Api.V1.LocalContainer ToProto(this StandaloneContainer model) => new()
     {
         Id = model.Id.ToString(),
         Spec = model.Spec.ToProto(),
@@ -22,6 +22,7 @@ internal static class LocalContainerCodec
             Restarts = model.Status.Restarts,
             Stopped = model.Status.IsStopped,
             Paused = model.Status.IsPaused,
+            RemovesVolumes = model.Status.RemovesVolumes,
             Pid = model.Status.Pid,
             Addresses = { model.Status.Addresses },
             NextStartTicks = model.Status.NextStartAt.Ticks,
@@ -31,9 +32,10 @@ internal static class LocalContainerCodec
         NetworkAddresses = { model.Addresses.Select(static address => address.ToProto()) },
         SharedMounts = { model.SharedMounts.Select(static mount => mount.ToProto()) },
         Process = { model.Process },
+        Task = model.IsTask,
     };
 
-    public static LocalContainer ToModel(this Api.V1.LocalContainer proto) => new(
+    public static StandaloneContainer ToModel(this Api.V1.LocalContainer proto) => new(
         TaskId.TryParse(proto.Id, out TaskId id) ? id : throw new CodecException("id", $"'{proto.Id}' is not an id"),
         proto.Spec.ToModel(),
         proto.ImageDigest,
@@ -49,6 +51,7 @@ internal static class LocalContainerCodec
             Restarts = proto.Status.Restarts,
             IsStopped = proto.Status.Stopped,
             IsPaused = proto.Status.Paused,
+            RemovesVolumes = proto.Status.RemovesVolumes,
             Pid = proto.Status.Pid,
             Addresses = proto.Status.Addresses.ToValueList(),
             NextStartAt = new ClusterTime(proto.Status.NextStartTicks),

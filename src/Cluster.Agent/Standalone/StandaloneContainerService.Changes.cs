@@ -4,43 +4,42 @@ using Cluster.Api.V1;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
 using Grpc.Core;
-using static Cluster.Agent.Hosting.LocalAnswers;
-using LocalContainerSpec = Cluster.Model.Specs.LocalContainerSpec;
+using static Cluster.Agent.Hosting.LocalRpcErrors;
 using LocalRestart = Cluster.Model.Specs.LocalRestart;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>Changes containers that go on running.</summary>
-internal sealed partial class LocalContainerService
+/// <summary>The calls that change a container without stopping it.</summary>
+internal sealed partial class StandaloneContainerService
 {
     public override Task<ContainerResponse> PauseContainer(PauseContainerRequest request, ServerCallContext context) => GuardAsync(async () =>
     {
-        ContainerKeeper keeper = await FindAsync(request.Container, context);
-        LocalContainer container = keeper.Container;
+        ContainerController controller = await FindAsync(request.Container, context);
+        StandaloneContainer container = controller.Container;
         string? obstacle = container.Status.State != LocalState.Running ? "not running"
             : container.Status.IsPaused != request.Resume ? request.Resume ? "not paused" : "already paused"
             : null;
-        if (obstacle is not null) throw Refusal.FailedPrecondition($"Container {container.Name} is {obstacle}").ToRpcException();
+        if (obstacle is not null) throw ClusterError.FailedPrecondition($"Container {container.Name} is {obstacle}").ToRpcException();
         if (request.Resume) await containers.Runtime.ResumeAsync(container.Id, context.CancellationToken);
         else await containers.Runtime.PauseAsync(container.Id, context.CancellationToken);
-        keeper.Change(now => now.Pause(!request.Resume));
-        return Answer(keeper.Container);
+        controller.Change(now => now.Pause(!request.Resume));
+        return Answer(controller.Container);
     });
 
-    /// <summary>The kernel first: what it does not take is not remembered.</summary>
+    /// <summary>Updates the kernel first, so that limits which it rejects are not stored.</summary>
     public override Task<ContainerResponse> UpdateContainer(UpdateContainerRequest request, ServerCallContext context) => GuardAsync(async () =>
     {
-        ContainerKeeper keeper = await FindAsync(request.Container, context);
-        LocalContainer container = keeper.Container;
-        LocalContainerSpec spec = With(container.Spec, request);
-        if (LocalContainerValidator.Validate(spec) is { } wrong) throw wrong.ToRpcException();
+        ContainerController controller = await FindAsync(request.Container, context);
+        StandaloneContainer container = controller.Container;
+        StandaloneSpec spec = With(container.Spec, request);
+        if (StandaloneSpecValidator.Validate(spec) is { } wrong) throw wrong.ToRpcException();
         if (container.Status.State == LocalState.Running && (spec.Resources, spec.Cgroup) != (container.Spec.Resources, container.Spec.Cgroup))
             await containers.Runtime.LimitAsync(container.Id, spec.Resources, spec.Cgroup, context.CancellationToken);
-        keeper.Change(now => now with { Spec = With(now.Spec, request) });
-        return Answer(keeper.Container);
+        controller.Change(now => now with { Spec = With(now.Spec, request) });
+        return Answer(controller.Container);
     });
 
-    private static LocalContainerSpec With(LocalContainerSpec spec, UpdateContainerRequest request)
+    private static StandaloneSpec With(StandaloneSpec spec, UpdateContainerRequest request)
     {
         Model.Specs.Resources limits = spec.Resources.Limits, kept = spec.Resources.Reservations;
         long memory = request.HasMemoryBytes ? request.MemoryBytes : limits.MemoryBytes;

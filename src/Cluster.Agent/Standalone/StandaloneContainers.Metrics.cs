@@ -1,18 +1,21 @@
 using Cluster.Agent.Metrics;
 using Cluster.Metrics;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-public sealed partial class LocalContainers
+public sealed partial class StandaloneContainers
 {
-    /// <summary>Writes what they use, on a machine without an agent: one tells it with what its tasks use.</summary>
+    /// <summary>
+    /// Writes the containers' usage metrics on a machine without an agent. An agent reports them together with those of
+    /// its tasks.
+    /// </summary>
     public async Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => ContainerMetrics.Write(text, await ReadFiguresAsync(ct));
 
-    /// <summary>Their names are the machine's alone, so no more is needed to tell one from the other.</summary>
+    /// <summary>Container names are unique on the machine, so the name is the only label needed.</summary>
     internal Task<IReadOnlyList<ContainerFigures>> ReadFiguresAsync(CancellationToken ct)
     {
-        IEnumerable<LocalContainer> running =
-            All.Select(static keeper => keeper.Container).Where(static container => container.Status.State == LocalState.Running);
+        IEnumerable<StandaloneContainer> running =
+            All.Select(static controller => controller.Container).Where(static container => container.Status.State == LocalState.Running);
         return ContainerFigures.ReadAsync(
             _options.Runtime,
             _options.Networks,

@@ -2,28 +2,31 @@ using Cluster.Agent.Runtime;
 using Cluster.Model.Addresses;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>Networks that people make on this machine, for their containers. None goes while a container is on it, not even one that rests.</summary>
-public sealed partial class LocalContainers
+/// <summary>
+/// Manages the local networks that users create for standalone containers. A network cannot be removed while any
+/// container, even a stopped one, is connected to it.
+/// </summary>
+public sealed partial class StandaloneContainers
 {
     private readonly LocalNetworkFiles _networkFiles;
     private readonly ClusterAttachments _cluster;
     private volatile IReadOnlyList<NetworkRecord> _made;
 
-    /// <summary>Tells the managers without delay what this node is now; null: it is in no cluster.</summary>
+    /// <summary>Sends the node description to the managers without delay. Null if the node is in no cluster.</summary>
     public Action? TellManagers
     {
         get => _cluster.TellManagers;
         set => _cluster.TellManagers = value;
     }
 
-    /// <summary>Of those that are to be on networks of the cluster, for the managers.</summary>
+    /// <summary>The containers' requests for cluster networks, to be sent to the managers.</summary>
     public ValueList<ContainerAttachment> Attachments => _cluster.Wanted;
 
     private bool IsInCluster => TellManagers is not null;
 
-    /// <summary>By name.</summary>
+    /// <summary>Sorted by name.</summary>
     internal IReadOnlyList<NetworkRecord> Networks => [.. _made.OrderBy(static network => network.Spec.Name, StringComparer.Ordinal)];
 
     internal async Task<Result<NetworkRecord>> CreateNetworkAsync(NetworkSpec spec, CancellationToken ct)
@@ -49,10 +52,11 @@ public sealed partial class LocalContainers
             found = LocalNetworkRules.Find(_made, name);
             if (!found.IsOk) return found;
             NetworkId id = found.Value.Id;
-            string[] users = [.. All.Select(static keeper => keeper.Container)
+            string[] users = [.. All.Select(static controller => controller.Container)
                 .Where(container => container.Addresses.Any(address => address.NetworkId == id)).Select(static container => container.Name)];
             if (users.Length > 0)
-                return Refusal.FailedPrecondition($"network {found.Value.Spec.Name} has active endpoints: remove {string.Join(", ", users)} first");
+                return ClusterError.FailedPrecondition(
+                    $"network {found.Value.Spec.Name} has active endpoints: remove {string.Join(", ", users)} first");
             _networkFiles.Delete(id);
             _made = [.. _made.Where(network => network.Id != id)];
             Events.Tell(ObjectEvent.OfNetwork("destroy", found.Value));
@@ -70,46 +74,65 @@ public sealed partial class LocalContainers
         return found;
     }
 
-    /// <summary>With what it has on networks of the cluster, to be shown.</summary>
-    internal LocalContainer Complete(LocalContainer container) => _cluster.Complete(container);
+    internal Subnet BridgeSubnet => _options.BridgeSubnet();
 
-    /// <exception cref="RuntimeException">It runs, and the managers do not let it be there: it stays as it was.</exception>
-    internal async Task<Result<LocalContainer>> ConnectAsync(
-        ContainerKeeper keeper, NetworkAttachment network, NetworkAddress address, CancellationToken ct)
+    /// <summary>The subnets of these networks, and of the bridge while the container runs on it.</summary>
+    private IEnumerable<Api.V1.ContainerSubnet> SubnetsOf(StandaloneContainer container, IEnumerable<string> ids)
     {
-        if (keeper.Container is { Status.State: LocalState.Running } running)
+        if (container is { IsAlive: true, Spec.Network: NetworkMode.Bridge }
+            && BridgeSubnet is { IsNone: false } bridge)
+            yield return new() { Subnet = bridge.ToString() };
+        IEnumerable<(NetworkId, Subnet, Subnet)> all = _made.Select(static one => (one.Id, one.Subnet, one.Ipv6Subnet))
+            .Concat(_cluster.Networks.Select(static one => (one.Id, one.Subnet, one.Ipv6Subnet)));
+        foreach ((NetworkId id, Subnet subnet, Subnet ipv6) in all)
         {
-            Result<LocalContainer> next = LocalNetworkRules.Connect(running, network, address, _made, [], IsInCluster);
+            if (ids.Contains(id.ToString()))
+                yield return new() { NetworkId = $"{id}", Subnet = $"{subnet}", Ipv6Subnet = $"{ipv6}" };
+        }
+    }
+
+    /// <summary>Returns the container with its attachments to cluster networks, for display.</summary>
+    internal StandaloneContainer Complete(StandaloneContainer container) => _cluster.Complete(container);
+
+    /// <exception cref="RuntimeException">The container is running and the managers reject the attachment. The
+    /// container is unchanged.</exception>
+    internal async Task<Result<StandaloneContainer>> ConnectAsync(
+        ContainerController controller, NetworkAttachment network, NetworkAddress address, CancellationToken ct)
+    {
+        if (controller.Container is { Status.State: LocalState.Running } running)
+        {
+            Result<StandaloneContainer> next = LocalNetworkRules.Connect(running, network, address, _made, [], IsInCluster);
             if (next.IsOk) await _networks.AskAsync(next.Value, ct);
         }
 
         lock (_naming)
         {
-            LocalContainer[] others = [.. All.Where(other => other != keeper).Select(static other => other.Container)];
+            StandaloneContainer[] others = [.. All.Where(other => other != controller).Select(static other => other.Container)];
             return Tell("connect", network.Name, Change(
-                keeper, container => LocalNetworkRules.Connect(container, network, address, _made, others, IsInCluster)));
+                controller, container => LocalNetworkRules.Connect(container, network, address, _made, others, IsInCluster)));
         }
     }
 
-    internal Result<LocalContainer> Disconnect(ContainerKeeper keeper, string network)
+    internal Result<StandaloneContainer> Disconnect(ContainerController controller, string network)
     {
         lock (_naming)
         {
-            // Its address would be given to the next, while they still have it.
-            if (keeper.Container.Status.State != LocalState.Running && All.FirstOrDefault(other => other != keeper && other.Container.IsAlive
-                && other.Container.NetworkOwner == keeper.Container.Id) is { } user)
+            // The container's address would be reallocated while containers that share its network still use it.
+            if (controller.Container.Status.State != LocalState.Running && All.FirstOrDefault(other => other != controller && other.Container.IsAlive
+                && other.Container.NetworkOwner == controller.Container.Id) is { } user)
             {
-                return Refusal.FailedPrecondition($"container {user.Container.Name} runs on the network of {keeper.Container.Name}: stop it first");
+                return ClusterError.FailedPrecondition(
+                    $"container {user.Container.Name} runs on the network of {controller.Container.Name}: stop it first");
             }
 
-            NetworkAttachment? ofCluster = Complete(keeper.Container).Spec.Networks.Zip(keeper.Container.Spec.Networks)
+            NetworkAttachment? ofCluster = Complete(controller.Container).Spec.Networks.Zip(controller.Container.Spec.Networks)
                 .FirstOrDefault(pair => pair.Second.Id.IsNone && (pair.First.Name == network || pair.First.Id.ToString() == network)).Second;
-            if (ofCluster is not null) return Change(keeper, container => LocalNetworkRules.Without(container, ofCluster));
-            return Tell("disconnect", network, Change(keeper, container => LocalNetworkRules.Disconnect(container, network, _made)));
+            if (ofCluster is not null) return Change(controller, container => LocalNetworkRules.Without(container, ofCluster));
+            return Tell("disconnect", network, Change(controller, container => LocalNetworkRules.Disconnect(container, network, _made)));
         }
     }
 
-    private Result<LocalContainer> Tell(string action, string network, Result<LocalContainer> changed)
+    private Result<StandaloneContainer> Tell(string action, string network, Result<StandaloneContainer> changed)
     {
         if (changed.IsOk && LocalNetworkRules.Find(_made, network) is { IsOk: true, Value: var on })
         {
@@ -120,18 +143,17 @@ public sealed partial class LocalContainers
         return changed;
     }
 
-    private static Result<LocalContainer> Change(ContainerKeeper keeper, Func<LocalContainer, Result<LocalContainer>> change)
+    private static Result<StandaloneContainer> Change(ContainerController controller, Func<StandaloneContainer, Result<StandaloneContainer>> change)
     {
-        Result<LocalContainer> result = change(keeper.Container);
+        Result<StandaloneContainer> result = change(controller.Container);
         if (!result.IsOk) return result;
-        keeper.Change(container => (result = change(container)).IsOk ? result.Value : container); // it may have been started meanwhile
+        controller.Change(container => (result = change(container)).IsOk ? result.Value : container); // it may have been started meanwhile
         return result;
     }
 
-    [LoggerMessage(
-        Level = LogLevel.Error, Message = "what is stored of network {NetworkId} in {Directory} cannot be read: {Reason}; it is left as it is")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "network {NetworkId} cannot be used: its file in {Directory} cannot be read: {Reason}")]
     private static partial void LogUnreadableNetwork(ILogger logger, NetworkId networkId, string directory, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "network {Name} was removed, and the kernel still has something of it: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "network {Name} was removed, but parts of it stay until the next network change: {Reason}")]
     private static partial void LogLeft(ILogger logger, string name, string reason);
 }

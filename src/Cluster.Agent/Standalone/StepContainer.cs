@@ -1,40 +1,42 @@
 using Cluster.Agent.Runtime;
 
-namespace Cluster.Agent.Local;
+namespace Cluster.Agent.Standalone;
 
-/// <summary>One step of a build. A label says what it is, so that it goes when the daemon that built has ended.</summary>
-/// <param name="keeper">Of the container.</param>
-/// <param name="running">As long as containers are looked after.</param>
-internal sealed class StepContainer(ContainerKeeper keeper, CancellationToken running) : IStepContainer
+/// <summary>
+/// The container of one build step. A label marks it, so that it is removed after a restart of the daemon.
+/// </summary>
+/// <param name="controller">The container's controller.</param>
+/// <param name="running">Cancelled when the controllers stop.</param>
+internal sealed class StepContainer(ContainerController controller, CancellationToken running) : IStepContainer
 {
     private const string Label = "cluster.build-step";
 
-    public TaskId Id => keeper.Container.Id;
+    public TaskId Id => controller.Container.Id;
 
-    public static LocalContainerSpec Mark(LocalContainerSpec spec) =>
+    public static StandaloneSpec Mark(StandaloneSpec spec) =>
         spec with { Container = spec.Container with { Labels = spec.Container.Labels.With(Label, "true") } };
 
-    public static bool Is(LocalContainerSpec spec) => spec.Container.Labels.Get(Label) is not null;
+    public static bool Is(StandaloneSpec spec) => spec.Container.Labels.Get(Label) is not null;
 
     public async Task<int> RunAsync(Func<ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
     {
-        using AttachedPeople.Attachment attachment = keeper.People.Attach();
-        keeper.Change(static container => container.Start());
-        await foreach (AttachedPeople.Printed printed in attachment.ReadAsync(ct)) await printAsync(printed.Data);
-        LocalContainer ended = await keeper.UntilAsync(static container => !container.IsAlive, ct);
+        using AttachedClients.Attachment attachment = controller.People.Attach();
+        controller.Change(static container => container.Start());
+        await foreach (AttachedClients.Printed printed in attachment.ReadAsync(ct)) await printAsync(printed.Data);
+        StandaloneContainer ended = await controller.UntilAsync(static container => !container.IsAlive, ct);
         return ended.Status.Error.Length == 0 ? ended.Status.ExitCode : throw new RuntimeException(ended.Status.Error, IsTemporary: false);
     }
 
     public async ValueTask DisposeAsync()
     {
-        keeper.Change(static container => container.Remove());
+        controller.Change(static container => container.Remove(withVolumes: true));
         try
         {
-            await keeper.UntilAsync(static _ => false, running);
+            await controller.UntilAsync(static _ => false, running);
         }
         catch (OperationCanceledException)
         {
-            // The daemon ends: its successor removes it.
+            // The daemon is stopping; the container is removed at its next start.
         }
     }
 }

@@ -3,7 +3,7 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.State;
 
-/// <summary>An <see cref="AgentState"/> that changes are applied to. A change of the status of a task that is not there is ignored.</summary>
+/// <summary>Applies changes to an <see cref="AgentState"/>. A status change for an unknown task is ignored.</summary>
 public sealed class AgentStateBuilder
 {
     private readonly SortedDictionary<AssignmentKey, PackedItem> _items = [];
@@ -23,7 +23,9 @@ public sealed class AgentStateBuilder
 
     public ulong Incarnation { get; private set; }
 
-    /// <summary>Whether these changes can wait: none says otherwise, and they are of the history that is known.</summary>
+    /// <summary>
+    /// Returns whether all these changes may be buffered: each allows it, and none changes the incarnation.
+    /// </summary>
     public bool MayWait(IReadOnlyList<AgentStateChange> changes) =>
         changes.All(change => change.MayWait && (change is not AgentStateChange.Position position || position.Incarnation == Incarnation));
 

@@ -4,15 +4,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Agent.State;
 
 /// <summary>
-/// The agent's memory on disk: a log of changes, written anew (beside, synced, renamed) when most of it is outdated. One thread uses it.
-/// When <see cref="Append"/> returns, the changes survive a crash of the machine, except those that may wait. A damaged file is set aside and counts
-/// as empty: the containers are still there and are adopted as the managers send the assignments again.
+/// The agent's state on disk: a log of changes, compacted (written to a new file, synced, renamed) when most of it is
+/// outdated. One thread uses it. When <see cref="Append"/> returns, the changes survive a machine crash, except those
+/// that may be buffered. A damaged file is set aside and treated as empty; the containers still exist, and are adopted
+/// when the managers resend the assignments.
 /// </summary>
 public sealed class AgentStateFile : IDisposable
 {
     private const long SmallestCompaction = 1 << 20;
 
-    /// <summary>Of changes that wait for others, to be written with them.</summary>
+    /// <summary>The maximum size of the changes buffered for a later write.</summary>
     private const long MostWaitingBytes = 1 << 18;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -32,13 +33,16 @@ public sealed class AgentStateFile : IDisposable
         _state = new AgentStateBuilder(reading.State);
     }
 
-    /// <summary>What was in the file when it was opened.</summary>
+    /// <summary>The state that the file held when it was opened.</summary>
     public AgentState Loaded { get; }
 
-    /// <summary>Why the file that was there was not used (it is kept beside with the ending <c>.damaged</c>); null when it was.</summary>
+    /// <summary>
+    /// The reason why the existing file was not used (it is kept with the suffix <c>.damaged</c>). Null if it was used.
+    /// </summary>
     public string? Damage { get; }
 
-    /// <exception cref="AgentStateException">The file is of a format that is not known, or of another cluster or node.</exception>
+    /// <exception cref="AgentStateException">The file has an unknown format, or belongs to another cluster or
+    /// node.</exception>
     /// <exception cref="IOException">The file cannot be read or written.</exception>
     public static AgentStateFile Open(string path, AgentStateIdentity identity)
     {
@@ -65,7 +69,7 @@ public sealed class AgentStateFile : IDisposable
         if (!mayWait || _buffer.Length > MostWaitingBytes) Flush();
     }
 
-    /// <summary>Makes durable what <see cref="Append"/> could not.</summary>
+    /// <summary>Makes durable the changes that <see cref="Append"/> could not write.</summary>
     public void Flush()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -94,7 +98,7 @@ public sealed class AgentStateFile : IDisposable
         }
         catch (IOException)
         {
-            // What waited is told again.
+            // The managers resend the buffered changes.
         }
     }
 
@@ -112,8 +116,9 @@ public sealed class AgentStateFile : IDisposable
     }
 
     /// <summary>
-    /// The framework cannot sync a directory; the sync of the renamed file stands in: file systems with a journal write the rename with or
-    /// before it. Were it lost all the same, the older file is there, and the managers' digest finds the difference.
+    /// .NET cannot sync a directory, so the renamed file is synced instead: journaling file systems commit the rename
+    /// with that sync or before it. If the rename is lost anyway, the older file remains, and the managers' digest
+    /// reveals the difference.
     /// </summary>
     private void WriteAnew()
     {
@@ -150,7 +155,10 @@ public sealed class AgentStateFile : IDisposable
 
     private static long RoomFor(long state) => Math.Max(SmallestCompaction, 4 * state);
 
-    /// <summary>With room on the disk for what will be appended: an agent on a full one must still hear which container is to go.</summary>
+    /// <summary>
+    /// Preallocates space for later appends: even on a full disk, the agent must be able to store which container to
+    /// remove.
+    /// </summary>
     private static SafeFileHandle OpenNew(string path, long room)
     {
         File.Delete(path);
@@ -179,3 +187,11 @@ public sealed class AgentStateFile : IDisposable
         _buffer.SetLength(0);
     }
 }
+
+/// <summary>
+/// The cluster and node that a state file belongs to. A file of another cluster or node is rejected, not overwritten.
+/// </summary>
+public sealed record AgentStateIdentity(ClusterId ClusterId, NodeId NodeId);
+
+/// <summary>This agent must not use the state file. The message explains why, and what to do.</summary>
+public sealed class AgentStateException(string message) : Exception(message);

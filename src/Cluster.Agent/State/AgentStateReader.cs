@@ -4,32 +4,34 @@ using Google.Protobuf;
 
 namespace Cluster.Agent.State;
 
-/// <summary>What came of reading a state file.</summary>
-/// <param name="State">Empty when the file is absent or damaged.</param>
-/// <param name="GoodBytes">Up to where the file may be appended to; 0: it must be written anew.</param>
-/// <param name="Damage">Null when the file is whole, or ends within a write that was never acknowledged.</param>
+/// <summary>The result of reading a state file.</summary>
+/// <param name="State">Empty if the file is absent or damaged.</param>
+/// <param name="GoodBytes">The offset at which to append. 0 if the file must be rewritten.</param>
+/// <param name="Damage">Null if the file is intact, or ends within a write that was never acknowledged.</param>
 internal sealed record AgentStateReading(AgentState State, long GoodBytes, string? Damage);
 
-/// <summary>Reads the bytes of a state file.</summary>
+/// <summary>Parses a state file.</summary>
 internal static class AgentStateReader
 {
-    /// <exception cref="AgentStateException">The file is of a version that is not known, or of another cluster or node.</exception>
+    /// <exception cref="AgentStateException">The file has an unknown version, or belongs to another cluster or
+    /// node.</exception>
     public static AgentStateReading Read(ReadOnlyMemory<byte> file, AgentStateIdentity identity)
     {
         if (file.IsEmpty) return Nothing(damage: null);
         if (file.Length < StateFileFormat.PreambleBytes || !file.Span.StartsWith(StateFileFormat.Magic))
             return Nothing("it does not begin as a state file does");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(file.Span[StateFileFormat.Magic.Length..]);
-        if (version != StateFileFormat.Version)
+        if (version is not (StateFileFormat.Version or FormerStateFormat.Version))
         {
             throw new AgentStateException(
-                $"the agent's state file has format version {version}; this program knows only {StateFileFormat.Version}: "
+                $"the agent's state file has format version {version}; this program knows up to {StateFileFormat.Version}: "
                     + "use the program that wrote it, or a newer one");
         }
 
         try
         {
-            return ReadRecords(file, identity);
+            AgentStateReading reading = ReadRecords(file, identity, version);
+            return version == StateFileFormat.Version ? reading : reading with { GoodBytes = 0 };
         }
         catch (Exception e) when (e is CodecException or InvalidDataException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
         {
@@ -37,7 +39,7 @@ internal static class AgentStateReader
         }
     }
 
-    private static AgentStateReading ReadRecords(ReadOnlyMemory<byte> file, AgentStateIdentity identity)
+    private static AgentStateReading ReadRecords(ReadOnlyMemory<byte> file, AgentStateIdentity identity, uint version)
     {
         AgentStateBuilder builder = new();
         bool hasHeader = false;
@@ -46,13 +48,15 @@ internal static class AgentStateReader
         {
             if (!StateRecord.TryRead(file[at..], out StateRecordKind kind, out ReadOnlyMemory<byte> payload, out long claimed))
             {
-                // A write that the machine's end cut short reaches to the end of the file, or left only zeros; anything else is damage.
+                // A write torn by a machine crash extends to the end of the file, or left only zeros. Anything else is
+                // corruption.
                 if (!hasHeader || !IsTorn(file[at..].Span, claimed)) return Nothing($"the record at byte {at} is damaged");
                 break;
             }
 
             if (hasHeader == (kind == StateRecordKind.Header)) return Nothing($"the record at byte {at} is out of place");
             if (kind == StateRecordKind.Header) Check(StateFileFormat.ReadHeader(payload.Span), identity);
+            else if (version == FormerStateFormat.Version) builder.Apply(FormerStateFormat.ReadChange(kind, payload.Span));
             else builder.Apply(StateFileFormat.ReadChange(kind, payload.Span));
             hasHeader = true;
             at += StateRecord.FrameBytes + 1 + payload.Length;

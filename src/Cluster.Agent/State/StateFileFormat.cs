@@ -5,7 +5,10 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.State;
 
-/// <summary>The bytes of the agent's state file: magic, format version, records. The header record names cluster, incarnation and node.</summary>
+/// <summary>
+/// The layout of the agent's state file: magic, format version, records. The header record names the cluster,
+/// incarnation and node.
+/// </summary>
 internal static class StateFileFormat
 {
     public const uint Version = 2;
@@ -61,7 +64,7 @@ internal static class StateFileFormat
         }
     }
 
-    /// <param name="kind">Not a header.</param>
+    /// <param name="kind">Any kind except the header.</param>
     public static AgentStateChange ReadChange(StateRecordKind kind, ReadOnlySpan<byte> payload)
     {
         switch (kind)

@@ -8,7 +8,14 @@ internal enum StateRecordKind : byte
 {
     Header = 1,
     Position = 2,
+
+    /// <summary>
+    /// Used only in <see cref="FormerStateFormat"/>, like <see cref="FormerTask"/> and <see cref="FormerRemoval"/>.
+    /// </summary>
+    FormerTemplate = 3,
+    FormerTask = 4,
     Status = 5,
+    FormerRemoval = 6,
     Item = 7,
     Removal = 8,
 }
@@ -21,7 +28,10 @@ internal static class StateRecord
 {
     public const int FrameBytes = 8;
 
-    /// <summary>Of kind and payload: far more than the largest item, far less than a bad length could claim.</summary>
+    /// <summary>
+    /// The maximum size of kind plus payload: far more than the largest item, far less than a corrupt length could
+    /// claim.
+    /// </summary>
     public const int LongestBody = 16 << 20;
 
     public static void Write(Stream to, StateRecordKind kind, ReadOnlySpan<byte> payload)
@@ -34,7 +44,10 @@ internal static class StateRecord
         to.Write(payload);
     }
 
-    /// <summary>Reads the record at the beginning. False: there is no whole record; <paramref name="claimed"/> is how far it would reach.</summary>
+    /// <summary>
+    /// Reads the first record. Returns false if there is no complete record; <paramref name="claimed"/> is then the
+    /// length that it claims.
+    /// </summary>
     public static bool TryRead(ReadOnlyMemory<byte> from, out StateRecordKind kind, out ReadOnlyMemory<byte> payload, out long claimed)
     {
         (kind, payload, claimed) = (default, default, FrameBytes);

@@ -1,34 +1,54 @@
 using Cluster.Agent.Networking;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 
 namespace Cluster.Agent.Tasks;
 
-/// <summary>What <see cref="AgentCore"/> asks its shell to do. Each is done in the order given and does not block the next.</summary>
+/// <summary>
+/// An action that <see cref="AgentCore"/> asks its host to perform. Effects are performed in order, and none blocks the
+/// next.
+/// </summary>
 public abstract record AgentEffect
 {
-    /// <summary>Ends with exactly one <see cref="AgentEvent.OperationEnded"/> of the same id, unless the shell itself ends.</summary>
+    /// <summary>
+    /// Results in exactly one <see cref="AgentEvent.OperationEnded"/> with the same id, unless the host stops.
+    /// </summary>
     public sealed record StartOperation(TaskId TaskId, long OperationId, TaskOperation Operation) : AgentEffect;
 
-    /// <summary>A request: the operation still ends with its event, cancelled or not.</summary>
+    /// <summary>Requests cancellation. The operation still ends with its event, cancelled or not.</summary>
     public sealed record CancelOperation(TaskId TaskId, long OperationId) : AgentEffect;
 
     /// <summary>Ends with <see cref="AgentEvent.NetworksReconciled"/>. No task is prepared or removed meanwhile.</summary>
     public sealed record ReconcileNetworks(IReadOnlyList<NetworkRequest> Wanted) : AgentEffect;
 
     /// <summary>
-    /// Only the newest table counts; it is applied until that succeeds. What is prepared or reconciled for tasks with addresses begins when the
-    /// tables that were given before have been tried.
+    /// Applies a network table, retrying until it succeeds; only the newest table counts. Preparing or reconciling
+    /// tasks with addresses waits until all earlier tables have been tried.
     /// </summary>
     public sealed record ApplyNetworks(NetworkTable Table) : AgentEffect;
 
-    /// <summary>Contents of secrets or configs are needed no more: what is left of them in freed memory is to go.</summary>
-    public sealed record ForgetFiles : AgentEffect
+    /// <summary>Gives the node's proxy all of its secrets.</summary>
+    public sealed record ApplySiteSecrets(IReadOnlyList<SecretContent> Secrets) : AgentEffect;
+
+    /// <summary>
+    /// Contents of secrets or configs are no longer needed, and their remains in freed memory must be erased.
+    /// </summary>
+    public sealed record ForgetSecrets : AgentEffect
     {
-        public static readonly ForgetFiles Instance = new();
+        public static readonly ForgetSecrets Instance = new();
     }
+
+    /// <summary>
+    /// Results in exactly one <see cref="AgentEvent.VolumeOperationEnded"/>. A volume has one at a time.
+    /// </summary>
+    public sealed record StartVolumeOperation(VolumeId VolumeId, VolumeOperation Operation) : AgentEffect;
+
+    public sealed record CancelVolumeOperation(VolumeId VolumeId) : AgentEffect;
+
+    /// <summary>Replaces the tasks that the watchdog knows. Later effects wait until it does.</summary>
+    public sealed record GuardTasks(IReadOnlyList<GuardedTask> Tasks) : AgentEffect;
 
     public sealed record Send(long Session, AgentMessage Message) : AgentEffect;
 
-    /// <summary>The session is of no use any more: end it and open another, with another manager if there is one.</summary>
+    /// <summary>Closes an unusable session and opens a new one, with a different manager if there is one.</summary>
     public sealed record CloseSession(long Session, string Reason) : AgentEffect;
 }

@@ -1,34 +1,46 @@
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 
 namespace Cluster.Agent.Tasks;
 
-/// <summary>What may happen to <see cref="AgentCore"/>. Events of a session carry its number: those of one that has ended are ignored.</summary>
+/// <summary>
+/// An input to <see cref="AgentCore"/>. Session events carry the session's number; those of an ended session are
+/// ignored.
+/// </summary>
 public abstract record AgentEvent
 {
-    /// <summary>Once after the start: all that this machine holds of tasks. No operation starts before it.</summary>
+    /// <summary>Sent once after startup, with all tasks found on this machine. No operation starts before it.</summary>
     public sealed record MachineListed(IReadOnlyList<RuntimeTask> Tasks) : AgentEvent;
 
-    /// <param name="Session">Greater than every number before.</param>
+    /// <param name="Session">Greater than every earlier session number.</param>
     public sealed record SessionOpened(long Session, SessionWelcome Welcome) : AgentEvent;
 
     public sealed record SessionClosed(long Session) : AgentEvent;
 
-    /// <summary>A message of the manager, except log requests, which do not concern the state machine.</summary>
+    /// <summary>
+    /// A message from the manager, except log, exec, image and usage requests, which do not concern the state machine.
+    /// </summary>
     public sealed record Received(long Session, ManagerMessage Message) : AgentEvent;
 
     public sealed record OperationEnded(TaskId TaskId, long OperationId, OperationOutcome Outcome) : AgentEvent;
 
-    /// <param name="Error">Null when it succeeded.</param>
+    /// <param name="Error">Null on success.</param>
+    /// <param name="Listing">What the node has afterwards. Null if the host could not look, which is an error.</param>
+    public sealed record VolumeOperationEnded(VolumeId VolumeId, string? Error, VolumeListing? Listing) : AgentEvent;
+
+    /// <summary>How many bytes a fetch has received, and expects.</summary>
+    public sealed record VolumeProgressed(VolumeId VolumeId, long Done, long Total) : AgentEvent;
+
+    /// <param name="Error">Null on success.</param>
     public sealed record NetworksReconciled(string? Error) : AgentEvent;
 
-    /// <summary>Somebody wants to know whether the node's networks are as they should be: they are reconciled again.</summary>
+    /// <summary>A caller wants the node's networks verified, so they are reconciled again.</summary>
     public sealed record NetworksDoubted : AgentEvent
     {
         public static readonly NetworksDoubted Instance = new();
     }
 
-    /// <summary>Time passed: given at <see cref="AgentCore.NextWake"/> or later.</summary>
+    /// <summary>A timer tick, sent at <see cref="AgentCore.NextWake"/> or later.</summary>
     public sealed record TimeElapsed : AgentEvent
     {
         public static readonly TimeElapsed Instance = new();

@@ -1,21 +1,25 @@
 using System.Collections.Immutable;
 using Cluster.Agent.Networking;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Api.Codec;
+using Cluster.Model.Routes;
 
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// All that managers gave this node to hold, with their digests, and from where in the cluster's history it is. A change is taken only when the
-/// result has the digest that the manager computed for it.
+/// Holds this node's assignments, with their digests and the incarnation and version that they come from. A change is
+/// applied only if the result has the digest that the manager computed.
 /// </summary>
-internal sealed class AssignmentSet
+internal sealed class AssignmentStore
 {
     private ImmutableSortedDictionary<AssignmentKey, HeldItem> _items = ImmutableSortedDictionary<AssignmentKey, HeldItem>.Empty;
 
-    /// <summary>As remembered. What was not stored, or cannot be read, is left out: the digest tells managers that it has to come again.</summary>
-    public AssignmentSet(AgentState state)
+    /// <summary>
+    /// Restores the stored assignments. Items that were not stored or are unreadable are left out; the digest mismatch
+    /// makes the managers resend them.
+    /// </summary>
+    public AssignmentStore(AgentState state)
     {
         (Incarnation, Version) = (state.Incarnation, state.Version);
         ImmutableSortedDictionary<AssignmentKey, HeldItem>.Builder items = _items.ToBuilder();
@@ -28,7 +32,7 @@ internal sealed class AssignmentSet
             }
             catch (CodecException)
             {
-                // Another version of this program has written it.
+                // Another version of this program wrote the item.
             }
         }
 
@@ -39,7 +43,7 @@ internal sealed class AssignmentSet
 
     public ulong Version { get; private set; }
 
-    /// <summary>Of the whole set; 0 when it is empty.</summary>
+    /// <summary>The digest of the whole set; 0 if it is empty.</summary>
     public UInt128 Digest { get; private set; }
 
     public int Count => _items.Count;
@@ -52,6 +56,9 @@ internal sealed class AssignmentSet
 
     public IReadOnlyList<InventoryItem> Inventory() => [.. _items.Select(item => new InventoryItem(item.Key, item.Value.Digest))];
 
+    public IReadOnlyList<Model.Volumes.VolumeAssignment> Volumes() =>
+        [.. _items.Values.Select(static item => item.Content).OfType<Model.Volumes.VolumeAssignment>()];
+
     public NetworkTable Networks(NodeId self)
     {
         object?[] contents = [.. _items.Values.Select(static item => item.Content)]; // a walk through the tree costs more than the rest
@@ -60,11 +67,12 @@ internal sealed class AssignmentSet
             NodeAddress = _items.GetValueOrDefault(AssignmentKey.Of(self))?.Content is NodeEndpoint node ? node.Address : default,
             Nodes = All<NodeEndpoint>(contents),
             Attachments = All<ContainerAttachment>(contents),
+            Routes = All<ServiceRoutes>(contents),
         };
     }
 
-    /// <summary>Takes the message as a whole or, when the digests differ, not at all.</summary>
-    /// <exception cref="CodecException">Something in it is not well-formed: nothing was taken.</exception>
+    /// <summary>Applies the whole message or, if the digests differ, none of it.</summary>
+    /// <exception cref="CodecException">An item is malformed; nothing was applied.</exception>
     public AssignmentChange? TryApply(ManagerMessage.Assignments message)
     {
         ImmutableSortedDictionary<AssignmentKey, HeldItem> before = _items;
@@ -75,7 +83,7 @@ internal sealed class AssignmentSet
             if (next.TryGetValue(key, out HeldItem? removed) && next.Remove(key)) digest = unchecked(digest - removed.Digest);
         }
 
-        // A task refers to its template, which the order of kinds puts before it.
+        // A task refers to its template, which sorts before it by kind.
         SortedDictionary<AssignmentKey, PackedItem> put = [];
         foreach (PackedItem item in message.Put) put[item.Key] = item;
         foreach (PackedItem item in put.Values)
@@ -96,8 +104,8 @@ internal sealed class AssignmentSet
         return change;
     }
 
-    /// <param name="items">In order.</param>
-    /// <param name="observed">What the managers know of the tasks among them.</param>
+    /// <param name="items">The items, sorted by key.</param>
+    /// <param name="observed">The states that the managers know for the tasks among them.</param>
     private AssignmentChange Put(
         IEnumerable<PackedItem> items, IReadOnlyList<ObservedTask> observed, ImmutableSortedDictionary<AssignmentKey, HeldItem>.Builder next)
     {
@@ -105,15 +113,15 @@ internal sealed class AssignmentSet
         foreach (ObservedTask task in observed) states[task.TaskId] = task.State;
         List<PackedItem> changed = [];
         List<TaskAssignment> tasks = [];
-        List<HeldFile> files = [];
+        List<StoredSecret> files = [];
         foreach (PackedItem item in items)
         {
             if (!_items.TryGetValue(item.Key, out HeldItem? held) || held.Digest != item.Digest)
             {
                 changed.Add(item);
                 object? content = Read(item, next);
-                if (content is FileContent file) files.Add(new HeldFile(new FileId(item.Key.Id), file));
-                held = new HeldItem(item.Digest, content is FileContent ? null : content);
+                if (content is SecretContent file) files.Add(new StoredSecret(new SecretId(item.Key.Id), file));
+                held = new HeldItem(item.Digest, content is SecretContent ? null : content);
             }
 
             next[item.Key] = held;
@@ -121,16 +129,45 @@ internal sealed class AssignmentSet
                 tasks.Add(task with { ObservedState = states.GetValueOrDefault(task.TaskId, TaskState.Assigned) });
         }
 
-        return new AssignmentChange { Put = changed, Tasks = tasks, Files = files };
+        return new AssignmentChange { Put = changed, Tasks = tasks, Secrets = files };
     }
 
-    /// <summary>By id.</summary>
+    /// <summary>Ordered by id.</summary>
     private static ValueList<T> All<T>(object?[] contents) => contents.OfType<T>().ToValueList();
 
     private static object? Read(PackedItem item, ImmutableSortedDictionary<AssignmentKey, HeldItem>.Builder held) =>
         AssignmentCodec.ReadContent(
             item, id => held.TryGetValue(AssignmentKey.Of(id), out HeldItem? template) ? template.Content as TaskTemplate : null);
 
-    /// <param name="Content">Null for what is kept elsewhere (files), and for kinds that this version does not know.</param>
+    /// <param name="Content">Null for secrets and configs, which are kept elsewhere, and for kinds unknown to this
+    /// version.</param>
     private sealed record HeldItem(UInt128 Digest, object? Content);
 }
+
+/// <summary>The changes that one message made to the node's assignments.</summary>
+internal sealed record AssignmentChange
+{
+    /// <summary>The incarnation or version has changed.</summary>
+    public bool IsMoved { get; init; }
+
+    /// <summary>The added or changed items, sorted by key.</summary>
+    public required IReadOnlyList<PackedItem> Put { get; init; }
+
+    public IReadOnlyList<AssignmentKey> Removed { get; init; } = [];
+
+    /// <summary>
+    /// All tasks in the message, sorted by id. Unchanged tasks are included, since their observed state may be new.
+    /// </summary>
+    public required IReadOnlyList<TaskAssignment> Tasks { get; init; }
+
+    /// <summary>The added secrets and configs, sorted by id.</summary>
+    public required IReadOnlyList<StoredSecret> Secrets { get; init; }
+
+    public bool HasOtherVolumes =>
+        Put.Select(static item => item.Key).Concat(Removed).Any(static key => key.Kind == AssignmentKind.Volume);
+
+    public bool HasOtherNetworks => Put.Any(static item => item.Key.IsOfNetworks) || Removed.Any(static key => key.IsOfNetworks);
+}
+
+/// <summary>The content of a secret or config.</summary>
+internal readonly record struct StoredSecret(SecretId Id, SecretContent Content);

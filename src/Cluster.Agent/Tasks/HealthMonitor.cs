@@ -5,26 +5,25 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// What the checks of a running container's health mean, by Docker's rules (moby daemon/health.go): the first that counts comes one interval after
-/// the start; one that began in the start period does not count when it fails, unless one has succeeded before; so many counted failures in a
-/// row make the container unhealthy. Beyond Docker, checks that do not count come early, then ever more rarely: who waits for the container need not
-/// wait for an interval too. A task that has never been healthy is at <see cref="TaskState.Starting"/>: its state is the memory.
+/// Evaluates a running container's health checks by Docker's rules (moby daemon/health.go): the first counted check
+/// comes one interval after the start; a failed check that began in the start period does not count, unless one has
+/// succeeded before; the configured number of consecutive counted failures makes the container unhealthy. Unlike in
+/// Docker, uncounted checks start early and then back off, so that a healthy container is noticed before a full
+/// interval has passed. A task stays in <see cref="TaskState.Starting"/> until it is first healthy, so its state
+/// records that fact.
 /// </summary>
-internal sealed class HealthWatch(HealthPlan plan, ClusterTime startedAt)
+internal sealed class HealthMonitor(HealthCheckConfig plan, ClusterTime startedAt)
 {
-    /// <summary>The message of a status.</summary>
-    public const string Starting = "health: starting";
-
     private static readonly TimeSpan FirstAfter = TimeSpan.FromMilliseconds(250), FirstLookAfter = TimeSpan.FromMilliseconds(50);
 
     private ClusterTime _beganAt;
 
-    public HealthPlan Plan { get; } = plan;
+    public HealthCheckConfig Plan { get; } = plan;
 
-    /// <summary>The operation that checks now; 0: none does.</summary>
+    /// <summary>The id of the running check; 0 if there is none.</summary>
     public long CheckId { get; private set; }
 
-    /// <summary>Counted ones in a row.</summary>
+    /// <summary>The number of consecutive counted failures.</summary>
     public int Failures { get; private set; }
 
     public static string? VerdictOf(TaskStatus status) => status.IsUnhealthy ? status.Error : null;
@@ -41,10 +40,10 @@ internal sealed class HealthWatch(HealthPlan plan, ClusterTime startedAt)
 
     public void Begin(long checkId, ClusterTime now) => (CheckId, _beganAt) = (checkId, now);
 
-    /// <summary>There was no result, for a reason that is not the container's.</summary>
+    /// <summary>Ends a check that gave no result, through no fault of the container.</summary>
     public void End() => CheckId = 0;
 
-    /// <summary>Takes a result, and gives whether the container is unhealthy now.</summary>
+    /// <summary>Records a result, and returns whether the container is now unhealthy.</summary>
     public bool End(HealthResult result, bool isStarting)
     {
         CheckId = 0;
@@ -53,7 +52,7 @@ internal sealed class HealthWatch(HealthPlan plan, ClusterTime startedAt)
         return Failures >= Plan.Retries;
     }
 
-    /// <summary>What a user reads of a failed check.</summary>
+    /// <summary>Returns the user-facing message for a failed check.</summary>
     public string Explain(HealthResult result)
     {
         string late = result.ExitCode is null ? $"the health check did not end within {GoDuration.Format(Plan.Timeout)}" : "";

@@ -1,15 +1,15 @@
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Which task holds a host port on this machine. Managers give a port on as soon as its task has ended, which is before its network is
-/// taken away: the next task waits for that here.
+/// Tracks which task holds each host port on this machine. Managers reassign a port as soon as its task is terminal,
+/// which is before the task's network is removed; the next task waits for that here.
 /// </summary>
 internal sealed class HostPortHolders
 {
     private readonly Dictionary<(PortProtocol, int), TaskId> _holders = [];
     private readonly SortedSet<TaskId> _waiting = [];
 
-    /// <summary>Takes all ports or none; then the one that somebody else holds is given.</summary>
+    /// <summary>Acquires all the ports or none. On failure, returns the port that another task holds.</summary>
     public HostPort? TakeOrFindHeld(TaskId taskId, ValueList<HostPort> ports)
     {
         foreach (HostPort port in ports)
@@ -24,7 +24,7 @@ internal sealed class HostPortHolders
         return null;
     }
 
-    /// <summary>For a container that was found: it has the ports, whatever was thought.</summary>
+    /// <summary>Acquires the ports unconditionally, for an existing container that already has them.</summary>
     public void Take(TaskId taskId, ValueList<HostPort> ports)
     {
         foreach (HostPort port in ports) _holders[KeyOf(port)] = taskId;
@@ -40,7 +40,9 @@ internal sealed class HostPortHolders
         return true;
     }
 
-    /// <summary>Gives up all that the task holds, also what an assignment of before gave it, and gives the tasks that may try again.</summary>
+    /// <summary>
+    /// Releases all the task's ports, including those of an earlier assignment, and returns the tasks that may retry.
+    /// </summary>
     public IReadOnlyList<TaskId> Release(TaskId taskId)
     {
         _waiting.Remove(taskId);

@@ -3,11 +3,12 @@ using Cluster.Agent.Networking;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Once after the start, and when somebody doubts them, the node's networks are brought in line with the tasks that are held: repaired, and freed
-/// from what a crash left behind. Not while there are containers whose network is not known. Nothing new is prepared or removed meanwhile; what is
-/// under way goes on, as a preparation may take as long as its image: such a task's network is among those that are to be there.
+/// Reconciles the node's networks with its tasks, once after startup and on request: it repairs them and removes what a
+/// crash left behind. It waits while there are containers whose network is unknown. No new preparation or removal
+/// starts meanwhile. Running ones continue, since a preparation may take as long as its image pull; such a task's
+/// network is among the wanted ones.
 /// </summary>
-internal sealed class NetworkReconciler(TaskLedger ledger, TaskMachine machine, StepBuilder step)
+internal sealed class NetworkReconciler(TaskStore store, TaskController machine, StepBuilder step)
 {
     private enum Phase { Waiting, Running, Done }
 
@@ -15,7 +16,9 @@ internal sealed class NetworkReconciler(TaskLedger ledger, TaskMachine machine, 
     private bool _isDoubted;
     private int _failures;
 
-    /// <summary>When to try again after a failure; null when it need not, or waits for something else than time.</summary>
+    /// <summary>
+    /// When to retry after a failure. Null if no retry is needed, or it waits for something other than time.
+    /// </summary>
     public ClusterTime? NextWake { get; private set; }
 
     public void Advance(TaskAdopter adopter, ClusterTime now)
@@ -25,10 +28,12 @@ internal sealed class NetworkReconciler(TaskLedger ledger, TaskMachine machine, 
         if (_phase != Phase.Waiting || !machine.IsAdopted || adopter.HasUnknownContainers) return;
         machine.AreNetworksBusy = true;
         _phase = Phase.Running;
-        step.Do(new AgentEffect.ReconcileNetworks([.. ledger.All.Where(machine.NeedsNetwork).Select(task => RequestFor(task, now))]));
+        step.Do(new AgentEffect.ReconcileNetworks([.. store.All.Where(machine.NeedsNetwork).Select(task => RequestFor(task, now))]));
     }
 
-    /// <summary>Once more from the beginning, also when it is under way: what it has looked at already may have changed since.</summary>
+    /// <summary>
+    /// Requests a new reconciliation, even if one is running: state that it has already checked may have changed.
+    /// </summary>
     public void Doubt()
     {
         NextWake = null;
@@ -42,11 +47,11 @@ internal sealed class NetworkReconciler(TaskLedger ledger, TaskMachine machine, 
         machine.AreNetworksBusy = false;
         _phase = error is null && !_isDoubted ? Phase.Done : Phase.Waiting;
         _isDoubted = false;
-        if (error is not null) NextWake = now + RetryDelay.After(++_failures);
+        if (error is not null) NextWake = now + AgentCoreOptions.RetryDelay(++_failures);
     }
 
-    /// <summary>A task that is being stopped, or is closed to others already because it will be, does not get its host ports again.</summary>
-    private static NetworkRequest RequestFor(HeldTask task, ClusterTime now)
+    /// <summary>A task that is stopping, or is already closed for draining, does not get its host ports back.</summary>
+    private static NetworkRequest RequestFor(StoredTask task, ClusterTime now)
     {
         NetworkRequest request = TaskPlanner.Network(task.Assignment!);
         bool isClosed = task.IsEnding && (task.Drain is null || task.Drain.ClosingAt <= now);

@@ -5,33 +5,37 @@ using Cluster.Model.Validation;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// The secrets and configs of a task as its container is to have them. Templates get the values of <see cref="Placeholders"/>, and what the task has
-/// itself: <c>secret "NAME"</c> and <c>config "NAME"</c> by their names in the container, and <c>env "NAME"</c>, as in Swarm.
+/// Produces a task's secrets and configs as its container will see them. As in Swarm, templates can use the values of
+/// <see cref="TaskTemplateExpander"/> and the task's own data: <c>secret "NAME"</c> and <c>config "NAME"</c> by their names
+/// in the container, and <c>env "NAME"</c>.
 /// </summary>
-internal sealed class FilePlanner(AgentCoreOptions node, TaskAssignment task, HeldFiles held)
+internal sealed class SecretPlanner(AgentCoreOptions node, TaskAssignment task, SecretStore held)
 {
-    private readonly Placeholders _placeholders = new(node, task);
+    private readonly TaskTemplateExpander _placeholders = new(node, task);
     private readonly ContainerSpec _container = task.Template.Container;
 
-    /// <summary>Of the template that is filled in: what it shows of another file changes with that.</summary>
-    private LiveRefresh? _refresh;
+    /// <summary>
+    /// The hot reload setting of the template being expanded. A template that includes another secret or config changes
+    /// with it.
+    /// </summary>
+    private HotReload? _refresh;
 
-    /// <summary>All of them have come.</summary>
-    public Result<ValueList<ContainerFile>> Plan()
+    /// <summary>Requires that all of the task's secrets and configs have arrived.</summary>
+    public Result<ValueList<ContainerSecret>> Plan()
     {
-        List<ContainerFile> files = [];
-        foreach (FileReference reference in _container.Files)
+        List<ContainerSecret> files = [];
+        foreach (SecretReference reference in _container.Secrets)
         {
-            FileContent content = held.Get(reference.Id);
-            ContainerFile file = new(
+            SecretContent content = held.Get(reference.Id);
+            ContainerSecret file = new(
                 reference.Kind, TargetOf(reference), reference.Uid, reference.Gid, reference.Mode, content.Bytes, content.Refresh);
             if (content.IsTemplate)
             {
                 _refresh = content.Refresh;
-                Result<string> filled = _placeholders.ExpandFile(
+                Result<string> filled = _placeholders.ExpandSecret(
                     Encoding.UTF8.GetString(content.Bytes.AsSpan()), $"{reference.Kind.ToString().ToLowerInvariant()} {reference.Name}",
-                    FileSpecValidator.MaxBytes(reference.Kind), Find);
-                if (!filled.IsOk) return filled.Refusal!;
+                    SecretSpecValidator.MaxBytes(reference.Kind), Find);
+                if (!filled.IsOk) return filled.Error!;
                 file = file with { Content = [.. Encoding.UTF8.GetBytes(filled.Value)], Refresh = _refresh };
             }
 
@@ -41,25 +45,25 @@ internal sealed class FilePlanner(AgentCoreOptions node, TaskAssignment task, He
         return files.ToValueList();
     }
 
-    private static string TargetOf(FileReference reference) => reference.Target.Length > 0 ? reference.Target : reference.Name;
+    private static string TargetOf(SecretReference reference) => reference.Target.Length > 0 ? reference.Target : reference.Name;
 
     private string? Find(string function, string name) => function switch
     {
-        "secret" => ContentOf(FileKind.Secret, name),
-        "config" => ContentOf(FileKind.Config, name),
+        "secret" => ContentOf(SecretKind.Secret, name),
+        "config" => ContentOf(SecretKind.Config, name),
         _ => VariableOf(name),
     };
 
-    /// <summary>As it is kept: a template in it stays one.</summary>
-    private string? ContentOf(FileKind kind, string target)
+    /// <summary>Returns the stored content; a template in it is not expanded.</summary>
+    private string? ContentOf(SecretKind kind, string target)
     {
-        if (_container.Files.FirstOrDefault(file => file.Kind == kind && TargetOf(file) == target) is not { } found) return null;
-        FileContent content = held.Get(found.Id);
+        if (_container.Secrets.FirstOrDefault(file => file.Kind == kind && TargetOf(file) == target) is not { } found) return null;
+        SecretContent content = held.Get(found.Id);
         _refresh ??= content.Refresh;
         return Encoding.UTF8.GetString(content.Bytes.AsSpan());
     }
 
-    /// <summary>One that is not set is empty, as in Swarm.</summary>
+    /// <summary>An unset variable is empty, as in Swarm.</summary>
     private string? VariableOf(string name)
     {
         string prefix = name + "=";

@@ -1,8 +1,10 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 
 namespace Cluster.Agent.Tasks;
 
-/// <summary>The session with a manager: when the next heartbeat is due, and whether the manager is still heard of.</summary>
+/// <summary>
+/// Tracks the session with a manager: when the next heartbeat is due, and whether the manager still responds.
+/// </summary>
 internal sealed class SessionTracker
 {
     private static readonly TimeSpan DefaultPeriod = TimeSpan.FromSeconds(5);
@@ -14,19 +16,19 @@ internal sealed class SessionTracker
     private ClusterTime _lastHeard;
     private long _newest;
 
-    /// <summary>0: there is none, or it was given up.</summary>
+    /// <summary>The session's number; 0 if there is no session, or it was closed.</summary>
     public long Current { get; private set; }
 
     public bool IsOpen => Current != 0;
 
-    /// <summary>Changes that did not lead to the manager's digest, in a row.</summary>
+    /// <summary>The number of consecutive changes that did not match the manager's digest.</summary>
     public int Mismatches { get; set; }
 
     public ClusterTime? NextWake => !IsOpen ? null : _nextHeartbeat < GiveUpAt ? _nextHeartbeat : GiveUpAt;
 
-    private ClusterTime GiveUpAt => _lastHeard + Heartbeats.PatienceFor(_period);
+    private ClusterTime GiveUpAt => _lastHeard + Heartbeats.TimeoutFor(_period);
 
-    /// <summary>False: it is an old one.</summary>
+    /// <summary>Returns false for a stale session.</summary>
     public bool Open(long session, SessionWelcome welcome, ClusterTime now)
     {
         if (session <= _newest) return false;

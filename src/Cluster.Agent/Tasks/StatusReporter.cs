@@ -1,13 +1,13 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// The statuses that no manager has acknowledged. A batch goes at once when none is on its way, else <see cref="Window"/> after the one
-/// before; what was on its way when a session ended goes again in the next.
+/// Tracks the task statuses that no manager has acknowledged. A batch is sent at once if none is in flight, otherwise
+/// <see cref="Window"/> after the previous one. Batches in flight when a session ends are resent in the next.
 /// </summary>
-internal sealed class StatusOutbox
+internal sealed class StatusReporter
 {
     public const int BatchLimit = 1000;
     private const int InFlightLimit = 16;
@@ -18,11 +18,13 @@ internal sealed class StatusOutbox
     private ulong _lastSequence;
     private ClusterTime _lastSentAt;
 
-    /// <summary>When the next batch may go; null when there is nothing to send or all that may be on its way is.</summary>
+    /// <summary>
+    /// When the next batch may be sent. Null if there is nothing to send, or the in-flight limit is reached.
+    /// </summary>
     public ClusterTime? NextSendAt =>
         _waiting.Count == 0 || _inFlight.Count >= InFlightLimit ? null : _inFlight.Count == 0 ? ClusterTime.Zero : _lastSentAt + Window;
 
-    /// <summary>The managers know all that there is to say.</summary>
+    /// <summary>The managers have acknowledged every status.</summary>
     public bool IsEmpty => _waiting.Count == 0 && _inFlight.Count == 0;
 
     public void Add(TaskId taskId) => _waiting.Add(taskId);
@@ -46,7 +48,7 @@ internal sealed class StatusOutbox
         while (_inFlight.TryPeek(out (ulong Sequence, List<TaskId> TaskIds) batch) && batch.Sequence <= sequence) _inFlight.Dequeue();
     }
 
-    /// <param name="statusOf">Null: the task is gone, there is nothing to report.</param>
+    /// <param name="statusOf">Returns null if the task is gone and there is nothing to report.</param>
     public AgentMessage.Statuses? TakeBatch(ClusterTime now, Func<TaskId, TaskStatus?> statusOf)
     {
         if (NextSendAt is not { } at || at > now) return null;

@@ -2,21 +2,24 @@ using System.Globalization;
 
 namespace Cluster.Agent.Tasks;
 
-/// <summary>Lets connections to a running task end before it is asked to stop, beside the operation that waits for its container's end.</summary>
-internal sealed partial class TaskMachine
+/// <summary>
+/// Drains a running task's connections before it is stopped, concurrently with the operation that waits for the
+/// container's exit.
+/// </summary>
+internal sealed partial class TaskController
 {
     private readonly TaskTimers _drains = new();
 
-    private void BeginDraining(HeldTask task, ClusterTime now)
+    private void BeginDraining(StoredTask task, ClusterTime now)
     {
-        task.Drain = DrainWatch.For(task, now);
+        task.Drain = ConnectionDrain.For(task, now);
         if (task.Drain is not { } drain) return;
         if (drain.ClosingAt > now) _drains.Set(task.Id, drain.ClosingAt);
         else Look(task, drain);
     }
 
-    /// <summary>The task has ended, or may be stopped.</summary>
-    private void EndDraining(HeldTask task)
+    /// <summary>Called when the task has ended or may be stopped.</summary>
+    private void EndDraining(StoredTask task)
     {
         if (task.Drain is not { } drain) return;
         _drains.Clear(task.Id);
@@ -29,7 +32,7 @@ internal sealed partial class TaskMachine
     {
         while (_drains.TryTakeDue(now, out TaskId taskId))
         {
-            if (ledger.Find(taskId) is not { Drain: { } drain } task) continue;
+            if (store.Find(taskId) is not { Drain: { } drain } task) continue;
             if (now < drain.Until)
             {
                 Look(task, drain);
@@ -41,7 +44,7 @@ internal sealed partial class TaskMachine
         }
     }
 
-    private void Look(HeldTask task, DrainWatch drain)
+    private void Look(StoredTask task, ConnectionDrain drain)
     {
         drain.Begin(++_lastOperationId);
         step.Do(new AgentEffect.StartOperation(
@@ -49,7 +52,7 @@ internal sealed partial class TaskMachine
         _drains.Set(task.Id, drain.Until); // however long the look takes
     }
 
-    private void LookEnded(HeldTask task, DrainWatch drain, OperationOutcome outcome, ClusterTime now)
+    private void LookEnded(StoredTask task, ConnectionDrain drain, OperationOutcome outcome, ClusterTime now)
     {
         if (outcome is not OperationOutcome.Draining { OpenConnections: var open })
         {
@@ -63,7 +66,7 @@ internal sealed partial class TaskMachine
         }
         else if (drain.IsToBeTold(now))
         {
-            ledger.EnterDraining(task, drain.Since, string.Create(CultureInfo.InvariantCulture, $"draining, open connections: {open}"));
+            store.EnterDraining(task, drain.Since, string.Create(CultureInfo.InvariantCulture, $"draining, open connections: {open}"));
         }
 
         _drains.Set(task.Id, drain.NextLook(now));

@@ -3,11 +3,11 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.Tasks;
 
-/// <summary>What comes of operations.</summary>
-internal sealed partial class TaskMachine
+/// <summary>Handles the outcomes of operations.</summary>
+internal sealed partial class TaskController
 {
-    /// <summary>An outcome of an operation that is not the task's present one is ignored.</summary>
-    public void OperationEnded(HeldTask task, long operationId, OperationOutcome outcome, ClusterTime now)
+    /// <summary>Ignores the outcome of any operation other than the task's current one.</summary>
+    public void OperationEnded(StoredTask task, long operationId, OperationOutcome outcome, ClusterTime now)
     {
         if (task.Health is { CheckId: > 0 } health && health.CheckId == operationId)
         {
@@ -21,7 +21,7 @@ internal sealed partial class TaskMachine
             return;
         }
 
-        if (task.Files.OperationId > 0 && task.Files.OperationId == operationId)
+        if (task.Secrets.OperationId > 0 && task.Secrets.OperationId == operationId)
         {
             RefreshEnded(task, outcome, now);
             return;
@@ -55,11 +55,11 @@ internal sealed partial class TaskMachine
                 break;
         }
 
-        if (ledger.Find(task.Id) == task) Advance(task, now);
+        if (store.Find(task.Id) == task) Advance(task, now);
         if (task is { IsEnding: true, MayRun: false }) WakeSuccessors(task, now);
     }
 
-    private void Begin(HeldTask task, TaskOperation operation)
+    private void Begin(StoredTask task, TaskOperation operation)
     {
         task.Operation = new RunningOperation(++_lastOperationId, operation);
         switch (operation)
@@ -94,19 +94,19 @@ internal sealed partial class TaskMachine
         }
     }
 
-    private void Cancel(HeldTask task, RunningOperation operation)
+    private void Cancel(StoredTask task, RunningOperation operation)
     {
         if (operation.IsCancelling) return;
         task.Operation = operation with { IsCancelling = true };
         step.Do(new AgentEffect.CancelOperation(task.Id, operation.Id));
     }
 
-    private void Prepared(HeldTask task, OperationOutcome outcome, ClusterTime now)
+    private void Prepared(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         switch (outcome)
         {
             case OperationOutcome.Prepared prepared:
-                task.Footprint = Footprint.Prepared;
+                task.Presence = ContainerPresence.Prepared;
                 task.HealthPlan = prepared.Health;
                 break;
             case OperationOutcome.Failed { IsTemporary: false } failed when !task.IsEnding:
@@ -118,16 +118,16 @@ internal sealed partial class TaskMachine
         }
     }
 
-    private void Started(HeldTask task, OperationOutcome outcome, ClusterTime now)
+    private void Started(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         switch (outcome)
         {
             case OperationOutcome.Started started:
-                task.Footprint = Footprint.Started;
+                task.Presence = ContainerPresence.Started;
                 if (task.IsTerminal) break;
-                if (!started.IsOpen) task.HealthPlan ??= HealthPlan.OfPorts;
+                if (!started.IsOpen) task.HealthPlan ??= HealthCheckConfig.OfPorts;
                 if (task.HealthPlan is not { } plan) EnterRunning(task, started.Pid, now);
-                else ledger.Enter(task, TaskState.Starting, plan.IsOfPorts ? TaskStatus.Opening : HealthWatch.Starting, now, pid: started.Pid);
+                else store.Enter(task, TaskState.Starting, plan.IsOfPorts ? TaskStatus.Opening : TaskStatus.AwaitingHealth, now, pid: started.Pid);
                 WatchHealth(task, now, now);
                 break;
             case OperationOutcome.Failed { IsTemporary: false } failed when !task.IsEnding:
@@ -139,17 +139,17 @@ internal sealed partial class TaskMachine
         }
     }
 
-    private void Waited(HeldTask task, OperationOutcome outcome, ClusterTime now)
+    private void Waited(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         switch (outcome)
         {
             case OperationOutcome.Exited { Exit: { } exit }:
-                task.Footprint = Footprint.Ended;
+                task.Presence = ContainerPresence.Ended;
                 task.MayRun = false;
                 EnterExit(task, exit, now);
                 break;
             case OperationOutcome.Failed or OperationOutcome.Cancelled when task.IsStopped:
-                task.Footprint = Footprint.Ended; // it is known to have ended; only its exit code stays unknown
+                task.Presence = ContainerPresence.Ended; // it is known to have ended; only its exit code stays unknown
                 break;
             case OperationOutcome.Failed { IsTemporary: true } failed:
                 RetryLater(task, "watching the container", failed.Error, now);
@@ -161,20 +161,25 @@ internal sealed partial class TaskMachine
         }
     }
 
-    private void EnterExit(HeldTask task, ContainerExit exit, ClusterTime now)
+    private void EnterExit(StoredTask task, ContainerExit exit, ClusterTime now)
     {
         if (task.IsTerminal) return;
-        if (task.Verdict is { } verdict) ledger.Enter(task, TaskState.Failed, TaskStatus.Unhealthy, now, verdict, exit.ExitCode);
-        else if (task.IsStopped) ledger.Enter(task, TaskState.Shutdown, "shut down", now, exitCode: exit.ExitCode);
-        else if (exit.ExitCode == 0) ledger.Enter(task, TaskState.Complete, "finished", now, exitCode: 0);
-        else ledger.Enter(task, TaskState.Failed, "failed", now, ErrorOf(exit), exit.ExitCode);
+        if (task.Verdict is { } verdict)
+            store.Enter(task, TaskState.Failed, MessageOf(verdict), now, verdict, exit.ExitCode);
+        else if (task.IsStopped) store.Enter(task, TaskState.Shutdown, "shut down", now, exitCode: exit.ExitCode);
+        else if (exit.ExitCode == 0) store.Enter(task, TaskState.Complete, "finished", now, exitCode: 0);
+        else store.Enter(task, TaskState.Failed, "failed", now, ErrorOf(exit), exit.ExitCode);
     }
 
-    private static string ErrorOf(ContainerExit exit) => exit.OutOfMemory
-        ? $"task: non-zero exit ({exit.ExitCode}): out of memory, the kernel killed it at its memory limit"
-        : $"task: non-zero exit ({exit.ExitCode})";
+    private static string ErrorOf(ContainerExit exit) => $"task: non-zero exit ({exit.ExitCode})" + exit switch
+    {
+        { OutOfMemory: false } => "",
+        { ExitCode: not 137 } => $": {TaskStatus.EarlierOutOfMemory}", // 137 is SIGKILL
+        { WasNodeFull: true } => $": {TaskStatus.NodeOutOfMemory}",
+        _ => $": {TaskStatus.OutOfMemory}",
+    };
 
-    private void Stopped(HeldTask task, OperationOutcome outcome, ClusterTime now)
+    private void Stopped(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         if (outcome is OperationOutcome.Failed { IsTemporary: true } failed)
         {
@@ -185,30 +190,30 @@ internal sealed partial class TaskMachine
         if (outcome is OperationOutcome.Cancelled) return;
         task.MayRun = false; // where stopping fails for good, removing kills
         task.IsStopped = true;
-        if (outcome is OperationOutcome.Failed && task.Footprint == Footprint.Started) task.Footprint = Footprint.Ended;
-        if (task.Footprint == Footprint.Started && (task.IsTerminal || task.IsLeaving)) task.Footprint = Footprint.Ended;
+        if (outcome is OperationOutcome.Failed && task.Presence == ContainerPresence.Started) task.Presence = ContainerPresence.Ended;
+        if (task.Presence == ContainerPresence.Started && (task.IsTerminal || task.IsLeaving)) task.Presence = ContainerPresence.Ended;
     }
 
-    private void Removed(HeldTask task, OperationOutcome outcome, ClusterTime now)
+    private void Removed(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         if (outcome is OperationOutcome.Failed failed) RetryLater(task, "removing the container", failed.Error, now);
         if (outcome is not OperationOutcome.Succeeded) return;
-        ledger.MarkCleared(task);
+        store.MarkCleared(task);
         ReleasePorts(task, now);
     }
 
-    private void Purged(HeldTask task, OperationOutcome outcome, ClusterTime now)
+    private void Purged(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         if (outcome is OperationOutcome.Failed failed) RetryLater(task, "removing the logs", failed.Error, now);
         if (outcome is OperationOutcome.Succeeded && task.IsLeaving) Drop(task);
     }
 
-    private void RetryLater(HeldTask task, string activity, string error, ClusterTime now)
+    private void RetryLater(StoredTask task, string activity, string error, ClusterTime now)
     {
         task.Failures++;
-        TimeSpan delay = RetryDelay.After(task.Failures);
+        TimeSpan delay = AgentCoreOptions.RetryDelay(task.Failures);
         task.NotBefore = now + delay;
         _timers.Set(task.Id, task.NotBefore);
-        ledger.Explain(task, $"{activity} failed, trying again in {delay.TotalSeconds:0} s", error);
+        store.Explain(task, $"{activity} failed, trying again in {delay.TotalSeconds:0} s", error);
     }
 }

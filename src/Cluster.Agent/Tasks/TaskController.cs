@@ -4,14 +4,15 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Decides what is done next for one task: <see cref="Advance"/> after anything that may matter to it, <c>OperationEnded</c> (other
-/// part) with what came of an operation. Level-triggered: it looks at where the task is and where it should be, never at how it came.
-/// One operation at a time per task; preparations, starts and removals each pass a gate.
+/// Decides the next operation for a task. <see cref="Advance"/> is called after anything that may affect the task, and
+/// <c>OperationEnded</c> (in another file) with an operation's outcome. Level-triggered: it compares the task's current
+/// and desired state, and ignores how the task got there. A task has one operation at a time; preparations, starts and
+/// removals each pass a concurrency gate.
 /// </summary>
-internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles files, TaskLedger ledger, StepBuilder step)
+internal sealed partial class TaskController(AgentCoreOptions options, SecretStore files, TaskStore store, StepBuilder step)
 {
-    /// <summary>How long to wait for the exit code of a process that was stopped and has ended.</summary>
-    private static readonly TimeSpan ExitCodePatience = TimeSpan.FromSeconds(10);
+    /// <summary>How long to wait for the exit code of a process that has been stopped.</summary>
+    private static readonly TimeSpan ExitCodeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly OperationGate _preparationGate = new(options.ParallelPreparations);
     private readonly OperationGate _startGate = new(options.ParallelStarts);
@@ -21,10 +22,10 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
     private long _lastOperationId;
     private bool _isOpen;
 
-    /// <summary>Until then no operation starts: what the machine holds must be known first.</summary>
+    /// <summary>No operation starts until this is set: the agent must first know what exists on the machine.</summary>
     public bool IsAdopted { get; set; }
 
-    /// <summary>While the networks are reconciled nothing more is prepared or removed.</summary>
+    /// <summary>No preparation or removal starts while the networks are being reconciled.</summary>
     public bool AreNetworksBusy { get; set; }
 
     public ClusterTime? NextWake =>
@@ -34,7 +35,7 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
     {
         while (_timers.TryTakeDue(now, out TaskId taskId))
         {
-            if (ledger.Find(taskId) is not { } task) continue;
+            if (store.Find(taskId) is not { } task) continue;
             if (task.Operation is { Kind: TaskOperation.Wait } operation && task.IsStopped) Cancel(task, operation);
             Advance(task, now);
         }
@@ -44,14 +45,14 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
         RefreshAgain(now);
     }
 
-    /// <summary>Starts what waited for a free place. Called at the end of every event.</summary>
+    /// <summary>Starts queued operations for which a gate has room. Called at the end of every event.</summary>
     public void DrainGates(ClusterTime now)
     {
         if (AreNetworksBusy) return;
         _isOpen = true;
         while (_startGate.TryDequeue(out TaskId taskId) || _preparationGate.TryDequeue(out taskId) || _removalGate.TryDequeue(out taskId))
         {
-            if (ledger.Find(taskId) is not { } task) continue;
+            if (store.Find(taskId) is not { } task) continue;
             task.IsQueued = false;
             Advance(task, now);
         }
@@ -59,7 +60,7 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
         _isOpen = false;
     }
 
-    public void Advance(HeldTask task, ClusterTime now)
+    public void Advance(StoredTask task, ClusterTime now)
     {
         if (!IsAdopted) return;
         if (!task.IsEnding && (task.IsTerminal || !task.IsWantedToRun)) BeginEnding(task, now);
@@ -76,18 +77,22 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
         else AdvanceToRun(task, now);
     }
 
-    /// <summary>The ports of a task of which something was found, and so perhaps its network.</summary>
-    public void HoldPorts(HeldTask task)
+    /// <summary>
+    /// Acquires the ports of a task that was found on the machine, since its network may still exist.
+    /// </summary>
+    public void HoldPorts(StoredTask task)
     {
-        if (task.Footprint is Footprint.Prepared or Footprint.Started) _ports.Take(task.Id, PortsOf(task));
-        else if (task.Footprint == Footprint.Partial) _ports.TakeOrFindHeld(task.Id, PortsOf(task));
+        if (task.Presence is ContainerPresence.Prepared or ContainerPresence.Started) _ports.Take(task.Id, PortsOf(task));
+        else if (task.Presence == ContainerPresence.Partial) _ports.TakeOrFindHeld(task.Id, PortsOf(task));
     }
 
-    /// <summary>Whether the task's network should be there: it runs, may run, or will.</summary>
-    public bool NeedsNetwork(HeldTask task) => task.Footprint is Footprint.Partial or Footprint.Prepared or Footprint.Started
+    /// <summary>
+    /// Returns whether the task's network should exist: the task is running, may be running, or will run.
+    /// </summary>
+    public bool NeedsNetwork(StoredTask task) => task.Presence is ContainerPresence.Partial or ContainerPresence.Prepared or ContainerPresence.Started
         && task.Assignment is not null && (task.MayRun || !task.IsEnding) && _ports.Holds(task.Id, PortsOf(task));
 
-    private void BeginEnding(HeldTask task, ClusterTime now)
+    private void BeginEnding(StoredTask task, ClusterTime now)
     {
         task.IsEnding = true;
         task.Failures = 0;
@@ -100,73 +105,81 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
         BeginDraining(task, now);
     }
 
-    private void AdvanceToRun(HeldTask task, ClusterTime now)
+    private void AdvanceToRun(StoredTask task, ClusterTime now)
     {
-        switch (task.Footprint)
+        switch (task.Presence)
         {
-            case Footprint.None or Footprint.Partial:
-                Prepare(task, now);
+            case ContainerPresence.None or ContainerPresence.Partial:
+                if (!WaitsForVolume(task, now)) Prepare(task, now);
                 break;
-            case Footprint.Prepared:
-                if (task.Status.State < TaskState.Ready) ledger.Enter(task, TaskState.Ready, "prepared", now);
+            case ContainerPresence.Prepared:
+                if (task.Status.State < TaskState.Ready) store.Enter(task, TaskState.Ready, "prepared", now);
                 if (task.Assignment!.DesiredState < TaskState.Running || WaitsForPredecessor(task)) return;
+                if (WaitsForVolume(task, now)) return;
                 if (!PassGate(_startGate, task, isUrgent: false)) return;
-                if (task.Status.State < TaskState.Starting) ledger.Enter(task, TaskState.Starting, "starting", now);
+                if (task.Status.State < TaskState.Starting) store.Enter(task, TaskState.Starting, "starting", now);
                 task.MayRun = true;
                 Begin(task, new TaskOperation.Start(PortsOf(task)));
                 break;
-            case Footprint.Started:
+            case ContainerPresence.Started:
                 WatchHealth(task, task.Status.Since, now); // where it was found running: one that is not healthy yet is at Starting since then
                 Begin(task, new TaskOperation.Wait());
-                RefreshFiles(task);
+                ReloadSecrets(task);
                 break;
             default:
-                throw new InvariantException($"task {task.Id} has ended ({task.Footprint}) without a final state");
+                throw new InvariantException($"task {task.Id} has ended ({task.Presence}) without a final state");
         }
     }
 
-    private void Prepare(HeldTask task, ClusterTime now)
+    private void Prepare(StoredTask task, ClusterTime now)
     {
         Result<TaskPlan> plan = TaskPlanner.Plan(options, task.Assignment!);
         if (!plan.IsOk)
         {
-            End(task, TaskState.Rejected, "rejected", plan.Refusal!.Message, now);
+            End(task, TaskState.Rejected, "rejected", plan.Error!.Message, now);
             return;
         }
 
-        ValueList<FileReference> wanted = task.Assignment!.Template.Container.Files;
+        ValueList<SecretReference> wanted = task.Assignment!.Template.Container.Secrets;
         if (files.FindMissing(wanted) is { } missing)
         {
-            ledger.Explain(
+            store.Explain(
                 task, $"waiting for the {missing.Kind.ToString().ToLowerInvariant()} {missing.Name}", "no manager has sent its content yet");
             return;
         }
 
-        Result<ValueList<ContainerFile>> contents = new FilePlanner(options, task.Assignment, files).Plan();
+        if (task.Assignment.CsiMounts.FirstOrDefault(static mount => mount.Obstacle.Length > 0) is { } unmounted)
+        {
+            store.Explain(task, $"waiting for volume {unmounted.Name}", $"volume {unmounted.Name}: {unmounted.Obstacle}");
+            return;
+        }
+
+        Result<ValueList<ContainerSecret>> contents = new SecretPlanner(options, task.Assignment, files).Plan();
         if (!contents.IsOk)
         {
-            End(task, TaskState.Rejected, "rejected", contents.Refusal!.Message, now);
+            End(task, TaskState.Rejected, "rejected", contents.Error!.Message, now);
             return;
         }
 
         if (_ports.TakeOrFindHeld(task.Id, PortsOf(task)) is { } port)
         {
-            ledger.Explain(task, $"waiting for port {port.PublishedPort}/{port.Protocol}", "another task on this node is giving it back");
+            store.Explain(task, $"waiting for port {port.PublishedPort}/{port.Protocol}", "another task on this node is giving it back");
             return;
         }
 
         if (!PassGate(_preparationGate, task, isUrgent: false)) return;
         if (task.Status.State < TaskState.Preparing || task.Status.Error.Length > 0)
         {
-            ledger.Enter(task, task.Status.State < TaskState.Preparing ? TaskState.Preparing : task.Status.State, "preparing", now);
+            store.Enter(task, task.Status.State < TaskState.Preparing ? TaskState.Preparing : task.Status.State, "preparing", now);
         }
 
-        if (task.Footprint == Footprint.None) task.Files.Made(files.NewestRefresh(wanted)); // an attempt that failed may have made it with less
-        task.Footprint = Footprint.Partial;
-        Begin(task, new TaskOperation.Prepare(TaskPlanner.Network(task.Assignment!), plan.Value with { Files = contents.Value }));
+        if (task.Presence == ContainerPresence.None)
+            task.Secrets.Made(files.NewestRefresh(wanted)); // an attempt that failed may have made it with less
+        task.Presence = ContainerPresence.Partial;
+        Begin(task, new TaskOperation.Prepare(TaskPlanner.Network(task.Assignment!), plan.Value with { Secrets = contents.Value }));
     }
 
-    private void AdvanceToEnd(HeldTask task, ClusterTime now)
+    private void AdvanceToEnd(StoredTask task, ClusterTime now)
     {
         if (task.Drain is not null)
         {
@@ -180,44 +193,47 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
             return;
         }
 
-        switch (task.Footprint)
+        switch (task.Presence)
         {
-            case Footprint.Started when !task.IsTerminal && !task.IsLeaving:
+            case ContainerPresence.Started when !task.IsTerminal && !task.IsLeaving:
                 Begin(task, new TaskOperation.Wait());
-                if (task.IsStopped) _timers.Set(task.Id, now + ExitCodePatience);
+                if (task.IsStopped) _timers.Set(task.Id, now + ExitCodeTimeout);
                 break;
-            case Footprint.None:
+            case ContainerPresence.None:
                 EnterShutdown(task, now);
                 ReleasePorts(task, now);
                 if (task.IsLeaving) Drop(task);
-                else ledger.MarkCleared(task);
+                else store.MarkCleared(task);
                 break;
-            case Footprint.Cleared:
+            case ContainerPresence.Cleared:
                 if (task.IsLeaving && PassGate(_removalGate, task, isUrgent: false)) Begin(task, new TaskOperation.Purge());
                 break;
             default:
                 EnterShutdown(task, now);
-                if (HasLeftFiles(task) && PassGate(_removalGate, task, isUrgent: true)) Begin(task, new TaskOperation.Remove());
+                if (HasLeftSecrets(task) && PassGate(_removalGate, task, isUrgent: true)) Begin(task, new TaskOperation.Remove());
                 break;
         }
     }
 
-    private void EnterShutdown(HeldTask task, ClusterTime now)
+    private void EnterShutdown(StoredTask task, ClusterTime now)
     {
         if (task.IsTerminal) return;
-        if (task.Verdict is { } verdict) ledger.Enter(task, TaskState.Failed, TaskStatus.Unhealthy, now, verdict);
-        else ledger.Enter(task, TaskState.Shutdown, "shut down", now);
+        if (task.Verdict is { } verdict) store.Enter(task, TaskState.Failed, MessageOf(verdict), now, verdict);
+        else store.Enter(task, TaskState.Shutdown, "shut down", now);
     }
 
-    /// <summary>The task is over; what is left of it goes.</summary>
-    private void End(HeldTask task, TaskState state, string message, string error, ClusterTime now, int? exitCode = null)
+    /// <summary>Puts the task in a terminal state; its remains are then removed.</summary>
+    private void End(StoredTask task, TaskState state, string message, string error, ClusterTime now, int? exitCode = null)
     {
-        if (!task.IsTerminal) ledger.Enter(task, state, message, now, error, exitCode);
+        if (!task.IsTerminal) store.Enter(task, state, message, now, error, exitCode);
         Advance(task, now);
     }
 
-    /// <summary>Everything waits in the gate once, so that nobody is overtaken; <see cref="DrainGates"/> comes back here.</summary>
-    private bool PassGate(OperationGate gate, HeldTask task, bool isUrgent)
+    /// <summary>
+    /// Every operation is queued at the gate once, so that none is overtaken; <see cref="DrainGates"/> calls this
+    /// again.
+    /// </summary>
+    private bool PassGate(OperationGate gate, StoredTask task, bool isUrgent)
     {
         if (_isOpen && gate.HasRoom) return true;
         task.IsQueued = true;
@@ -225,19 +241,83 @@ internal sealed partial class TaskMachine(AgentCoreOptions options, HeldFiles fi
         return false;
     }
 
-    private void Drop(HeldTask task)
+    private void Drop(StoredTask task)
     {
         _timers.Clear(task.Id);
-        ledger.Remove(task);
+        store.Remove(task);
     }
 
-    private void ReleasePorts(HeldTask task, ClusterTime now)
+    private void ReleasePorts(StoredTask task, ClusterTime now)
     {
         foreach (TaskId waiting in _ports.Release(task.Id))
         {
-            if (ledger.Find(waiting) is { } other) Advance(other, now);
+            if (store.Find(waiting) is { } other) Advance(other, now);
         }
     }
 
-    private static ValueList<HostPort> PortsOf(HeldTask task) => task.Assignment?.HostPorts ?? [];
+    private static ValueList<HostPort> PortsOf(StoredTask task) => task.Assignment?.HostPorts ?? [];
+
+    // Makes a task wait for its predecessor in the slot. Both may write to the same volume, so they run together only if
+    // the managers want that. But a node that was disconnected may receive the successor together with the shutdown of the
+    // task that kept running.
+
+    private bool WaitsForPredecessor(StoredTask task)
+    {
+        if (!store.All.Any(other => other is { IsEnding: true, MayRun: true } && AreOfOneSlot(other, task))) return false;
+        store.Explain(task, "waiting for the end of the task before it", "it still runs on this node");
+        return true;
+    }
+
+    private void WakeSuccessors(StoredTask ended, ClusterTime now)
+    {
+        StoredTask[] waiting =
+            [.. store.All.Where(task => task is { Presence: ContainerPresence.Prepared, IsEnding: false } && AreOfOneSlot(ended, task))];
+        foreach (StoredTask next in waiting) Advance(next, now);
+    }
+
+    private static bool AreOfOneSlot(StoredTask one, StoredTask other) => one != other && one.Assignment is { } a && other.Assignment is { } b
+        && a.ServiceId == b.ServiceId && a.Slot == b.Slot;
+}
+
+/// <summary>
+/// Limits the number of concurrent operations of one kind. The others wait in arrival order, urgent ones first.
+/// </summary>
+internal sealed class OperationGate(int limit)
+{
+    private readonly SortedSet<(int Class, long Ticket, TaskId TaskId)> _waiting = [];
+    private readonly Dictionary<TaskId, (int Class, long Ticket)> _tickets = [];
+    private long _lastTicket;
+
+    public int Running { get; private set; }
+
+    public bool HasRoom => Running < limit;
+
+    public void Enqueue(TaskId taskId, bool isUrgent)
+    {
+        (int Class, long Ticket) ticket = (isUrgent ? 0 : 1, ++_lastTicket);
+        _tickets.Add(taskId, ticket);
+        _waiting.Add((ticket.Class, ticket.Ticket, taskId));
+    }
+
+    public bool TryDequeue(out TaskId taskId)
+    {
+        taskId = default;
+        if (!HasRoom || _waiting.Count == 0) return false;
+        taskId = _waiting.Min.TaskId;
+        Remove(taskId);
+        return true;
+    }
+
+    public void Remove(TaskId taskId)
+    {
+        if (_tickets.Remove(taskId, out (int Class, long Ticket) ticket)) _waiting.Remove((ticket.Class, ticket.Ticket, taskId));
+    }
+
+    public void Begin() => Running++;
+
+    public void End()
+    {
+        Running--;
+        Invariant.Check(Running >= 0, "an operation ends once");
+    }
 }

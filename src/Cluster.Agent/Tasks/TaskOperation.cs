@@ -4,40 +4,47 @@ using Cluster.Agent.Runtime;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Something that takes time, done for one task: one at a time, and one <see cref="Check"/>, <see cref="Drain"/> and <see cref="Refresh"/>
-/// beside it. All can be repeated.
+/// A long-running action for one task. A task has one at a time, plus at most one each of <see cref="Check"/>,
+/// <see cref="Drain"/> and <see cref="Refresh"/>. All can be repeated.
 /// </summary>
 public abstract record TaskOperation
 {
-    /// <summary>Attach the network, then make the container in it. Succeeds with <see cref="OperationOutcome.Prepared"/>.</summary>
+    /// <summary>
+    /// Attaches the network, then creates the container in it. Succeeds with <see cref="OperationOutcome.Prepared"/>.
+    /// </summary>
     public sealed record Prepare(NetworkRequest Network, TaskPlan Plan) : TaskOperation;
 
     /// <summary>Succeeds with <see cref="OperationOutcome.Started"/>.</summary>
-    /// <param name="Ports">Of the node, that lead to it.</param>
+    /// <param name="Ports">The task's host ports.</param>
     public sealed record Start(ValueList<HostPort> Ports) : TaskOperation;
 
     /// <summary>Succeeds with <see cref="OperationOutcome.Exited"/>.</summary>
     public sealed record Wait : TaskOperation;
 
-    /// <summary>Look once whether the container is healthy. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
-    public sealed record Check(HealthPlan Plan) : TaskOperation;
+    /// <summary>Runs one health check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
+    public sealed record Check(HealthCheckConfig Plan) : TaskOperation;
 
-    /// <summary>Look once whether it listens, where there is no health check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
+    /// <summary>
+    /// Checks once whether a container without a health check is listening. Succeeds with
+    /// <see cref="OperationOutcome.Checked"/>.
+    /// </summary>
     public sealed record FindOpen(ValueList<HostPort> Ports) : TaskOperation;
 
-    /// <summary>Look once how many connections others have to it. Succeeds with <see cref="OperationOutcome.Draining"/>.</summary>
-    /// <param name="Closing">Before that, let nobody new in to what has this network. Null: nobody is let in already.</param>
+    /// <summary>
+    /// Counts the task's inbound connections once. Succeeds with <see cref="OperationOutcome.Draining"/>.
+    /// </summary>
+    /// <param name="Closing">The network to close to new connections first. Null if it is already closed.</param>
     public sealed record Drain(NetworkRequest? Closing) : TaskOperation;
 
-    /// <summary>Give the container what its secrets and configs have got since it was made.</summary>
-    public sealed record Refresh(ValueList<ContainerFile> Files) : TaskOperation;
+    /// <summary>Reloads the secrets and configs that have changed since the container was created.</summary>
+    public sealed record Refresh(ValueList<ContainerSecret> Secrets) : TaskOperation;
 
     public sealed record Stop(StopOptions Options) : TaskOperation;
 
-    /// <summary>Remove the container, then detach its network.</summary>
+    /// <summary>Removes the container, then detaches its network.</summary>
     public sealed record Remove : TaskOperation;
 
-    /// <summary>Remove the logs, the last that is left.</summary>
+    /// <summary>Removes the logs, which are the task's last remains.</summary>
     public sealed record Purge : TaskOperation;
 }
 
@@ -49,10 +56,10 @@ public abstract record OperationOutcome
         public static readonly Succeeded Instance = new();
     }
 
-    /// <param name="Health">Null: the container's health is not checked.</param>
-    public sealed record Prepared(HealthPlan? Health) : OperationOutcome;
+    /// <param name="Health">Null if the container has no health check.</param>
+    public sealed record Prepared(HealthCheckConfig? Health) : OperationOutcome;
 
-    /// <param name="IsOpen">See <see cref="INetworkPlane.IsOpenAsync"/>.</param>
+    /// <param name="IsOpen">See <see cref="INetworkDriver.IsOpenAsync"/>.</param>
     public sealed record Started(int Pid, bool IsOpen) : OperationOutcome;
 
     public sealed record Checked(HealthResult Result) : OperationOutcome;
@@ -63,7 +70,7 @@ public abstract record OperationOutcome
 
     public sealed record Failed(string Error, bool IsTemporary) : OperationOutcome;
 
-    /// <summary>It was cancelled; how much of it was done is unknown.</summary>
+    /// <summary>The operation was cancelled; how far it got is unknown.</summary>
     public sealed record Cancelled : OperationOutcome
     {
         public static readonly Cancelled Instance = new();

@@ -4,68 +4,85 @@ using Cluster.Model.SystemCalls;
 
 namespace Cluster.Agent.Tasks;
 
-/// <summary>What the machine has to make for an assignment. A refusal means that the task can never run here.</summary>
+/// <summary>
+/// Turns an assignment into the plan for its container and network. An error means that the task can never run on this
+/// node.
+/// </summary>
 internal static class TaskPlanner
 {
-    /// <summary>Requests are answered by then. Who holds a connection open without using it is not worth an update that takes minutes.</summary>
+    /// <summary>
+    /// Long enough to answer requests. An idle open connection is not worth making an update take minutes.
+    /// </summary>
     public static readonly TimeSpan DefaultDrain = TimeSpan.FromSeconds(2);
 
     public static Result<TaskPlan> Plan(AgentCoreOptions node, TaskAssignment task)
     {
-        if (task.Template.Container.Grants().FirstOrDefault(grant => !node.Grants.Contains(grant)) is { } missing)
+        if (task.Template.Container.NeededPrivileges().FirstOrDefault(grant => !node.Allowed.Contains(grant)) is { } missing)
         {
-            string why = missing == NodeGrants.Privileged ? OpenedCalls.Explain(task.Template.Container) : "";
-            return Refusal.FailedPrecondition($"this node does not allow containers {missing}{why}: start its clusterd with --allow {missing}");
+            string why = missing == AllowedPrivileges.Privileged ? ExtraSystemCalls.Explain(task.Template.Container) : "";
+            return ClusterError.FailedPrecondition($"this node does not allow containers {missing}{why}: start its clusterd with --allow {missing}");
         }
 
-        Placeholders placeholders = new(node, task);
+        TaskTemplateExpander placeholders = new(node, task);
         ContainerSpec spec = task.Template.Container;
         Result<string> hostname = placeholders.Expand(spec.Hostname ?? "", "hostname");
-        if (!hostname.IsOk) return hostname.Refusal!;
+        if (!hostname.IsOk) return hostname.Error!;
         Result<ValueList<string>> env = ExpandEach(spec.Env, (text, i) => placeholders.Expand(text, $"env[{i}]"));
-        if (!env.IsOk) return env.Refusal!;
+        if (!env.IsOk) return env.Error!;
         Result<ValueList<Mount>> mounts = ExpandEach(spec.Mounts, (mount, i) => ExpandMount(placeholders, mount, i));
-        if (!mounts.IsOk) return mounts.Refusal!;
+        if (!mounts.IsOk) return mounts.Error!;
         spec = spec with
         {
             Hostname = spec.Hostname is null ? null : hostname.Value,
             Env = task.Generic.IsEmpty ? env.Value : [.. env.Value, .. task.Generic.Select(static one => one.Variable)],
             Mounts = mounts.Value,
         };
-        return new TaskPlan(task.TaskId, task.ServiceId, placeholders.TaskName, spec, task.Template.Resources, task.Template.LogDriver);
+        return new TaskPlan(task.TaskId, task.ServiceId, placeholders.TaskName, spec, task.Template.Resources, task.Template.LogDriver)
+        {
+            CsiMounts = task.CsiMounts,
+        };
     }
 
     public static NetworkRequest Network(TaskAssignment task) =>
         new(task.TaskId, task.Template.Network, task.HostPorts, task.Addresses) { Nameservers = task.Template.Container.Dns.Servers };
 
-    public static StopOptions Stop(TaskAssignment? task) => StopOptions.Of(task?.Template.Container);
+    /// <summary>Returns the defaults if the assignment is no longer known (null).</summary>
+    public static StopOptions Stop(TaskAssignment? task)
+    {
+        StopOptions options = StopOptions.Of(task?.Template.Container);
+        return task?.StopPeriods is { } periods ? options with { Grace = periods.Grace ?? StopOptions.DefaultGrace } : options;
+    }
 
-    private static Result<Mount> ExpandMount(Placeholders placeholders, Mount mount, int index)
+    /// <summary>Returns how long inbound connections may take to finish.</summary>
+    public static TimeSpan Drain(TaskAssignment task) => (task.StopPeriods ?? StopPeriods.Of(task.Template.Container)).Drain ?? DefaultDrain;
+
+    private static Result<Mount> ExpandMount(TaskTemplateExpander placeholders, Mount mount, int index)
     {
         Result<string> source = placeholders.Expand(mount.Source, $"mounts[{index}].source");
-        if (!source.IsOk) return source.Refusal!;
+        if (!source.IsOk) return source.Error!;
         Result<string> target = placeholders.Expand(mount.Target, $"mounts[{index}].target");
-        if (!target.IsOk) return target.Refusal!;
+        if (!target.IsOk) return target.Error!;
         Result<ValueList<KeyValuePair<string, string>>> labels = ExpandEach(
             mount.VolumeLabels.Items.ToValueList(), (label, _) => ExpandLabel(placeholders, label, $"mounts[{index}].labels.{label.Key}"));
-        if (!labels.IsOk) return labels.Refusal!;
+        if (!labels.IsOk) return labels.Error!;
         mount = mount with { Source = source.Value, Target = target.Value, VolumeLabels = Labels.From(labels.Value) };
         return mount.Storage is null ? mount : ExpandStorage(placeholders, mount, mount.Storage, $"mounts[{index}]");
     }
 
-    /// <summary>But for the type, by which it was judged what its node has to allow.</summary>
-    private static Result<Mount> ExpandStorage(Placeholders placeholders, Mount mount, VolumeStorage storage, string field)
+    /// <summary>Expands everything except the type, which determined the privileges that the node must allow.</summary>
+    private static Result<Mount> ExpandStorage(TaskTemplateExpander placeholders, Mount mount, VolumeStorage storage, string field)
     {
         Result<string> device = placeholders.Expand(storage.Device, field + ".device");
-        if (!device.IsOk) return device.Refusal!;
+        if (!device.IsOk) return device.Error!;
         Result<string> options = placeholders.Expand(storage.Options, field + ".o");
-        return options.IsOk ? mount with { Storage = storage with { Device = device.Value, Options = options.Value } } : options.Refusal!;
+        return options.IsOk ? mount with { Storage = storage with { Device = device.Value, Options = options.Value } } : options.Error!;
     }
 
-    private static Result<KeyValuePair<string, string>> ExpandLabel(Placeholders placeholders, KeyValuePair<string, string> label, string field)
+    private static Result<KeyValuePair<string, string>> ExpandLabel(
+        TaskTemplateExpander placeholders, KeyValuePair<string, string> label, string field)
     {
         Result<string> value = placeholders.Expand(label.Value, field);
-        return value.IsOk ? KeyValuePair.Create(label.Key, value.Value) : value.Refusal!;
+        return value.IsOk ? KeyValuePair.Create(label.Key, value.Value) : value.Error!;
     }
 
     private static Result<ValueList<T>> ExpandEach<T>(ValueList<T> items, Func<T, int, Result<T>> expand)
@@ -74,10 +91,33 @@ internal static class TaskPlanner
         for (int i = 0; i < expanded.Length; i++)
         {
             Result<T> item = expand(items[i], i);
-            if (!item.IsOk) return item.Refusal!;
+            if (!item.IsOk) return item.Error!;
             expanded[i] = item.Value;
         }
 
         return expanded.ToValueList();
     }
+}
+
+/// <summary>A <see cref="ContainerPlan"/> that still lacks its network. Templates are already expanded.</summary>
+public sealed record TaskPlan(
+    TaskId TaskId, ServiceId ServiceId, string TaskName, ContainerSpec Container, ResourceRequirements Resources, LogDriver? LogDriver)
+{
+    /// <summary>The container's secrets and configs.</summary>
+    public ValueList<ContainerSecret> Secrets { get; init; } = [];
+
+    /// <summary>The volumes behind the mounts of type cluster.</summary>
+    public ValueList<Model.Csi.CsiMount> CsiMounts { get; init; } = [];
+
+    public ContainerPlan In(NetworkSandbox network) => new()
+    {
+        TaskId = TaskId,
+        ServiceId = ServiceId,
+        TaskName = TaskName,
+        Container = Container,
+        Resources = Resources,
+        LogDriver = LogDriver,
+        Network = network,
+        Secrets = Secrets,
+    };
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Agent.Tasks;
 
-/// <summary>At most one time per task at which to look at it again; in the order of time, then id.</summary>
+/// <summary>Holds at most one timer per task, ordered by time and then by id.</summary>
 internal sealed class TaskTimers
 {
     private readonly SortedSet<(ClusterTime At, TaskId TaskId)> _order = [];

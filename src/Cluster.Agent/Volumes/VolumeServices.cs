@@ -1,19 +1,19 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Model.Validation;
 using Grpc.Core;
-using static Cluster.Agent.Hosting.LocalAnswers;
+using static Cluster.Agent.Hosting.LocalRpcErrors;
 
 namespace Cluster.Agent.Volumes;
 
-/// <summary>The node's volumes as a service for whoever has a server.</summary>
+/// <summary>Binds the volume service, so that any gRPC server can host it.</summary>
 public static class VolumeServices
 {
-    /// <param name="volumes">Of the node.</param>
-    /// <param name="containers">Whose events tell of volumes, too.</param>
-    public static ServerServiceDefinition Bind(IVolumeStore volumes, Local.LocalContainers containers) =>
+    /// <param name="volumes">The node's volume store.</param>
+    /// <param name="containers">Owns the event stream, which also carries volume events.</param>
+    public static ServerServiceDefinition Bind(IVolumeStore volumes, Standalone.StandaloneContainers containers) =>
         Api.V1.Volumes.BindService(new VolumeService(volumes, containers.Events));
 
     private sealed class VolumeService(IVolumeStore volumes, LocalEvents events) : Api.V1.Volumes.VolumesBase
@@ -27,8 +27,8 @@ public static class VolumeServices
         public override Task<CreateVolumeResponse> CreateVolume(CreateVolumeRequest request, ServerCallContext context) => GuardAsync(async () =>
         {
             VolumeSettings settings = new(Labels.From(request.Labels), request.Storage?.ToModel());
-            if (VolumeValidator.Validate(settings.Labels, settings.Storage) is { } refusal)
-                throw new RuntimeException(refusal.Message, IsTemporary: false);
+            if (VolumeValidator.Validate(settings.Labels, settings.Storage) is { } error)
+                throw new RuntimeException(error.Message, IsTemporary: false);
             bool isNew = (await volumes.ListAsync(withSize: false, context.CancellationToken)).All(volume => volume.Name != request.Name);
             await volumes.CreateAsync(request.Name, settings, context.CancellationToken);
             if (isNew) events.Tell(ObjectEvent.OfVolume("create", request.Name, settings.Labels));
@@ -56,20 +56,20 @@ public static class VolumeServices
 
         private static bool IsMeant(PruneVolumesRequest request, Labels labels) =>
             request.Labels.All(labels.Match) && !request.WithoutLabels.Any(labels.Match);
+    }
 
-        private static Volume ToProto(VolumeInfo volume)
+    internal static Volume ToProto(VolumeInfo volume)
+    {
+        Volume proto = new()
         {
-            Volume proto = new()
-            {
-                Name = volume.Name,
-                Path = volume.Path,
-                CreatedAtTicks = ClusterTime.FromUtc(volume.CreatedAt).Ticks,
-                Containers = { volume.Containers },
-                Labels = { volume.Settings.Labels.Items },
-                Storage = volume.Settings.Storage?.ToProto(),
-            };
-            if (volume.SizeBytes is { } size) proto.SizeBytes = size;
-            return proto;
-        }
+            Name = volume.Name,
+            Path = volume.Path,
+            CreatedAtTicks = ClusterTime.FromUtc(volume.CreatedAt).Ticks,
+            Containers = { volume.Containers },
+            Labels = { volume.Settings.Labels.Items },
+            Storage = volume.Settings.Storage?.ToProto(),
+        };
+        if (volume.SizeBytes is { } size) proto.SizeBytes = size;
+        return proto;
     }
 }

@@ -5,16 +5,21 @@ using Grpc.Core;
 namespace Cluster.Api.Calls;
 
 /// <summary>
-/// Has the managers say which images names stand for, and where they run, before services are told of them: all tasks are to run the same one.
+/// Asks the managers to resolve image names to digests and platforms before a service uses them, so that all its tasks
+/// run the same image.
 /// </summary>
 public static class ImagePins
 {
-    /// <summary>What to write in place of each name. What could not be found out is said, and no error: nodes may get the image yet.</summary>
-    /// <param name="daemon">Of any manager.</param>
-    /// <param name="warn">Told what could not be found out.</param>
-    /// <param name="images">The names.</param>
-    /// <param name="preferKnown">What the cluster has is not asked for again.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>
+    /// Returns the pinned image for each name. An unresolved name is a warning, not an error, since nodes may still get
+    /// the image.
+    /// </summary>
+    /// <param name="daemon">A connection to any manager.</param>
+    /// <param name="warn">Receives a warning for each image that could not be resolved.</param>
+    /// <param name="images">The image names.</param>
+    /// <param name="preferKnown">Whether to reuse images that the cluster already has instead of resolving them
+    /// again.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public static async Task<IReadOnlyDictionary<string, PinnedImage>> GetAsync(
         ClusterConnection daemon, Action<string> warn, IEnumerable<string> images, bool preferKnown, CancellationToken ct)
     {

@@ -4,8 +4,8 @@ using Google.Protobuf;
 namespace Cluster.Api.Calls;
 
 /// <summary>
-/// How far a reader has come in the logs of some tasks. When they are read again from there, what he has is left out: lines may have the same time,
-/// so those of the last one are counted. Thread-safe.
+/// Tracks a reader's position in the logs of a set of tasks, and filters out the lines that it already has when reading
+/// resumes there. Lines may share a timestamp, so those with the last timestamp are counted. Thread-safe.
 /// </summary>
 public sealed class LogPositions
 {
@@ -13,7 +13,8 @@ public sealed class LogPositions
     private readonly HashSet<string> _notes = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
-    /// <param name="positions">Of a reader who has come so far with somebody else, and leaves out himself what he has of those moments.</param>
+    /// <param name="positions">The positions that a reader has reached through another source. That reader itself
+    /// filters out the lines that it has with those timestamps.</param>
     public static LogPositions From(IEnumerable<TaskLogPosition> positions)
     {
         LogPositions result = new();
@@ -21,7 +22,7 @@ public sealed class LogPositions
         return result;
     }
 
-    /// <summary>Of all tasks that had lines, for whoever goes on.</summary>
+    /// <summary>Returns the positions of all tasks that had lines, for resuming elsewhere.</summary>
     public IReadOnlyList<TaskLogPosition> List()
     {
         lock (_lock)
@@ -29,13 +30,13 @@ public sealed class LogPositions
                 .Select(static task => new TaskLogPosition { TaskId = task.Key, AtTicks = task.Value.At })];
     }
 
-    /// <summary>The time of the task's last line; null: there was none.</summary>
+    /// <summary>Returns the time of the task's last line, or null if there was none.</summary>
     public long? LastOf(string taskId)
     {
         lock (_lock) return _tasks.TryGetValue(taskId, out Position? position) ? position.At : null;
     }
 
-    /// <summary>What comes now begins no later than with the last line of each task.</summary>
+    /// <summary>Prepares for a resumed stream, which starts no later than each task's last line.</summary>
     public void BeginAgain()
     {
         lock (_lock)
@@ -44,8 +45,11 @@ public sealed class LogPositions
         }
     }
 
-    /// <summary>Leaves only what is new in the batch. What is missing is said once, until there are lines again.</summary>
-    /// <returns>Whether something is left.</returns>
+    /// <summary>
+    /// Removes everything from the batch that is not new. A note about missing logs is passed once, until lines arrive
+    /// again.
+    /// </summary>
+    /// <returns>Whether anything is left.</returns>
     public bool Take(LogBatch batch)
     {
         lock (_lock)
@@ -70,7 +74,7 @@ public sealed class LogPositions
         if (!_tasks.TryGetValue(line.TaskId, out Position? position)) _tasks[line.TaskId] = position = new Position();
         if (position.Known > 0 && line.AtTicks <= position.At)
         {
-            // Who has only seen the last lines may have begun in the middle of a moment.
+            // A reader that saw only the tail may have started in the middle of the lines with one timestamp.
             position.IsFound |= line.AtTicks == position.At && line.Data == position.First;
             if (position.IsFound) position.Known--;
             return false;
@@ -86,16 +90,16 @@ public sealed class LogPositions
     {
         public long At { get; set; }
 
-        /// <summary>Of that time.</summary>
+        /// <summary>The number of lines with the last timestamp.</summary>
         public int Lines { get; set; }
 
-        /// <summary>The first of them.</summary>
+        /// <summary>The first line with the last timestamp.</summary>
         public ByteString First { get; set; } = ByteString.Empty;
 
-        /// <summary>How many of them are still to come once more.</summary>
+        /// <summary>The number of already delivered lines that the resumed stream has yet to repeat.</summary>
         public int Known { get; set; }
 
-        /// <summary>Whether the first of them has come again.</summary>
+        /// <summary>Whether the resumed stream has repeated the first line.</summary>
         public bool IsFound { get; set; }
     }
 }

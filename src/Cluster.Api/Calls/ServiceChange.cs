@@ -5,20 +5,27 @@ using ServiceSpec = Cluster.Api.V1.ServiceSpec;
 
 namespace Cluster.Api.Calls;
 
-/// <summary>Changes of a service's spec, also while others change it. Each answers with the service as it is then.</summary>
+/// <summary>
+/// Changes a service's spec, retrying on concurrent changes. Each method returns the resulting service.
+/// </summary>
 public static class ServiceChange
 {
-    /// <param name="daemon">Of any manager.</param>
-    /// <param name="name">A service's name, id or the start of its id.</param>
-    /// <param name="change">Done to the newest spec, perhaps more than once. Null: nothing is to be changed.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="daemon">A connection to any manager.</param>
+    /// <param name="name">A service's name, id or id prefix.</param>
+    /// <param name="change">Applied to the newest spec, possibly more than once. Returns null if nothing has to
+    /// change.</param>
+    /// <param name="ct">Cancels the operation.</param>
+    /// <param name="releasesVolumes">Whether tasks that wait for the node with their volumes start elsewhere, without
+    /// the data.</param>
     public static Task<Service> UpdateAsync(
-        ClusterConnection daemon, string name, Func<Model.Specs.ServiceSpec, Model.Specs.ServiceSpec?> change, CancellationToken ct) =>
+        ClusterConnection daemon, string name, Func<Model.Specs.ServiceSpec, Model.Specs.ServiceSpec?> change, CancellationToken ct,
+        bool releasesVolumes = false) =>
         NewestVersion.ChangeAsync(async () =>
         {
             Service service = (await daemon.GetServiceAsync(name, ct)).Service;
             if (change(service.Spec.ToModel()) is not { } spec) return service;
-            UpdateServiceRequest request = new() { ServiceId = service.Id, Version = service.Meta.Version, Spec = spec.ToProto() };
+            UpdateServiceRequest request =
+                new() { ServiceId = service.Id, Version = service.Meta.Version, Spec = spec.ToProto(), ReleaseVolumes = releasesVolumes };
             return (await daemon.ChangeAsync(
                 id => daemon.Control.UpdateServiceAsync(new UpdateServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct)).Service;
         });
@@ -29,27 +36,41 @@ public static class ServiceChange
         spec =>
         {
             if (spec.Mode.IsGlobal())
-                throw Refusal.Invalid($"service {name} is global: it has one task on each node and cannot be scaled").ToRpcException();
+                throw ClusterError.Invalid($"service {name} is global: it has one task on each node and cannot be scaled").ToRpcException();
 
-            // An equal spec would let a paused update go on, which nobody has asked for.
+            // An unchanged spec would resume a paused update, which the user has not asked for.
             return spec.Replicas == replicas ? null : spec with { Replicas = replicas };
         },
         ct);
 
-    /// <summary>Back from what the caller saw: two people who roll back at the same time would else end where they began.</summary>
-    /// <param name="daemon">Of any manager.</param>
-    /// <param name="name">A service's name, id or the start of its id.</param>
-    /// <param name="revision">0: the one before.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>Pauses, continues or aborts the service's update.</summary>
+    public static async Task<Service> SteerAsync(
+        ClusterConnection daemon, string name, UpdateAction action, CancellationToken ct)
+    {
+        string service = (await daemon.GetServiceAsync(name, ct)).Service.Id;
+        return (await daemon.ChangeAsync(
+            id => daemon.Control.SteerUpdateAsync(
+                new SteerUpdateRequest { RequestId = id, ServiceId = service, Action = action }, daemon.Soon(ct)),
+            ct)).Service;
+    }
+
+    /// <summary>
+    /// Rolls back only from the spec that the caller saw. Otherwise two concurrent rollbacks would cancel each other.
+    /// </summary>
+    /// <param name="daemon">A connection to any manager.</param>
+    /// <param name="name">A service's name, id or id prefix.</param>
+    /// <param name="revision">The revision to restore; 0 selects the previous one.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public static Task<Service> RollBackAsync(ClusterConnection daemon, string name, int revision, CancellationToken ct)
     {
         ServiceSpec? seen = null;
         return NewestVersion.ChangeAsync(async () =>
         {
             Service service = (await daemon.GetServiceAsync(name, ct)).Service;
+            if (seen?.Scaling is not null) seen.Replicas = service.Spec.Replicas; // the scaler may have changed it
             if (seen is not null && !seen.Equals(service.Spec))
-                throw Refusal.FailedPrecondition(
-                    $"service {name} was changed by somebody else at the same time: look at it first, then go back again if you still want to")
+                throw ClusterError.FailedPrecondition(
+                    $"service {name} was changed by somebody else at the same time: check it first, then roll back again if you still want to")
                     .ToRpcException();
             seen = service.Spec;
             RollbackServiceRequest request = new() { ServiceId = service.Id, Version = service.Meta.Version, Revision = revision };

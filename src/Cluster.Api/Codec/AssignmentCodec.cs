@@ -1,8 +1,13 @@
+using System.Collections.Immutable;
+using Cluster.Model.Routes;
 using Google.Protobuf;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>What nodes hold. How the content of each kind is written stands here, in the two methods for contents, and nowhere else.</summary>
+/// <summary>
+/// Encodes and decodes nodes' assignments. The two content methods here are the only place that defines each kind's
+/// encoding.
+/// </summary>
 public static class AssignmentCodec
 {
     public static PackedItem Pack(AssignmentKey key, UInt128 digest, object content) => new(key, digest, WriteContent(content));
@@ -11,18 +16,25 @@ public static class AssignmentCodec
     {
         TaskTemplate template => template.ToProto().ToByteString(),
         TaskAssignment task => task.ToProto().ToByteString(),
-        FileRecord file => file.ToContentProto().ToByteString(),
+        SecretRecord file => file.ToContentProto().ToByteString(),
         NodeEndpoint node => node.ToProto().ToByteString(),
         NetworkAssignment network => network.ToProto().ToByteString(),
         ServiceEndpoint service => service.ToProto().ToByteString(),
         TaskEndpoint task => task.ToProto().ToByteString(),
         ContainerAttachment container => container.ToProto().ToByteString(),
+        Model.Volumes.VolumeAssignment volume => volume.ToProto().ToByteString(),
+        ServiceRoutes routes => routes.ToProto().ToByteString(),
+        SiteFile file => new V1.FileContent { Content = file.Content.ToProto(), SiteName = file.Name }.ToByteString(),
         _ => throw new InvariantException($"{content.GetType()} is nothing that a node holds"),
     };
 
-    /// <summary>What <see cref="WriteContent"/> was given; of a file what is in it; null when this version does not know the kind.</summary>
-    /// <param name="item">With its content.</param>
-    /// <param name="template">Finds a template that is held too; null when there is none, which is an error.</param>
+    /// <summary>
+    /// Decodes the object that <see cref="WriteContent"/> was given; for a secret or config, only its content. Returns
+    /// null if this version does not know the kind.
+    /// </summary>
+    /// <param name="item">The item with its content.</param>
+    /// <param name="template">Finds a template that the node also holds. It returns null if there is none, which is an
+    /// error.</param>
     /// <exception cref="CodecException">The content is not well-formed.</exception>
     public static object? ReadContent(PackedItem item, Func<TemplateId, TaskTemplate?> template)
     {
@@ -33,12 +45,14 @@ public static class AssignmentCodec
             {
                 AssignmentKind.Template => V1.TaskTemplate.Parser.ParseFrom(content).ToModel(),
                 AssignmentKind.Task => V1.TaskAssignment.Parser.ParseFrom(content).ToModel(new TaskId(id), template),
-                AssignmentKind.File => V1.FileContent.Parser.ParseFrom(content).ToModel(item.Opened),
+                AssignmentKind.Secret => V1.FileContent.Parser.ParseFrom(content).ToModel(item.Opened),
                 AssignmentKind.Node => V1.NodeEndpoint.Parser.ParseFrom(content).ToModel(new NodeId(id)),
                 AssignmentKind.Network => V1.NetworkAssignment.Parser.ParseFrom(content).ToModel(new NetworkId(id)),
                 AssignmentKind.Service => V1.ServiceEndpoint.Parser.ParseFrom(content).ToModel(new ServiceId(id)),
                 AssignmentKind.Endpoint => V1.TaskEndpoint.Parser.ParseFrom(content).ToModel(new TaskId(id)),
                 AssignmentKind.Attachment => V1.ContainerAttachment.Parser.ParseFrom(content).ToModel(),
+                AssignmentKind.Volume => V1.VolumeAssignment.Parser.ParseFrom(content).ToModel(new VolumeId(id)),
+                AssignmentKind.Routes => V1.RoutesOfService.Parser.ParseFrom(content).ToModel(),
                 _ => null,
             };
         }
@@ -63,18 +77,18 @@ public static class AssignmentCodec
     public static PackedItem ToModel(this V1.AssignmentItem proto) =>
         new(proto.ToKey(), FieldReader.Number128(proto.Digest, "digest"), proto.Content);
 
-    /// <summary>For what is held no more.</summary>
+    /// <summary>Encodes the key of a removed assignment.</summary>
     public static V1.AssignmentItem ToProto(this AssignmentKey model) => new() { Kind = (V1.AssignmentKind)model.Kind, Id = Base36.Format(model.Id) };
 
     public static AssignmentKey ToKey(this V1.AssignmentItem proto)
     {
         if (proto.Kind == V1.AssignmentKind.Unspecified) throw new CodecException("kind", "is missing");
 
-        // All ids are written alike, whatever they name.
+        // All ids have the same encoding, whatever they identify.
         return new((AssignmentKind)proto.Kind, FieldReader.RequiredId<TaskId>(proto.Id, "id").Value);
     }
 
-    /// <summary>Of a set: none when it is empty.</summary>
+    /// <summary>Encodes the digest of a set; an empty set has none.</summary>
     public static ByteString DigestToProto(UInt128 digest) => digest == UInt128.Zero ? ByteString.Empty : FieldReader.ToBytes(digest);
 
     public static UInt128 DigestToModel(ByteString digest) => digest.IsEmpty ? UInt128.Zero : FieldReader.Number128(digest, "digest");
@@ -91,6 +105,8 @@ public static class AssignmentCodec
         HostPorts = { model.HostPorts.Select(TaskCodec.ToProto) },
         Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
         Generic = { model.Generic.Select(PolicyCodec.ToProto) },
+        StopPeriods = model.StopPeriods?.ToProto(),
+        CsiMounts = { model.CsiMounts.Select(CsiCodec.ToProto) },
     };
 
     private static TaskAssignment ToModel(this V1.TaskAssignment proto, TaskId id, Func<TemplateId, TaskTemplate?> template)
@@ -109,6 +125,39 @@ public static class AssignmentCodec
             HostPorts = FieldReader.List(proto.HostPorts, "host_ports", TaskCodec.ToModel),
             Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
             Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
+            StopPeriods = proto.StopPeriods?.ToModel(),
+            CsiMounts = FieldReader.List(proto.CsiMounts, "csi_mounts", CsiCodec.ToModel),
         };
     }
+
+    private static V1.StopPeriods ToProto(this StopPeriods model)
+    {
+        V1.StopPeriods proto = new();
+        if (model.Grace is { } grace) proto.GraceTicks = grace.Ticks;
+        if (model.Drain is { } drain) proto.DrainTicks = drain.Ticks;
+        return proto;
+    }
+
+    private static StopPeriods ToModel(this V1.StopPeriods proto) => new(
+        proto.HasGraceTicks ? TimeSpan.FromTicks(proto.GraceTicks) : null, proto.HasDrainTicks ? TimeSpan.FromTicks(proto.DrainTicks) : null);
+}
+
+/// <summary>
+/// One assignment item in the form in which it is sent and stored. It is never printed, because it may be a secret.
+/// </summary>
+/// <param name="Digest">Changes whenever the content changes. Managers compute it
+/// (<see cref="Model.Hashing.AssignmentDigest"/>).</param>
+/// <param name="Content">The encoded content, which <see cref="AssignmentCodec.ReadContent"/> decodes.</param>
+public sealed record PackedItem(AssignmentKey Key, UInt128 Digest, ByteString Content)
+{
+    /// <summary>
+    /// The decrypted content of a secret or config, once a session has opened it (<see cref="Sealing.SecretSeal"/>);
+    /// otherwise default.
+    /// </summary>
+    public ImmutableArray<byte> Opened { get; init; }
+
+    /// <summary>The item in the form that a node may store on its disk.</summary>
+    public PackedItem Stored => Key.IsContentStored ? this : this with { Content = ByteString.Empty, Opened = default };
+
+    public override string ToString() => Key.ToString();
 }

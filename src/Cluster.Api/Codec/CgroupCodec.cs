@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>What containers of a machine say of their cgroups.</summary>
+/// <summary>Encodes the cgroup limits of standalone containers.</summary>
 public static class CgroupCodec
 {
     public static V1.CgroupLimits ToProto(this CgroupLimits model) => new()

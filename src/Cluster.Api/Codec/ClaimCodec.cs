@@ -1,6 +1,8 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Rows that are allocations: a port of a node, an address of a network, a port of all nodes.</summary>
+/// <summary>
+/// Encodes the allocation records (host ports, network addresses and ingress ports) and volume claims.
+/// </summary>
 internal static class ClaimCodec
 {
     public static Storage.PortClaim ToProto(PortClaim claim)
@@ -46,4 +48,22 @@ internal static class ClaimCodec
     public static Storage.PublishedPort KeyToProto(PublishedPortKey key) => new() { Protocol = key.Protocol.ToProto(), Port = key.Port };
 
     public static PublishedPortKey KeyToModel(Storage.PublishedPort proto) => new(proto.Protocol.ToModel("protocol"), proto.Port);
+
+    public static Storage.VolumeClaim ToProto(VolumeClaim claim)
+    {
+        Storage.VolumeClaim proto = KeyToProto(claim.Key);
+        proto.NodeId = claim.NodeId.ToString();
+        proto.SinceTicks = claim.Since.Ticks;
+        proto.FormerNode = claim.FormerNode;
+        return proto;
+    }
+
+    public static VolumeClaim ToModel(Storage.VolumeClaim proto) => new(
+        KeyToModel(proto), FieldReader.OptionalId<NodeId>(proto.NodeId, "node_id"), FieldReader.Time(proto.SinceTicks, "since_ticks"),
+        proto.FormerNode);
+
+    public static Storage.VolumeClaim KeyToProto(VolumeClaimKey key) =>
+        new() { Service = key.Service, Slot = key.Slot, Volume = key.Volume };
+
+    public static VolumeClaimKey KeyToModel(Storage.VolumeClaim proto) => new(proto.Service, proto.Slot, proto.Volume);
 }

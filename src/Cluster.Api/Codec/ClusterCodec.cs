@@ -2,10 +2,12 @@ using Google.Protobuf;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>The cluster's row: with its secrets for the log and the snapshots, without them for answers.</summary>
+/// <summary>
+/// Encodes the cluster record: with its secrets for the log and snapshots, and without them for API responses.
+/// </summary>
 public static class ClusterCodec
 {
-    /// <summary>What may leave the managers.</summary>
+    /// <summary>Returns only the fields that may leave the managers.</summary>
     public static V1.ClusterInfo ToPublicProto(this ClusterRecord model) => new()
     {
         Id = model.Id.ToString(),
@@ -17,7 +19,7 @@ public static class ClusterCodec
         RootKeyAbsent = !model.Root.HasKey,
     };
 
-    /// <summary>With the root key, the join secrets and the unlock key.</summary>
+    /// <summary>Includes the root key, the join secrets and the unlock key.</summary>
     public static Storage.Cluster ToStorageProto(this ClusterRecord model) => new()
     {
         Id = model.Id.ToString(),
@@ -35,6 +37,7 @@ public static class ClusterCodec
             root => new Storage.FormerRoot { CertificateDer = root.CertificateDer.ToProto(), CrossSignedDer = root.CrossSignedDer.ToProto() }) },
         RootGeneration = model.RootGeneration,
         Registries = { model.Registries.Select(RegistryCodec.ToProto) },
+        Sites = model.Routes.ToStorageProto(),
     };
 
     /// <exception cref="FeatureLevelException">The state is newer than this build.</exception>
@@ -55,6 +58,7 @@ public static class ClusterCodec
                 proto.FormerRoots, "former_roots", static root => new FormerRoot(root.CertificateDer.ToModel(), root.CrossSignedDer.ToModel())),
             RootGeneration = proto.RootGeneration,
             Registries = FieldReader.List(proto.Registries, "registries", RegistryCodec.ToModel),
+            Routes = RouteCodec.ToModel(proto.Sites),
         };
 
     private static Storage.RootRotation ToProto(RootRotation model) => new()
@@ -73,3 +77,11 @@ public static class ClusterCodec
             FieldReader.Number128(proto.WorkerJoinSecret, "worker_join_secret"),
             FieldReader.Number128(proto.ManagerJoinSecret, "manager_join_secret")));
 }
+
+/// <summary>
+/// Thrown when the replicated state has a feature level that this build cannot read, since continuing would misread it.
+/// </summary>
+public sealed class FeatureLevelException(int found)
+    : Exception(
+        $"the cluster is at feature level {found}, and this version of Cluster reads up to level {FeatureLevels.Supported}: "
+            + "install the version that the other managers have, or a newer one");

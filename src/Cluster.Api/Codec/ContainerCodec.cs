@@ -1,6 +1,8 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Container specs. Texts that are null in the model are empty on the wire, and the other way round.</summary>
+/// <summary>
+/// Encodes container specs. Strings that are null in the model are empty on the wire, and vice versa.
+/// </summary>
 public static class ContainerCodec
 {
     public static V1.ContainerSpec ToProto(this ContainerSpec model)
@@ -30,7 +32,7 @@ public static class ContainerCodec
             Sysctls = { model.Sysctls.Items },
             Ulimits = { model.Ulimits.Select(u => new V1.Ulimit { Name = u.Name, Soft = u.Soft, Hard = u.Hard }) },
             OomScoreAdj = model.OomScoreAdj,
-            Files = { model.Files.Select(FileCodec.ToProto) },
+            Files = { model.Secrets.Select(SecretCodec.ToProto) },
             HealthCheck = model.HealthCheck?.ToProto(),
             Privileges = model.Privileges == new Privileges() ? null : model.Privileges.ToProto(),
         };
@@ -71,7 +73,7 @@ public static class ContainerCodec
         Sysctls = FieldReader.Map(proto.Sysctls),
         Ulimits = FieldReader.List(proto.Ulimits, "ulimits", u => new Ulimit(u.Name, u.Soft, u.Hard)),
         OomScoreAdj = proto.OomScoreAdj,
-        Files = FieldReader.List(proto.Files, "files", FileCodec.ToModel),
+        Secrets = FieldReader.List(proto.Files, "files", SecretCodec.ToModel),
         HealthCheck = FieldReader.OrDefault<V1.HealthCheck, HealthCheck?>(proto.HealthCheck, "health_check", HealthCheckCodec.ToModel, null),
         Privileges = FieldReader.OrDefault(proto.Privileges, "privileges", ToModel, new Privileges()),
     };
@@ -111,6 +113,7 @@ public static class ContainerCodec
             Propagation = model.Propagation ?? "",
             NoCopy = model.NoCopy,
             TmpfsSizeBytes = model.TmpfsSizeBytes,
+            TmpfsOptions = { model.TmpfsOptions },
             Storage = model.Storage?.ToProto(),
             VolumeLabels = { model.VolumeLabels.Items },
             Subpath = model.Subpath,
@@ -130,6 +133,7 @@ public static class ContainerCodec
         Propagation = FieldReader.TextOrNull(proto.Propagation),
         NoCopy = proto.NoCopy,
         TmpfsSizeBytes = proto.TmpfsSizeBytes,
+        TmpfsOptions = [.. proto.TmpfsOptions],
         TmpfsMode = proto.HasTmpfsMode ? proto.TmpfsMode : null,
         Storage = proto.Storage?.ToModel(),
         VolumeLabels = FieldReader.Map(proto.VolumeLabels),

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>What nodes are told of networks and of who is found there. The id is that of the item.</summary>
+/// <summary>Encodes the networks and endpoints that nodes are sent. The id comes from the assignment item.</summary>
 internal static class EndpointCodec
 {
     public static V1.NodeEndpoint ToProto(this NodeEndpoint model) => new()
@@ -42,7 +42,9 @@ internal static class EndpointCodec
         Name = model.Name,
         Networks = { model.Networks.Select(NetworkCodec.ToProto) },
         Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
-        PublishedPorts = { model.PublishedPorts.Select(PolicyCodec.ToProto) },
+        PublishedPorts =
+            { model.PublishedPorts.Where(static port => !port.IsLoopbackOnly).Select(PolicyCodec.ToProto) },
+        LoopbackPorts = { model.PublishedPorts.Where(static port => port.IsLoopbackOnly).Select(PolicyCodec.ToProto) },
     };
 
     public static ServiceEndpoint ToModel(this V1.ServiceEndpoint proto, ServiceId id) => new()
@@ -51,7 +53,11 @@ internal static class EndpointCodec
         Name = proto.Name,
         Networks = FieldReader.List(proto.Networks, "networks", NetworkCodec.ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
-        PublishedPorts = FieldReader.List(proto.PublishedPorts, "published_ports", PolicyCodec.ToModel),
+        PublishedPorts =
+        [
+            .. FieldReader.List(proto.PublishedPorts, "published_ports", PolicyCodec.ToModel),
+            .. FieldReader.List(proto.LoopbackPorts, "loopback_ports", PolicyCodec.ToModel),
+        ],
     };
 
     public static V1.TaskEndpoint ToProto(this TaskEndpoint model) => new()
@@ -62,7 +68,10 @@ internal static class EndpointCodec
         NodeAddress = model.NodeAddress.ToString(),
         Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
         Active = model.TakesConnections,
+        OnlyRouted = model.IsOnlyRouted,
+        CanaryShare = model.CanaryShare,
         Opening = model.IsOpening,
+        Hostname = model.Hostname,
     };
 
     public static TaskEndpoint ToModel(this V1.TaskEndpoint proto, TaskId id) => new()
@@ -74,6 +83,9 @@ internal static class EndpointCodec
         NodeAddress = FieldReader.OptionalAddress(proto.NodeAddress, "node_address"),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         TakesConnections = proto.Active,
+        IsOnlyRouted = proto.OnlyRouted,
+        CanaryShare = proto.CanaryShare,
         IsOpening = proto.Opening,
+        Hostname = proto.Hostname,
     };
 }

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>Log entries to bytes and back.</summary>
+/// <summary>Encodes and decodes log entries.</summary>
 public static class EntryCodec
 {
     public static byte[] Encode(StoreEntry entry) => ToProto(entry).ToByteArray();
@@ -52,4 +52,36 @@ public static class EntryCodec
         Puts = FieldReader.List(proto.Puts, "puts", RowCodec.ToModel),
         Deletes = FieldReader.List(proto.Deletes, "deletes", RowKeyCodec.ToModel),
     };
+}
+
+/// <summary>
+/// One committed change of the store, as the log carries it. Puts and deletes are ordered by table and key, so that
+/// equal changes have equal bytes.
+/// </summary>
+public sealed record StoreEntry
+{
+    /// <summary>Raised by a restore or a forced new cluster.</summary>
+    public required ulong Incarnation { get; init; }
+
+    public required ulong Term { get; init; }
+
+    public required ulong Version { get; init; }
+
+    /// <summary>The version on which this entry is based. Applying it to any other version rejects it.</summary>
+    public required ulong PreviousVersion { get; init; }
+
+    public required ClusterTime Time { get; init; }
+
+    /// <summary>
+    /// The requester: a node's id or the control loops. It is informational and never used for decisions.
+    /// </summary>
+    public string Actor { get; init; } = "";
+
+    public RequestId RequestId { get; init; }
+
+    /// <summary>The records to put; see <see cref="RowCodec"/>.</summary>
+    public ValueList<object> Puts { get; init; } = [];
+
+    /// <summary>The keys to delete; see <see cref="RowKeyCodec"/>.</summary>
+    public ValueList<object> Deletes { get; init; } = [];
 }

@@ -1,8 +1,8 @@
 namespace Cluster.Api.Codec;
 
 /// <summary>
-/// Enumerations, value by value, so that neither side's numbers decide about the other's. "Unspecified" is the default where
-/// Swarm has one and a silent default does no harm, else it is refused.
+/// Maps enumerations value by value, so that model and wire numbers are independent. "Unspecified" maps to the default
+/// if Swarm has one and a silent default is harmless; otherwise it is rejected.
 /// </summary>
 public static partial class EnumCodec
 {
@@ -47,6 +47,7 @@ public static partial class EnumCodec
         MountType.Volume => V1.MountType.Volume,
         MountType.Tmpfs => V1.MountType.Tmpfs,
         MountType.Image => V1.MountType.Image,
+        MountType.Cluster => V1.MountType.Cluster,
         _ => throw new ArgumentOutOfRangeException(nameof(value), value, "unknown value"),
     };
 
@@ -56,7 +57,8 @@ public static partial class EnumCodec
         V1.MountType.Volume => MountType.Volume,
         V1.MountType.Tmpfs => MountType.Tmpfs,
         V1.MountType.Image => MountType.Image,
-        _ => throw Unknown(field, (int)value, "bind, volume, tmpfs, image"),
+        V1.MountType.Cluster => MountType.Cluster,
+        _ => throw Unknown(field, (int)value, "bind, volume, tmpfs, image, cluster"),
     };
 
     public static V1.PortProtocol ToProto(this PortProtocol value) => value switch
@@ -126,5 +128,5 @@ public static partial class EnumCodec
     };
 
     private static CodecException Unknown(string field, int value, string allowed) =>
-        new(field, value == 0 ? $"is missing; allowed are {allowed}" : $"{value} is not a known value; allowed are {allowed}");
+        new(field, value == 0 ? $"is missing; you can use {allowed}" : $"{value} is not a known value; you can use {allowed}");
 }

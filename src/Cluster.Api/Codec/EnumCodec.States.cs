@@ -51,18 +51,18 @@ public static partial class EnumCodec
         _ => throw Unknown(field, (int)value, "unknown, down, ready, disconnected"),
     };
 
-    public static V1.NodeDeparture ToProto(this Departure value) => value switch
+    public static V1.NodeDeparture ToProto(this LeaveState value) => value switch
     {
-        Departure.Leaving => V1.NodeDeparture.Leaving,
-        Departure.Left => V1.NodeDeparture.Left,
+        LeaveState.Leaving => V1.NodeDeparture.Leaving,
+        LeaveState.Left => V1.NodeDeparture.Left,
         _ => V1.NodeDeparture.Unspecified,
     };
 
-    public static Departure ToModel(this V1.NodeDeparture value) => value switch
+    public static LeaveState ToModel(this V1.NodeDeparture value) => value switch
     {
-        V1.NodeDeparture.Leaving => Departure.Leaving,
-        V1.NodeDeparture.Left => Departure.Left,
-        _ => Departure.None,
+        V1.NodeDeparture.Leaving => LeaveState.Leaving,
+        V1.NodeDeparture.Left => LeaveState.Left,
+        _ => LeaveState.None,
     };
 
     public static V1.TaskState ToProto(this TaskState value) => value switch
@@ -126,7 +126,7 @@ public static partial class EnumCodec
         _ => throw Unknown(field, (int)value, "running, completed, failed, cancelled, skipped"),
     };
 
-    /// <summary>For requests that may leave the availability out.</summary>
+    /// <summary>Decodes the availability of a request that may omit it.</summary>
     public static NodeAvailability ToModelOrActive(this V1.NodeAvailability value, string field) =>
         value == V1.NodeAvailability.Unspecified ? NodeAvailability.Active : value.ToModel(field);
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Enumerations of endpoints, updates and files.</summary>
+/// <summary>Maps the enumerations of endpoints, updates, secrets and configs.</summary>
 public static partial class EnumCodec
 {
     public static V1.EndpointMode ToProto(this EndpointMode value) => value switch
@@ -31,6 +31,22 @@ public static partial class EnumCodec
         V1.UpdateOrder.StartFirst => UpdateOrder.StartFirst,
         V1.UpdateOrder.Unspecified => UpdateOrder.StopFirst,
         _ => throw Unknown(field, (int)value, "stop-first, start-first"),
+    };
+
+    public static V1.UpdateStrategy ToProto(this UpdateStrategy value) => value switch
+    {
+        UpdateStrategy.Rolling => V1.UpdateStrategy.Unspecified,
+        UpdateStrategy.Canary => V1.UpdateStrategy.Canary,
+        UpdateStrategy.BlueGreen => V1.UpdateStrategy.BlueGreen,
+        _ => throw new ArgumentOutOfRangeException(nameof(value), value, "unknown value"),
+    };
+
+    public static UpdateStrategy ToModel(this V1.UpdateStrategy value, string field) => value switch
+    {
+        V1.UpdateStrategy.Unspecified => UpdateStrategy.Rolling,
+        V1.UpdateStrategy.Canary => UpdateStrategy.Canary,
+        V1.UpdateStrategy.BlueGreen => UpdateStrategy.BlueGreen,
+        _ => throw Unknown(field, (int)value, "rolling, canary, blue-green"),
     };
 
     public static V1.UpdateFailureAction ToProto(this UpdateFailureAction value) => value switch
@@ -72,17 +88,17 @@ public static partial class EnumCodec
         _ => throw Unknown(field, (int)value, "updating, paused, completed, rollback_started, rollback_paused, rollback_completed"),
     };
 
-    public static V1.FileKind ToProto(this FileKind value) => value switch
+    public static V1.FileKind ToProto(this SecretKind value) => value switch
     {
-        FileKind.Secret => V1.FileKind.Secret,
-        FileKind.Config => V1.FileKind.Config,
+        SecretKind.Secret => V1.FileKind.Secret,
+        SecretKind.Config => V1.FileKind.Config,
         _ => throw new ArgumentOutOfRangeException(nameof(value), value, "unknown value"),
     };
 
-    public static FileKind ToModel(this V1.FileKind value, string field) => value switch
+    public static SecretKind ToModel(this V1.FileKind value, string field) => value switch
     {
-        V1.FileKind.Secret => FileKind.Secret,
-        V1.FileKind.Config => FileKind.Config,
+        V1.FileKind.Secret => SecretKind.Secret,
+        V1.FileKind.Config => SecretKind.Config,
         _ => throw Unknown(field, (int)value, "secret, config"),
     };
 }

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Cluster.Model.Addresses;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
@@ -10,14 +12,14 @@ internal static class FieldReader
 {
     private const string IdFormat = "25 characters of 0-9 and a-z";
 
-    /// <summary>Reads a message that must be there; an error inside is named from here.</summary>
+    /// <summary>Reads a required message. An error inside it gets this field's name as a prefix.</summary>
     public static TModel Required<TProto, TModel>(TProto? proto, string field, Func<TProto, TModel> read) where TProto : class
     {
         if (proto is null) throw new CodecException(field, "is missing and is required");
         return Nested(proto, field, read);
     }
 
-    /// <summary>Reads a message that may be absent, which stands for the default.</summary>
+    /// <summary>Reads an optional message, and returns the default if it is absent.</summary>
     public static TModel OrDefault<TProto, TModel>(TProto? proto, string field, Func<TProto, TModel> read, TModel absent) where TProto : class =>
         proto is null ? absent : Nested(proto, field, read);
 
@@ -49,27 +51,27 @@ internal static class FieldReader
     public static ClusterTime Time(long ticks, string field) =>
         ticks >= 0 && ticks <= ClusterTime.MaxValue.Ticks
             ? new ClusterTime(ticks)
-            : throw new CodecException(field, $"{ticks} is not a time; allowed are 100 ns ticks from 0 to {ClusterTime.MaxValue.Ticks}");
+            : throw new CodecException(field, $"{ticks} is not a time; you can use 100 ns ticks from 0 to {ClusterTime.MaxValue.Ticks}");
 
-    /// <summary>The empty text is "none".</summary>
+    /// <summary>An empty string means "none".</summary>
     public static TId OptionalId<TId>(string text, string field) where TId : struct, ITypedId<TId> =>
         TypedIdText.TryParse(text, out TId id) ? id : throw new CodecException(field, $"'{Shortened(text)}' is not an id; an id is {IdFormat}");
 
     public static TId RequiredId<TId>(string text, string field) where TId : struct, ITypedId<TId> =>
         OptionalId<TId>(text, field) is var id && !id.Equals(default)
             ? id
-            : throw new CodecException(field, text.Length == 0 ? $"is missing; an id is {IdFormat}" : "is zero, which is no id");
+            : throw new CodecException(field, text.Length == 0 ? $"is missing; an id is {IdFormat}" : "is zero, which is not an id");
 
-    /// <summary>The empty text is "none".</summary>
+    /// <summary>An empty string means "none".</summary>
     public static NetworkAddress OptionalAddress(string text, string field) =>
         NetworkAddress.TryParse(text, out NetworkAddress address)
             ? address
             : throw new CodecException(field, $"'{Shortened(text)}' is not an IP address");
 
-    /// <summary>The empty text is "none".</summary>
+    /// <summary>An empty string means "none".</summary>
     public static Subnet OptionalSubnet(string text, string field) =>
         Subnet.TryParse(text, out Subnet subnet) ? subnet : throw new CodecException(
-            field, $"'{Shortened(text)}' is not a subnet; allowed are an address and the length of its prefix, such as 10.0.1.0/24");
+            field, $"'{Shortened(text)}' is not a subnet; you can use an address and the length of its prefix, such as 10.0.1.0/24");
 
     public static UInt128 Number128(ByteString bytes, string field) =>
         bytes.Length == 16
@@ -96,4 +98,47 @@ internal static class FieldReader
     }
 
     private static string Shortened(string text) => text.Length <= 64 ? text : string.Concat(text.AsSpan(0, 61), "...");
+}
+
+/// <summary>
+/// Thrown for a malformed message. The text names the field, the problem and the allowed values, and can be shown to
+/// the sender.
+/// </summary>
+public sealed class CodecException(string field, string problem) : Exception($"{field}: {problem}")
+{
+    /// <summary>The path of the field in the message, such as <c>spec.container.mounts[1].type</c>.</summary>
+    public string Field { get; } = field;
+
+    public string Problem { get; } = problem;
+
+    /// <summary>Returns the same error with its field path prefixed for the enclosing message.</summary>
+    internal CodecException Within(string parent) => new(Field.Length == 0 ? parent : $"{parent}.{Field}", Problem);
+}
+
+/// <summary>Converts plain byte arrays.</summary>
+public static class BytesCodec
+{
+    /// <summary>Converts without copying, since both types are immutable.</summary>
+    public static ByteString ToProto(this ImmutableArray<byte> model) =>
+        model.IsDefaultOrEmpty ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(ImmutableCollectionsMarshal.AsArray(model));
+
+    public static ImmutableArray<byte> ToModel(this ByteString proto) => [.. proto.Span];
+}
+
+/// <summary>Encodes versions and times.</summary>
+internal static class MetaCodec
+{
+    public static V1.Meta ToProto(this ObjectMeta model) => new()
+    {
+        CreatedVersion = model.CreatedVersion,
+        Version = model.Version,
+        CreatedAtTicks = model.CreatedAt.Ticks,
+        UpdatedAtTicks = model.UpdatedAt.Ticks,
+    };
+
+    public static ObjectMeta ToModel(this V1.Meta proto) => new(
+        proto.CreatedVersion,
+        proto.Version,
+        FieldReader.Time(proto.CreatedAtTicks, "created_at_ticks"),
+        FieldReader.Time(proto.UpdatedAtTicks, "updated_at_ticks"));
 }

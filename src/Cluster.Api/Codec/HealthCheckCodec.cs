@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Health checks. What is null in the model is absent on the wire.</summary>
+/// <summary>Encodes health checks. Fields that are null in the model are absent on the wire.</summary>
 public static class HealthCheckCodec
 {
     public static V1.HealthCheck ToProto(this HealthCheck model)

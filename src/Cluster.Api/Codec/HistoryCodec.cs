@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Rows that remember what was done: restarts of a slot, answers to requests.</summary>
+/// <summary>Encodes the history records: a slot's restarts, and the responses to requests.</summary>
 internal static class HistoryCodec
 {
     public static Storage.RestartHistory ToProto(RestartHistory history)

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>When jobs run.</summary>
+/// <summary>Encodes the schedules and runs of jobs.</summary>
 public static class JobCodec
 {
     public static V1.JobSchedule ToProto(this JobSchedule model) => new()

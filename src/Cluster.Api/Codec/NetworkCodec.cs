@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Networks, and who is where on them.</summary>
+/// <summary>Encodes networks and their attachments and addresses.</summary>
 public static class NetworkCodec
 {
     public static V1.NetworkSpec ToProto(this NetworkSpec model) => new()

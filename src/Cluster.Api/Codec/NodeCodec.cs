@@ -2,10 +2,10 @@ using Google.Protobuf;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>Nodes and what they say of themselves.</summary>
+/// <summary>Encodes nodes and their descriptions.</summary>
 public static class NodeCodec
 {
-    /// <summary><c>leader</c> is not of the model: API answers set it.</summary>
+    /// <summary><c>leader</c> is not part of the model; API responses set it.</summary>
     public static V1.Node ToProto(this NodeRecord model) => new()
     {
         Id = model.Id.ToString(),
@@ -50,11 +50,17 @@ public static class NodeCodec
         UdpPorts = { model.UdpPorts },
         TunnelKeys = { model.TunnelKeys.Select(ToProto) },
         DataPathAddress = model.DataPathAddress.ToString(),
-        Grants = { model.Grants },
+        Grants = { model.AllowedPrivileges },
         Volumes = { model.Volumes },
+        SharedVolumes = { model.SharedVolumes },
+        CopiesVolumes = model.CopiesVolumes,
+        SnapshotLack = model.SnapshotLack,
         Generic = { model.Generic.Select(PolicyCodec.ToProto) },
         BridgeSubnet = model.BridgeSubnet.ToString(),
+        RoutedSubnets = { model.RoutedSubnets.Select(static subnet => subnet.ToString()) },
         Attachments = { model.Attachments.Select(NetworkCodec.ToProto) },
+        CsiDrivers = { model.CsiDrivers.Select(CsiCodec.ToProto) },
+        CsiBoot = model.CsiBoot,
     };
 
     public static NodeDescription ToModel(this V1.NodeDescription proto) => new()
@@ -70,11 +76,18 @@ public static class NodeCodec
         UdpPorts = proto.UdpPorts.ToValueList(),
         TunnelKeys = FieldReader.List(proto.TunnelKeys, "tunnel_keys", ToModel),
         DataPathAddress = FieldReader.OptionalAddress(proto.DataPathAddress, "data_path_address"),
-        Grants = FieldReader.Texts(proto.Grants),
+        AllowedPrivileges = FieldReader.Texts(proto.Grants),
         Volumes = FieldReader.Texts(proto.Volumes),
+        SharedVolumes = FieldReader.Texts(proto.SharedVolumes),
+        CopiesVolumes = proto.CopiesVolumes,
+        SnapshotLack = proto.SnapshotLack,
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
         BridgeSubnet = FieldReader.OptionalSubnet(proto.BridgeSubnet, "bridge_subnet"),
+        RoutedSubnets = proto.RoutedSubnets.Select(static text => FieldReader.OptionalSubnet(text, "routed_subnets"))
+            .ToValueList(),
         Attachments = FieldReader.List(proto.Attachments, "attachments", NetworkCodec.ToModel),
+        CsiDrivers = FieldReader.List(proto.CsiDrivers, "csi_drivers", CsiCodec.ToModel),
+        CsiBoot = proto.CsiBoot,
     };
 
     public static V1.TunnelKey ToProto(this TunnelKey model) =>

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>The parts of a service spec beside the container.</summary>
+/// <summary>Encodes the parts of a service spec other than the container.</summary>
 public static class PolicyCodec
 {
     public static V1.Resources ToProto(this Resources model) => new() { NanoCpus = model.NanoCpus, MemoryBytes = model.MemoryBytes };
@@ -42,10 +42,12 @@ public static class PolicyCodec
         Mode = model.Mode.ToProto(),
         ClientAffinity = model.KeepsClients,
         LocalOnly = model.IsLocalOnly,
+        LoopbackOnly = model.IsLoopbackOnly,
     };
 
     public static PortSpec ToModel(this V1.PortSpec proto) => new(
-        proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort, proto.Mode.ToModel("mode"), proto.ClientAffinity, proto.LocalOnly);
+        proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort, proto.Mode.ToModel("mode"),
+        proto.ClientAffinity, proto.LocalOnly, proto.LoopbackOnly);
 
     public static V1.RestartPolicy ToProto(this RestartPolicy model) => new()
     {

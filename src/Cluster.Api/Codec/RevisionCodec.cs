@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>What services and stacks were before.</summary>
+/// <summary>Earlier revisions of services and stacks.</summary>
 public static class RevisionCodec
 {
     public static V1.Revision ToProto(this Revision model) => new()
@@ -11,7 +11,8 @@ public static class RevisionCodec
         By = model.By,
         Services = { model.Services.Select(SpecCodec.ToProto) },
         Networks = { model.Networks.Select(NetworkCodec.ToProto) },
-        FileIds = { model.Files.Select(static id => id.ToString()) },
+        FileIds = { model.Secrets.Select(static id => id.ToString()) },
+        Outcome = model.Outcome,
     };
 
     public static Revision ToModel(this V1.Revision proto) => new()
@@ -21,7 +22,8 @@ public static class RevisionCodec
         By = proto.By,
         Services = FieldReader.List(proto.Services, "services", SpecCodec.ToModel),
         Networks = FieldReader.List(proto.Networks, "networks", NetworkCodec.ToModel),
-        Files = proto.FileIds.Select(static id => FieldReader.RequiredId<FileId>(id, "file_ids")).ToValueList(),
+        Secrets = proto.FileIds.Select(static id => FieldReader.RequiredId<SecretId>(id, "file_ids")).ToValueList(),
+        Outcome = proto.Outcome,
     };
 
     public static V1.RevisionStamp ToProto(this RevisionStamp model) => new() { Number = model.Number, AtTicks = model.At.Ticks, By = model.By };
@@ -30,7 +32,7 @@ public static class RevisionCodec
 
     internal static V1.Revision KeyToProto(RevisionKey key) => new() { OwnerId = Base36.Format(key.Owner), Number = key.Number };
 
-    /// <summary>All ids are written alike, whatever they name.</summary>
+    /// <summary>All ids have the same encoding, whatever they identify.</summary>
     internal static RevisionKey KeyToModel(V1.Revision proto) =>
         new(FieldReader.RequiredId<ServiceId>(proto.OwnerId, "owner_id").Value, proto.Number);
 }

@@ -2,10 +2,13 @@ using Case = Cluster.Api.Storage.Row.RowOneofCase;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>How the rows of one table and their keys are written. On the wire a key is the row's message with only the key's fields set.</summary>
+/// <summary>
+/// Defines the encoding of one table's records and keys. On the wire, a key is the record's message with only the key
+/// fields set.
+/// </summary>
 internal abstract class RowFormat(Case tag, Type rowType, Type keyType)
 {
-    /// <summary>The field of <see cref="Storage.Row"/>, which stands for the table.</summary>
+    /// <summary>The field of <see cref="Storage.Row"/> that identifies the table.</summary>
     public Case Tag => tag;
 
     public Type RowType => rowType;
@@ -46,4 +49,26 @@ internal sealed class RowFormat<TKey, TRow, TProto>(Case tag, string name, Func<
     public override Storage.Row KeyToProto(object key) => wrap(WriteKey((TKey)key));
 
     public override object KeyToModel(Storage.Row proto) => FieldReader.Required(unwrap(proto), name, ReadKey);
+}
+
+/// <summary>
+/// Encodes the store's records, with one record type per table; see <see cref="RowFormats"/>. Equal records have equal
+/// bytes.
+/// </summary>
+public static class RowCodec
+{
+    public static Storage.Row ToProto(object row) => RowFormats.OfRow(row).RowToProto(row);
+
+    public static object ToModel(Storage.Row row) => RowFormats.Of(row).RowToModel(row);
+}
+
+/// <summary>
+/// Encodes record keys, such as <see cref="Model.Ids.TaskId"/>, for deletes. A key's type identifies its table. On the
+/// wire, a key is the record's message with only the key fields set.
+/// </summary>
+public static class RowKeyCodec
+{
+    public static Storage.Row ToProto(object key) => RowFormats.OfKey(key).KeyToProto(key);
+
+    public static object ToModel(Storage.Row row) => RowFormats.Of(row).KeyToModel(row);
 }

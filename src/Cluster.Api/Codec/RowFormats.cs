@@ -1,8 +1,9 @@
+using Cluster.Model.Csi;
 using Case = Cluster.Api.Storage.Row.RowOneofCase;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>The formats of all tables: one for each field of <see cref="Storage.Row"/>.</summary>
+/// <summary>Lists the formats of all tables, one for each field of <see cref="Storage.Row"/>.</summary>
 internal static class RowFormats
 {
     public static readonly RowFormat[] All =
@@ -93,12 +94,12 @@ internal static class RowFormats
             WriteKey = ClaimCodec.KeyToProto,
             ReadKey = ClaimCodec.KeyToModel,
         },
-        new RowFormat<FileId, FileRecord, V1.StoredFile>(Case.File, "file", static proto => new() { File = proto }, static row => row.File)
+        new RowFormat<SecretId, SecretRecord, V1.StoredFile>(Case.File, "file", static proto => new() { File = proto }, static row => row.File)
         {
-            WriteRow = FileCodec.ToProto,
-            ReadRow = FileCodec.ToModel,
+            WriteRow = SecretCodec.ToProto,
+            ReadRow = SecretCodec.ToModel,
             WriteKey = static id => new() { Id = id.ToString() },
-            ReadKey = static proto => FieldReader.RequiredId<FileId>(proto.Id, "id"),
+            ReadKey = static proto => FieldReader.RequiredId<SecretId>(proto.Id, "id"),
         },
         new RowFormat<StackId, StackRecord, V1.Stack>(Case.Stack, "stack", static proto => new() { Stack = proto }, static row => row.Stack)
         {
@@ -114,6 +115,30 @@ internal static class RowFormats
             ReadRow = RevisionCodec.ToModel,
             WriteKey = RevisionCodec.KeyToProto,
             ReadKey = RevisionCodec.KeyToModel,
+        },
+        new RowFormat<VolumeClaimKey, VolumeClaim, Storage.VolumeClaim>(Case.VolumeClaim, "volume_claim", static proto =>
+            new() { VolumeClaim = proto }, static row => row.VolumeClaim)
+        {
+            WriteRow = ClaimCodec.ToProto,
+            ReadRow = ClaimCodec.ToModel,
+            WriteKey = ClaimCodec.KeyToProto,
+            ReadKey = ClaimCodec.KeyToModel,
+        },
+        new RowFormat<VolumeId, Model.Volumes.VolumeRecord, V1.ManagedVolume>(
+            Case.Volume, "volume", static proto => new() { Volume = proto }, static row => row.Volume)
+        {
+            WriteRow = ManagedVolumeCodec.ToProto,
+            ReadRow = ManagedVolumeCodec.ToModel,
+            WriteKey = static id => new() { Id = id.ToString() },
+            ReadKey = static proto => FieldReader.RequiredId<VolumeId>(proto.Id, "id"),
+        },
+        new RowFormat<CsiVolumeId, CsiVolume, V1.CsiVolume>(Case.CsiVolume, "csi_volume", static proto =>
+            new() { CsiVolume = proto }, static row => row.CsiVolume)
+        {
+            WriteRow = CsiCodec.ToProto,
+            ReadRow = CsiCodec.ToModel,
+            WriteKey = static id => new() { Id = id.ToString() },
+            ReadKey = static proto => FieldReader.RequiredId<CsiVolumeId>(proto.Id, "id"),
         },
     ];
 

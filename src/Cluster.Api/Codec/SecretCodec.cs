@@ -4,11 +4,11 @@ using Google.Protobuf;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>Secrets and configs, and references to them.</summary>
-public static class FileCodec
+/// <summary>Encodes secrets, configs and references to them.</summary>
+public static class SecretCodec
 {
-    /// <summary>With its content: for the log, and for nodes that need it.</summary>
-    public static V1.StoredFile ToProto(this FileRecord model) => new()
+    /// <summary>Includes the content, for the log and for nodes that need it.</summary>
+    public static V1.StoredFile ToProto(this SecretRecord model) => new()
     {
         Id = model.Id.ToString(),
         Meta = model.Meta.ToProto(),
@@ -22,30 +22,33 @@ public static class FileCodec
         Template = model.IsTemplate,
     };
 
-    /// <summary>What nodes need of it.</summary>
-    public static V1.FileContent ToContentProto(this FileRecord model) => new()
+    /// <summary>Encodes the part that nodes need.</summary>
+    public static V1.FileContent ToContentProto(this SecretRecord model) => new()
     {
         Content = UnsafeByteOperations.UnsafeWrap(model.Content.AsMemory()),
         Refresh = model.Refresh?.ToProto(),
         Template = model.IsTemplate,
     };
 
-    /// <param name="proto">As it came.</param>
-    /// <param name="opened">What was sealed in it; default: nothing was.</param>
-    public static FileContent ToModel(this V1.FileContent proto, ImmutableArray<byte> opened) =>
-        new(opened.IsDefault ? BytesOf(proto.Content) : opened, proto.Refresh?.ToModel(), proto.Template);
+    /// <param name="proto">The received message.</param>
+    /// <param name="opened">The decrypted content, or default if nothing was encrypted.</param>
+    public static SecretContent ToModel(this V1.FileContent proto, ImmutableArray<byte> opened) =>
+        new(opened.IsDefault ? BytesOf(proto.Content) : opened, proto.Refresh?.ToModel(),
+            proto.Template) { SiteName = proto.SiteName };
 
-    public static V1.LiveRefresh ToProto(this LiveRefresh model) => new() { Signal = model.Signal };
+    public static V1.LiveRefresh ToProto(this HotReload model) => new() { Signal = model.Signal };
 
-    public static LiveRefresh ToModel(this V1.LiveRefresh proto) => new(proto.Signal);
+    public static HotReload ToModel(this V1.LiveRefresh proto) => new(proto.Signal);
 
-    /// <summary>For people: never with the content of a secret, and with a config's only where somebody asks for it.</summary>
-    public static V1.StoredFile ToPublicProto(this FileRecord model, bool withContent = false) =>
-        (withContent && model.Kind == FileKind.Config ? model : model with { Content = [] }).ToProto();
+    /// <summary>
+    /// Encodes the record for users. It never includes a secret's content, and includes a config's only on request.
+    /// </summary>
+    public static V1.StoredFile ToPublicProto(this SecretRecord model, bool withContent = false) =>
+        (withContent && model.Kind == SecretKind.Config ? model : model with { Content = [] }).ToProto();
 
-    public static FileRecord ToModel(this V1.StoredFile proto) => new()
+    public static SecretRecord ToModel(this V1.StoredFile proto) => new()
     {
-        Id = FieldReader.RequiredId<FileId>(proto.Id, "id"),
+        Id = FieldReader.RequiredId<SecretId>(proto.Id, "id"),
         Meta = FieldReader.OrDefault(proto.Meta, "meta", MetaCodec.ToModel, default),
         Kind = proto.Kind.ToModel("kind"),
         Name = proto.Name,
@@ -59,7 +62,7 @@ public static class FileCodec
 
     public static ImmutableArray<byte> BytesOf(ByteString content) => ImmutableCollectionsMarshal.AsImmutableArray(content.ToByteArray());
 
-    public static V1.FileReference ToProto(this FileReference model) => new()
+    public static V1.FileReference ToProto(this SecretReference model) => new()
     {
         Kind = model.Kind.ToProto(),
         Name = model.Name,
@@ -70,6 +73,6 @@ public static class FileCodec
         Mode = model.Mode,
     };
 
-    public static FileReference ToModel(this V1.FileReference proto) =>
-        new(proto.Kind.ToModel("kind"), proto.Name, FieldReader.OptionalId<FileId>(proto.Id, "id"), proto.Target, proto.Uid, proto.Gid, proto.Mode);
+    public static SecretReference ToModel(this V1.FileReference proto) =>
+        new(proto.Kind.ToModel("kind"), proto.Name, FieldReader.OptionalId<SecretId>(proto.Id, "id"), proto.Target, proto.Uid, proto.Gid, proto.Mode);
 }

@@ -1,6 +1,8 @@
+using Cluster.Model.Scaling;
+
 namespace Cluster.Api.Codec;
 
-/// <summary>Services and the templates of their tasks.</summary>
+/// <summary>Encodes services and their task templates.</summary>
 public static class ServiceCodec
 {
     public static V1.Service ToProto(this ServiceRecord model) => new()
@@ -16,6 +18,7 @@ public static class ServiceCodec
         PreviousSpec = model.PreviousSpec?.ToProto(),
         Update = model.Update?.ToProto(),
         Job = model.Job?.ToProto(),
+        Scaling = model.Scaling == ScalingStatus.None ? null : model.Scaling.ToProto(),
         Revision = model.Revision == RevisionStamp.None ? null : model.Revision.ToProto(),
     };
 
@@ -32,6 +35,7 @@ public static class ServiceCodec
         PreviousSpec = FieldReader.OrDefault<V1.ServiceSpec, ServiceSpec?>(proto.PreviousSpec, "previous_spec", SpecCodec.ToModel, null),
         Update = FieldReader.OrDefault<V1.UpdateStatus, UpdateStatus?>(proto.Update, "update", UpdateCodec.ToModel, null),
         Job = FieldReader.OrDefault<V1.JobStatus, JobStatus?>(proto.Job, "job", JobCodec.ToModel, null),
+        Scaling = FieldReader.OrDefault(proto.Scaling, "scaling", ScalingCodec.ToModel, ScalingStatus.None),
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
     };
 

@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 namespace Cluster.Api.Codec;
 
 /// <summary>
-/// The layout of the store's snapshots, and of backups, which are snapshots: <see cref="Magic"/>; the header; the rows, by table and key; the SHA-256
-/// of all before it. Header and rows are messages of storage.proto, each after its length as four bytes, little-endian.
+/// The layout of store snapshots and of backups, which are snapshots: <see cref="Magic"/>, the header, the records
+/// ordered by table and key, and the SHA-256 of everything before it. The header and records are storage.proto
+/// messages, each prefixed with its length as four little-endian bytes.
 /// </summary>
 public static class SnapshotFormat
 {
@@ -14,7 +15,7 @@ public static class SnapshotFormat
 
     public const int ChecksumBytes = SHA256.HashSizeInBytes;
 
-    /// <summary>Larger lengths are damage.</summary>
+    /// <summary>A larger length indicates corruption.</summary>
     public const int MaxMessageBytes = 16 << 20;
 
     public static ReadOnlySpan<byte> Magic => "CLSTRSNP"u8;

@@ -1,8 +1,8 @@
 namespace Cluster.Api.Codec;
 
 /// <summary>
-/// Specs of services, nodes and the cluster. Only the shape is checked here; whether the values make sense is for
-/// <c>Cluster.Model.Validation</c>. Absent messages and fields stand for the model's defaults.
+/// Encodes the specs of services, nodes and the cluster. It checks only their shape; <c>Cluster.Model.Validation</c>
+/// validates the values. Absent messages and fields mean the model's defaults.
 /// </summary>
 public static class SpecCodec
 {
@@ -12,6 +12,7 @@ public static class SpecCodec
         Labels = { model.Labels.Items },
         Mode = model.Mode.ToProto(),
         Replicas = model.Replicas,
+        Scaling = model.Scaling?.ToProto(),
         Container = model.Container.ToProto(),
         Resources = model.Resources.ToProto(),
         Restart = model.Restart.ToProto(),
@@ -27,6 +28,7 @@ public static class SpecCodec
         MaxConcurrent = model.MaxConcurrent,
         Schedule = model.Schedule?.ToProto(),
         DependsOn = { model.DependsOn.Select(ToProto) },
+        Routes = { model.Routes.Select(RouteCodec.ToProto) },
     };
 
     public static ServiceSpec ToModel(this V1.ServiceSpec proto) => new()
@@ -35,6 +37,7 @@ public static class SpecCodec
         Labels = FieldReader.Map(proto.Labels),
         Mode = proto.Mode.ToModel("mode"),
         Replicas = proto.HasReplicas ? proto.Replicas : 1,
+        Scaling = proto.Scaling?.ToModel(),
         Container = FieldReader.Required(proto.Container, "container", ContainerCodec.ToModel),
         Resources = FieldReader.OrDefault(proto.Resources, "resources", PolicyCodec.ToModel, new ResourceRequirements()),
         Restart = FieldReader.OrDefault(proto.Restart, "restart", PolicyCodec.ToModel, new RestartPolicy()),
@@ -50,6 +53,7 @@ public static class SpecCodec
         MaxConcurrent = proto.MaxConcurrent,
         Schedule = FieldReader.OrDefault<V1.JobSchedule, JobSchedule?>(proto.Schedule, "schedule", JobCodec.ToModel, null),
         DependsOn = FieldReader.List(proto.DependsOn, "depends_on", ToModel),
+        Routes = FieldReader.List(proto.Routes, "routes", RouteCodec.ToModel),
     };
 
     public static V1.ServiceDependency ToProto(this ServiceDependency model) =>
@@ -83,6 +87,9 @@ public static class SpecCodec
         Autolock = model.Autolock,
         ExternalCas = { model.ExternalAuthorities.Select(ToProto) },
         Overlays = model.Overlays == OverlaySettings.Default ? null : model.Overlays.ToProto(),
+        AutoRebalance = model.AutoRebalance,
+        VolumeCopies = model.VolumeCopies.Copies,
+        VolumeCopyIntervalTicks = model.VolumeCopies.Every.Ticks,
     };
 
     public static ClusterSpec ToModel(this V1.ClusterSpec proto)
@@ -97,6 +104,8 @@ public static class SpecCodec
             Autolock = proto.Autolock,
             ExternalAuthorities = FieldReader.List(proto.ExternalCas, "external_cas", ToModel),
             Overlays = FieldReader.OrDefault(proto.Overlays, "overlays", ToModel, OverlaySettings.Default),
+            AutoRebalance = proto.AutoRebalance,
+            VolumeCopies = new(proto.VolumeCopies, new TimeSpan(proto.VolumeCopyIntervalTicks)),
         };
     }
 
@@ -119,7 +128,7 @@ public static class SpecCodec
 
     public static ExternalAuthority ToModel(this V1.ExternalCa proto) => proto.Protocol == ExternalAuthority.Protocol
         ? new ExternalAuthority(proto.Url, proto.RootCertificateDer.ToModel())
-        : throw new CodecException("protocol", $"'{proto.Protocol}' is not known; allowed is {ExternalAuthority.Protocol}");
+        : throw new CodecException("protocol", $"'{proto.Protocol}' is not known; the only allowed value is {ExternalAuthority.Protocol}");
 
     private static TimeSpan SpanOr(long ticks, TimeSpan absent) => ticks == 0 ? absent : TimeSpan.FromTicks(ticks);
 }

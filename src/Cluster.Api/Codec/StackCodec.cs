@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Stacks.</summary>
+/// <summary>Encodes stacks.</summary>
 public static class StackCodec
 {
     public static V1.Stack ToProto(this StackRecord model) => new()
@@ -21,5 +21,45 @@ public static class StackCodec
         Removing = proto.Removing,
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
         Leaving = proto.LeavingNetworkIds.Select(static id => FieldReader.RequiredId<NetworkId>(id, "leaving_network_ids")).ToValueList(),
+    };
+}
+
+/// <summary>Encodes stack specs and the secrets and configs in them.</summary>
+public static class StackSpecCodec
+{
+    public static V1.StackSpec ToProto(this StackSpec model) => new()
+    {
+        Name = model.Name,
+        Networks = { model.Networks.Select(NetworkCodec.ToProto) },
+        Files = { model.Secrets.Select(ToProto) },
+        Services = { model.Services.Select(SpecCodec.ToProto) },
+        CsiVolumes = { model.CsiVolumes.Select(CsiCodec.ToProto) },
+    };
+
+    public static StackSpec ToModel(this V1.StackSpec proto) => new()
+    {
+        Name = proto.Name,
+        Networks = FieldReader.List(proto.Networks, "networks", NetworkCodec.ToModel),
+        Secrets = FieldReader.List(proto.Files, "files", ToModel),
+        Services = FieldReader.List(proto.Services, "services", SpecCodec.ToModel),
+        CsiVolumes = FieldReader.List(proto.CsiVolumes, "csi_volumes", CsiCodec.ToModel),
+    };
+
+    public static V1.FileSpec ToProto(this SecretSpec model) => new()
+    {
+        Kind = model.Kind.ToProto(),
+        Name = model.Name,
+        Labels = { model.Labels.Items },
+        Content = model.Content.ToProto(),
+        Template = model.IsTemplate,
+    };
+
+    public static SecretSpec ToModel(this V1.FileSpec proto) => new()
+    {
+        Kind = proto.Kind.ToModel("kind"),
+        Name = proto.Name,
+        Labels = FieldReader.Map(proto.Labels),
+        Content = proto.Content.ToModel(),
+        IsTemplate = proto.Template,
     };
 }

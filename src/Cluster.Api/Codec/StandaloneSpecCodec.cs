@@ -1,9 +1,9 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>What containers of a machine are to be. What is absent stands for the model's defaults.</summary>
-public static class LocalContainerCodec
+/// <summary>Encodes the specs of standalone containers. Absent fields mean the model's defaults.</summary>
+public static class StandaloneSpecCodec
 {
-    public static V1.LocalContainerSpec ToProto(this LocalContainerSpec model) => new()
+    public static V1.LocalContainerSpec ToProto(this StandaloneSpec model) => new()
     {
         Name = model.Name,
         Container = model.Container.ToProto(),
@@ -20,15 +20,19 @@ public static class LocalContainerCodec
         PublishAll = model.PublishesAll,
         NetworkOf = model.NetworkOf,
         ProcessesOf = model.ProcessesOf,
+        DomainName = model.DomainName,
         VolumesFrom = { model.VolumesFrom },
         Cgroup = model.Cgroup == CgroupLimits.None ? null : model.Cgroup.ToProto(),
         Addresses = { model.Addresses.Select(static own => new V1.WantedAddress { Network = own.Network, Address = own.Address.ToString() }) },
         Interactive = model.IsInteractive,
         InteractiveOnce = model.IsInteractiveOnce,
         Attached = model.IsAttached,
+        SentBinds = { model.SentBinds },
+        SentPorts = { model.SentPorts },
+        SentMountTargets = { model.SentMountTargets },
     };
 
-    public static LocalContainerSpec ToModel(this V1.LocalContainerSpec proto) => new()
+    public static StandaloneSpec ToModel(this V1.LocalContainerSpec proto) => new()
     {
         Name = proto.Name,
         Container = FieldReader.Required(proto.Container, "container", ContainerCodec.ToModel),
@@ -45,6 +49,7 @@ public static class LocalContainerCodec
         PublishesAll = proto.PublishAll,
         NetworkOf = proto.NetworkOf,
         ProcessesOf = proto.ProcessesOf,
+        DomainName = proto.DomainName,
         VolumesFrom = FieldReader.Texts(proto.VolumesFrom),
         Cgroup = FieldReader.OrDefault(proto.Cgroup, "cgroup", CgroupCodec.ToModel, CgroupLimits.None),
         Addresses = FieldReader.List(
@@ -52,6 +57,9 @@ public static class LocalContainerCodec
         IsInteractive = proto.Interactive,
         IsInteractiveOnce = proto.InteractiveOnce,
         IsAttached = proto.Attached,
+        SentBinds = FieldReader.Texts(proto.SentBinds),
+        SentPorts = FieldReader.Texts(proto.SentPorts),
+        SentMountTargets = FieldReader.Texts(proto.SentMountTargets),
     };
 
     public static V1.LocalRestart ToProto(this LocalRestart model) => model switch
@@ -78,8 +86,14 @@ public static class LocalContainerCodec
         TargetPort = model.TargetPort,
         PublishedPort = model.PublishedPort,
         Address = model.Address.ToString(),
+        FirstPort = model.Range?.First ?? 0,
+        LastPort = model.Range?.Last ?? 0,
     };
 
     public static LocalPort ToModel(this V1.LocalPort proto) => new(
-        proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort, FieldReader.OptionalAddress(proto.Address, "address"));
+        proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort,
+            FieldReader.OptionalAddress(proto.Address, "address"))
+    {
+        Range = proto.LastPort == 0 ? null : (proto.FirstPort, proto.LastPort),
+    };
 }

@@ -2,7 +2,7 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>Tasks, their status and their host ports.</summary>
+/// <summary>Encodes tasks, their status and their host ports.</summary>
 public static class TaskCodec
 {
     public static V1.Task ToProto(this TaskRecord model) => new()
@@ -15,8 +15,11 @@ public static class TaskCodec
         TemplateId = model.Template.ToString(),
         NodeId = model.NodeId.ToString(),
         DesiredState = model.DesiredState.ToProto(),
+        Kept = model.IsKept,
         Status = model.Status.ToProto(),
         StartAfterTicks = model.StartAfter.Ticks,
+        EndedBefore = model.EndedBefore,
+        FirstEndedAtTicks = model.FirstEndedAt.Ticks,
         WaitsForOthers = model.WaitsForOthers,
         HostPorts = { model.HostPorts.Select(ToProto) },
         Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
@@ -33,8 +36,11 @@ public static class TaskCodec
         Template = FieldReader.RequiredId<TemplateId>(proto.TemplateId, "template_id"),
         NodeId = FieldReader.OptionalId<NodeId>(proto.NodeId, "node_id"),
         DesiredState = proto.DesiredState.ToModel("desired_state"),
+        IsKept = proto.Kept,
         Status = FieldReader.Required(proto.Status, "status", ToModel),
         StartAfter = FieldReader.Time(proto.StartAfterTicks, "start_after_ticks"),
+        EndedBefore = proto.EndedBefore,
+        FirstEndedAt = FieldReader.Time(proto.FirstEndedAtTicks, "first_ended_at_ticks"),
         WaitsForOthers = proto.WaitsForOthers,
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>How services are updated, and how far they are.</summary>
+/// <summary>Encodes the update policies and update status of services.</summary>
 public static class UpdateCodec
 {
     private static readonly UpdatePolicy Default = new();
@@ -18,8 +18,11 @@ public static class UpdateCodec
             MonitorTicks = model.Monitor.Ticks,
             MaxFailureRatio = model.MaxFailureRatio,
             Order = model.Order.ToProto(),
+            Strategy = model.Strategy.ToProto(),
+            Steps = { model.Steps },
         };
         if (model.ProgressDeadline is { } deadline) proto.ProgressDeadlineTicks = deadline.Ticks;
+        if (model.Pause is { } pause) proto.PauseTicks = pause.Ticks;
         return proto;
     }
 
@@ -32,6 +35,9 @@ public static class UpdateCodec
         MaxFailureRatio = proto.MaxFailureRatio,
         Order = proto.Order.ToModel("order"),
         ProgressDeadline = proto.HasProgressDeadlineTicks ? TimeSpan.FromTicks(proto.ProgressDeadlineTicks) : null,
+        Strategy = proto.Strategy.ToModel("strategy"),
+        Steps = [.. proto.Steps],
+        Pause = proto.HasPauseTicks ? TimeSpan.FromTicks(proto.PauseTicks) : null,
     };
 
     public static V1.UpdateStatus ToProto(this UpdateStatus model) => new()
@@ -42,6 +48,9 @@ public static class UpdateCodec
         Message = model.Message,
         Failures = model.Failures,
         FailedAtTicks = model.FailedAt.Ticks,
+        Moves = { model.Moves.Select(static task => task.ToString()) },
+        Trial = model.Trial is { } trial ? ToProto(trial) : null,
+        WithdrawnTemplateId = model.Withdrawn.ToString(),
     };
 
     public static UpdateStatus ToModel(this V1.UpdateStatus proto) => new()
@@ -52,5 +61,32 @@ public static class UpdateCodec
         Message = proto.Message,
         Failures = proto.Failures,
         FailedAt = FieldReader.Time(proto.FailedAtTicks, "failed_at_ticks"),
+        Moves = FieldReader.List(proto.Moves, "moves", static task => FieldReader.RequiredId<TaskId>(task, "id")),
+        Trial = FieldReader.OrDefault<V1.UpdateTrial, UpdateTrial?>(proto.Trial, "trial", ToModel, null),
+        Withdrawn = FieldReader.OptionalId<TemplateId>(proto.WithdrawnTemplateId, "withdrawn_template_id"),
+    };
+
+    private static V1.UpdateTrial ToProto(UpdateTrial model) => new()
+    {
+        Strategy = model.Strategy.ToProto(),
+        FromTemplateId = model.From.ToString(),
+        Share = model.Share,
+        Target = model.Target,
+        ReachedAtTicks = model.ReachedAt.Ticks,
+        RestingSlots = model.RestingSlots,
+        BaselineRequests = model.Baseline.Total,
+        BaselineFailed = model.Baseline.Failed,
+        BaselineBuckets = { model.Baseline.Buckets },
+    };
+
+    private static UpdateTrial ToModel(V1.UpdateTrial proto) => new()
+    {
+        Strategy = proto.Strategy.ToModel("strategy"),
+        From = FieldReader.RequiredId<TemplateId>(proto.FromTemplateId, "from_template_id"),
+        Share = proto.Share,
+        Target = proto.Target,
+        ReachedAt = FieldReader.Time(proto.ReachedAtTicks, "reached_at_ticks"),
+        RestingSlots = proto.RestingSlots,
+        Baseline = new(proto.BaselineRequests, proto.BaselineFailed, [.. proto.BaselineBuckets]),
     };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Cluster.Api.Codec;
@@ -7,23 +8,24 @@ using Google.Protobuf;
 namespace Cluster.Api.Sealing;
 
 /// <summary>
-/// Covers what is in secrets and configs between a manager and an agent, within TLS: the buffers of a connection keep what went through them for
-/// long, and nobody can clear them all, so they never have it. Both ends take the next key with each content, and forget the last: who reads one
-/// from memory opens nothing that came before. For one session; each end uses it in the order of the stream, and one thread at a time.
+/// Encrypts the contents of secrets and configs between a manager and an agent, inside TLS. A connection's buffers
+/// retain data for a long time and cannot all be cleared, so they never get the plaintext. Both ends derive a new key
+/// for each content and erase the previous one, so a key read from memory decrypts nothing earlier. An instance serves
+/// one session; each end uses it in stream order, on one thread at a time.
 /// </summary>
-public sealed class FileSeal : IDisposable
+public sealed class SecretSeal : IDisposable
 {
     private const int KeyBytes = 32, TagBytes = 16;
 
-    /// <summary>Each key covers one content.</summary>
+    /// <summary>A fixed nonce is safe, because each key encrypts only one content.</summary>
     private static readonly byte[] Nonce = new byte[12];
 
     private readonly ECDiffieHellman _own = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
     private byte[]? _key;
 
-    public FileSeal() => PublicKey = ByteString.CopyFrom(_own.ExportSubjectPublicKeyInfo());
+    public SecretSeal() => PublicKey = ByteString.CopyFrom(_own.ExportSubjectPublicKeyInfo());
 
-    /// <summary>For the other end.</summary>
+    /// <summary>The public key to send to the other end.</summary>
     public ByteString PublicKey { get; }
 
     public void Dispose()
@@ -32,8 +34,8 @@ public sealed class FileSeal : IDisposable
         CryptographicOperations.ZeroMemory(_key);
     }
 
-    /// <summary>Covers the secrets and configs that are in the message.</summary>
-    /// <param name="reader">The agent's public key; empty: it is of a version that opens nothing.</param>
+    /// <summary>Encrypts the secrets and configs in the message.</summary>
+    /// <param name="reader">The agent's public key, or empty if its version cannot decrypt.</param>
     public void Seal(V1.Assignments message, ByteString reader)
     {
         for (int i = 0; i < message.Put.Count && !reader.IsEmpty; i++)
@@ -51,10 +53,11 @@ public sealed class FileSeal : IDisposable
         }
     }
 
-    /// <exception cref="CodecException">It was not sealed for this session, or is not the next one.</exception>
+    /// <exception cref="CodecException">The item was not encrypted for this session, or is not the next
+    /// one.</exception>
     public PackedItem Open(PackedItem item)
     {
-        if (item.Key.Kind != AssignmentKind.File) return item;
+        if (item.Key.Kind != AssignmentKind.Secret) return item;
         try
         {
             V1.FileContent file = V1.FileContent.Parser.ParseFrom(item.Content);
@@ -109,7 +112,7 @@ public sealed class FileSeal : IDisposable
         return ImmutableCollectionsMarshal.AsImmutableArray(content);
     }
 
-    /// <summary>The key for one content; what is kept gives those that follow.</summary>
+    /// <summary>Returns the cipher for one content, and keeps only the key material for later ones.</summary>
     private AesGcm Next()
     {
         Span<byte> next = stackalloc byte[2 * KeyBytes];
@@ -118,5 +121,28 @@ public sealed class FileSeal : IDisposable
         AesGcm cipher = new(next[..KeyBytes], TagBytes);
         CryptographicOperations.ZeroMemory(next);
         return cipher;
+    }
+}
+
+/// <summary>
+/// Allocates arrays that are zeroed once they are unreachable, however many users shared them. They are pinned, because
+/// a move by the garbage collector would leave a copy.
+/// </summary>
+public static class ErasedBytes
+{
+    private static readonly ConditionalWeakTable<byte[], Eraser> Erasers = [];
+
+    public static byte[] Allocate(int length)
+    {
+        if (length == 0) return [];
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(length, pinned: true);
+        Erasers.Add(bytes, new Eraser(bytes));
+        return bytes;
+    }
+
+    /// <summary>Lives as long as the array is reachable from elsewhere.</summary>
+    private sealed class Eraser(byte[] bytes)
+    {
+        ~Eraser() => CryptographicOperations.ZeroMemory(bytes);
     }
 }

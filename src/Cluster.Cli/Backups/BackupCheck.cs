@@ -5,7 +5,9 @@ using Google.Protobuf;
 
 namespace Cluster.Cli.Backups;
 
-/// <summary>Sees all bytes of a backup go by, and says at their end whether it is whole, and what it is of.</summary>
+/// <summary>
+/// Checks a backup as its bytes stream by, and reports at the end whether it is complete and what it contains.
+/// </summary>
 internal sealed class BackupCheck(string path) : IDisposable
 {
     private const int MaxHeaderBytes = 64 << 10;
@@ -13,7 +15,9 @@ internal sealed class BackupCheck(string path) : IDisposable
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly MemoryStream _beginning = new();
 
-    /// <summary>The last bytes so far. When nothing follows, they are the checksum of all before.</summary>
+    /// <summary>
+    /// The last bytes seen so far. At the end of the file they are the checksum of all earlier bytes.
+    /// </summary>
     private readonly byte[] _last = new byte[SnapshotFormat.ChecksumBytes];
 
     private int _held;
@@ -38,10 +42,10 @@ internal sealed class BackupCheck(string path) : IDisposable
     public SnapshotHeader End()
     {
         ReadOnlySpan<byte> beginning = _beginning.GetBuffer().AsSpan(0, (int)_beginning.Length);
-        if (beginning.Length < HeaderAt + _last.Length) throw Damaged(path, "it is cut off");
-        if (!beginning.StartsWith(SnapshotFormat.Magic)) throw new CliException($"{path} is no backup of a cluster");
+        if (beginning.Length < HeaderAt + _last.Length) throw Damaged(path, "it is truncated");
+        if (!beginning.StartsWith(SnapshotFormat.Magic)) throw new CliException($"{path} is not a cluster backup");
         uint length = BinaryPrimitives.ReadUInt32LittleEndian(beginning[SnapshotFormat.Magic.Length..]);
-        if (length > beginning.Length - HeaderAt) throw Damaged(path, "it is cut off");
+        if (length > beginning.Length - HeaderAt) throw Damaged(path, "it is truncated");
         if (!_hash.GetHashAndReset().AsSpan().SequenceEqual(_last)) throw Damaged(path, "its checksum is wrong");
         try
         {

@@ -4,7 +4,10 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Backups;
 
-/// <summary><c>backup create</c>: all that was acknowledged before, in one file that is whole or not there, encrypted before the disk.</summary>
+/// <summary>
+/// <c>backup create</c>: writes all acknowledged state to one file, atomically, and encrypts it before it reaches the
+/// disk.
+/// </summary>
 internal sealed class BackupCreateCommand : CliCommand
 {
     private readonly Option<string[]> _recipients;
@@ -16,14 +19,14 @@ internal sealed class BackupCreateCommand : CliCommand
         : base(
             context,
             "create",
-            "Save the cluster's whole state, with all keys and secrets, in a file (on a manager). It is encrypted, by default with a passphrase "
-            + "that is asked for; age opens it too")
+            "Save the whole cluster state, with all keys and secrets, to a file (run it on a manager). The file is encrypted in the age format, by "
+            + "default with a passphrase that you enter")
     {
         _recipients = Texts(
-            "--recipient", "Encrypt it for whoever has the secret key of this public one (age1…, as age-keygen prints it); can be repeated", "-r");
-        _passphrase = Text(PassphraseInput.Flag, "Encrypt it with the passphrase in this file, or - for standard input");
-        _plain = Switch("--plain", "Do not encrypt it: whoever gets the file has the cluster");
-        _file = One("FILE", "Where to write it; must not exist");
+            "--recipient", "Encrypt the backup for this public key (age1…, as age-keygen prints it); can be repeated", "-r");
+        _passphrase = Text(PassphraseInput.Flag, "Encrypt the backup with the passphrase in this file, or - for standard input");
+        _plain = Switch("--plain", "Do not encrypt the file: whoever gets it controls the cluster");
+        _file = One("FILE", "File to write; it must not exist yet");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -50,7 +53,7 @@ internal sealed class BackupCreateCommand : CliCommand
         await Output.WriteLineAsync(path);
     }
 
-    /// <returns>None: not encrypted, as somebody has asked for.</returns>
+    /// <returns>The recipients. Empty if the user asked for no encryption.</returns>
     private async Task<IAgeRecipient[]> FindRecipientsAsync(ParseResult flags, CancellationToken ct)
     {
         string[] recipients = flags.GetValue(_recipients) ?? [];
@@ -67,10 +70,13 @@ internal sealed class BackupCreateCommand : CliCommand
             + $"give --recipient, {PassphraseInput.Flag} or --plain");
     }
 
-    /// <summary>What is not shown may be a secret key, given by mistake.</summary>
+    /// <summary>
+    /// The error echoes only values that look like a public key, because any other may be a secret key given by
+    /// mistake.
+    /// </summary>
     private static X25519Recipient Parse(string text) => X25519Recipient.Parse(text) ?? throw new CliException(
         text.StartsWith("age1", StringComparison.Ordinal)
-            ? $"--recipient {text} is mistyped, or of another kind than age-keygen makes"
+            ? $"--recipient {text} is mistyped, or is not an age-keygen public key"
             : "--recipient: a public key is expected, age1…, as age-keygen prints it");
 
     private static async Task<bool> NextAsync(AsyncServerStreamingCall<CreateBackupResponse> call, DaemonConnection daemon, CancellationToken ct)

@@ -3,36 +3,36 @@ using Cluster.Cli.Backups.Age;
 
 namespace Cluster.Cli.Backups;
 
-/// <summary>A backup on the disk, encrypted or not; needs no daemon. What comes out is clear, and is not written anywhere.</summary>
+/// <summary>Reads a backup file, encrypted or not, without a daemon. The plaintext is never written anywhere.</summary>
 internal sealed class BackupFile
 {
     private const int BufferBytes = 1 << 20;
 
     private readonly string _path;
-    private readonly long _contentAt;
+    private readonly bool _isArmored;
     private byte[]? _fileKey;
 
     public BackupFile(string path)
     {
         _path = path;
         using FileStream file = File.OpenRead(path);
-        Span<byte> beginning = stackalloc byte[32];
-        int count = file.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false);
-        if (!AgeHeader.IsBeginning(beginning[..count])) return;
-        file.Position = 0;
-        Header = Explain(() => AgeHeader.Read(file));
-        _contentAt = file.Position;
+        Span<byte> beginning = stackalloc byte[1024];
+        beginning = beginning[..file.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false)];
+        _isArmored = AgeArmor.IsBeginning(beginning);
+        if (!_isArmored && !AgeHeader.IsBeginning(beginning)) return;
+        using Stream encrypted = Open();
+        Header = Explain(() => AgeHeader.Read(encrypted));
     }
 
-    /// <summary>Who can open it; null: it is not encrypted.</summary>
+    /// <summary>The encryption header, or null if the file is not encrypted.</summary>
     public AgeHeader? Header { get; }
 
     public long Bytes => new FileInfo(_path).Length;
 
-    /// <returns>False: it is for somebody else.</returns>
+    /// <returns>False if none of the identities can open the file.</returns>
     public bool Unlock(IEnumerable<IAgeIdentity> identities) => (_fileKey = Explain(() => Header!.Open(identities))) is not null;
 
-    /// <summary>Reads all of it.</summary>
+    /// <summary>Reads and verifies the whole backup.</summary>
     public SnapshotHeader Check(CancellationToken ct)
     {
         using BackupCheck check = new(_path);
@@ -47,13 +47,24 @@ internal sealed class BackupFile
         return check.End();
     }
 
-    /// <summary>In clear, from its beginning.</summary>
+    /// <summary>Opens the plaintext from its beginning.</summary>
     public Stream OpenContent()
     {
-        FileStream file = File.OpenRead(_path);
-        file.Position = _contentAt;
-        return Header is null ? file : new AgeReader(file, _fileKey!);
+        Stream file = Open();
+        if (Header is null) return file;
+        try
+        {
+            Explain(() => AgeHeader.Read(file));
+            return Explain(() => new AgeReader(file, _fileKey!));
+        }
+        catch (CliException)
+        {
+            file.Dispose();
+            throw;
+        }
     }
+
+    private Stream Open() => _isArmored ? new AgeArmor(File.OpenRead(_path)) : File.OpenRead(_path);
 
     private T Explain<T>(Func<T> read)
     {

@@ -4,13 +4,13 @@ using Cluster.Model.Time;
 
 namespace Cluster.Cli.Backups;
 
-/// <summary><c>backup inspect</c>: what a backup is of, after a check of all of it; needs no cluster.</summary>
+/// <summary><c>backup inspect</c>: verifies a whole backup and describes its contents. Needs no cluster.</summary>
 internal sealed class BackupInspectCommand : BackupReadCommand
 {
     private readonly Option<string> _format;
 
     public BackupInspectCommand(CliContext context)
-        : base(context, "inspect", "Check a backup and show what it is of") =>
+        : base(context, "inspect", "Check a backup and show which cluster it belongs to") =>
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Cluster}} {{.Taken}}'", "-f");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -20,7 +20,7 @@ internal sealed class BackupInspectCommand : BackupReadCommand
         JsonObject json = new()
         {
             ["Cluster"] = header.ClusterId,
-            ["Taken"] = HumanText.Rfc3339(new ClusterTime(header.ClusterTimeTicks)),
+            ["Taken"] = HumanText.Rfc3339(new ClusterTime(header.TakenTicks > 0 ? header.TakenTicks : header.ClusterTimeTicks)),
             ["Version"] = header.Version,
             ["Incarnation"] = header.Incarnation,
             ["Rows"] = header.Rows,

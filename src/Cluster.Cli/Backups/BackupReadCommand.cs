@@ -1,9 +1,8 @@
-using System.Text;
 using Cluster.Cli.Backups.Age;
 
 namespace Cluster.Cli.Backups;
 
-/// <summary>What needs a backup in clear: the flags that open an encrypted one.</summary>
+/// <summary>The base of commands that read a backup's plaintext, with the flags that decrypt it.</summary>
 internal abstract class BackupReadCommand : CliCommand
 {
     private const int MaxIdentityBytes = 64 << 10;
@@ -14,8 +13,8 @@ internal abstract class BackupReadCommand : CliCommand
 
     protected BackupReadCommand(CliContext context, string name, string description) : base(context, name, description)
     {
-        _identity = Text("--identity", "For a backup with recipients: a file with the secret key of one, as age-keygen writes it");
-        _passphrase = Text(PassphraseInput.Flag, "For a backup with a passphrase: a file with it, or - for standard input (default: asked for)");
+        _identity = Text("--identity", "File with a recipient's secret key, as age-keygen writes it");
+        _passphrase = Text(PassphraseInput.Flag, "File with the passphrase, or - for standard input (default: prompt for it)");
         _file = One("FILE", "A backup");
     }
 
@@ -26,36 +25,37 @@ internal abstract class BackupReadCommand : CliCommand
         BackupFile backup = new(path);
         switch (backup.Header)
         {
-            // Who expects a passphrase expects a file from somebody who has it, too.
+            // A user who gives a passphrase expects the file to come from another holder of it.
             case null when identity is not null || passphrase is not null:
-                throw new CliException($"{path} is not encrypted: if that is as it should be, leave out --identity and {PassphraseInput.Flag}");
+                throw new CliException($"{path} is not encrypted: if you expect that, leave out --identity and {PassphraseInput.Flag}");
             case null:
                 return backup;
             case { HasPassphrase: true } when identity is not null:
                 throw new CliException($"{path} is encrypted with a passphrase: leave out --identity");
             case { HasPassphrase: true }:
-                bool isRight = backup.Unlock([await FindPassphraseAsync(path, passphrase, ct)]);
+                bool isRight = backup.Unlock(await FindPassphrasesAsync(path, passphrase, ct));
                 return isRight ? backup : throw new CliException($"this is not the passphrase of {path}");
             default:
                 if (identity is null || passphrase is not null)
-                    throw new CliException($"{path} is encrypted for recipients: give --identity FILE with the secret key of one, and no passphrase");
+                    throw new CliException(
+                        $"{path} is encrypted for recipients: give --identity FILE with a recipient's secret key, and no passphrase");
                 bool isRecipient = backup.Unlock(await ReadIdentitiesAsync(identity, ct));
-                return isRecipient ? backup : throw new CliException($"{path} is encrypted for others than {identity} has keys of");
+                return isRecipient ? backup : throw new CliException($"{path} is not encrypted for any key in {identity}");
         }
     }
 
-    private async Task<Passphrase> FindPassphraseAsync(string path, string? file, CancellationToken ct)
+    private async Task<IReadOnlyList<Passphrase>> FindPassphrasesAsync(string path, string? file, CancellationToken ct)
     {
-        if (file is not null) return await PassphraseInput.ReadAsync(Context, file, ct);
+        if (file is not null) return await PassphraseInput.ReadAllAsync(Context, file, ct);
         return Context.IsInputTerminal
-            ? PassphraseInput.Ask(Context, $"Passphrase of {path}: ")
-            : throw new CliException($"{path} is encrypted with a passphrase, and there is no terminal to ask on: give {PassphraseInput.Flag}");
+            ? [PassphraseInput.Ask(Context, $"Passphrase of {path}: ")]
+            : throw new CliException($"{path} is encrypted with a passphrase, and there is no terminal to prompt on: give {PassphraseInput.Flag}");
     }
 
     private async Task<List<X25519Identity>> ReadIdentitiesAsync(string path, CancellationToken ct)
     {
-        string text = Encoding.UTF8.GetString(await InputFile.ReadAsync(Context, path, MaxIdentityBytes, ct));
-        IEnumerable<string> keys = text.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.Length > 0 && line[0] != '#');
+        string text = await InputFile.ReadTextAsync(Context, path, MaxIdentityBytes, ct);
+        IEnumerable<string> keys = TextFileDecoder.Lines(text).Select(static line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#');
         List<X25519Identity> identities = [.. keys.Select(key => X25519Identity.Parse(key) ?? throw NoIdentities(path))];
         return identities.Count > 0 ? identities : throw NoIdentities(path);
     }

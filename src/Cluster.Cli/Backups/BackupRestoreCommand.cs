@@ -4,7 +4,9 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Backups;
 
-/// <summary><c>backup restore</c>: this machine becomes the cluster's only manager, with the state of the backup.</summary>
+/// <summary>
+/// <c>backup restore</c>: makes this machine the cluster's only manager, with the state from the backup.
+/// </summary>
 internal sealed class BackupRestoreCommand : BackupReadCommand
 {
     private const int PartBytes = 256 << 10;
@@ -15,12 +17,13 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
     private readonly Option<string> _dataPath;
 
     public BackupRestoreCommand(CliContext context)
-        : base(context, "restore", "Make this machine the only manager of the cluster that a backup is of; "
-            + "nodes that know its address come back by themselves")
+        : base(context, "restore", "Restore a cluster from a backup, with this machine as its only manager; "
+            + "nodes that know its address reconnect automatically")
     {
-        _name = Text("--name", "What the cluster is to call this node, as no other (default: its host name)");
-        _advertise = Text("--advertise-addr", "Address or device that others reach this node at, as address[:port] (default: found out, port 2377)");
-        _listen = Text("--listen-addr", "Address or device to listen on, as address[:port] (default: 0.0.0.0:2377)");
+        _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
+        _advertise = Text(
+            "--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, port 2377)");
+        _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)");
         _dataPath = Text("--data-path-addr", NodeInitCommand.DataPathHelp);
     }
 
@@ -40,5 +43,12 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         InitResponse response = await Upload.SendAsync(
             daemon, call, content, PartBytes, part => new RestoreRequest(settings) { Data = part }, ct);
         await Output.WriteLineAsync($"Cluster restored: this node ({response.NodeId}) is its only manager, at {response.ManagerAddress}.");
+        await Output.FlushAsync(ct);
+        await Context.Error.WriteLineAsync(
+            $"The other nodes look for the old managers' addresses. Unless {response.ManagerAddress} is one of them, "
+                + "each node must join again:\n"
+                + "  here:         cluster node rm --force NODE    (prints how to add its labels again)\n"
+                + "  on the node:  cluster node leave --force      (stops its tasks)\n"
+                + "  on the node:  the command that 'cluster node join-token worker' prints here");
     }
 }

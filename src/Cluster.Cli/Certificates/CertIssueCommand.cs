@@ -7,10 +7,12 @@ using Google.Protobuf;
 
 namespace Cluster.Cli.Certificates;
 
-/// <summary><c>cert issue</c>: lets a person use the cluster from another machine. The key is made here and does not travel.</summary>
+/// <summary>
+/// <c>cert issue</c>: lets a user access the cluster from another machine. The key is generated locally and never sent.
+/// </summary>
 internal sealed class CertIssueCommand : CliCommand
 {
-    /// <summary>Of 36 letters and digits, so that people can type it and machines cannot guess it.</summary>
+    /// <summary>The password's length in base 36: short enough to type, and too long to guess.</summary>
     private const int PasswordDigits = 16;
 
     private readonly Option<string> _role;
@@ -20,16 +22,17 @@ internal sealed class CertIssueCommand : CliCommand
     private readonly Argument<string> _name;
 
     public CertIssueCommand(CliContext context)
-        : base(context, "issue", "Make an identity for a person, for 'cluster context create' on another machine. It counts until it ends, "
-            + "or until the root is exchanged ('cluster node ca --rotate'), which takes all of them back")
+        : base(context, "issue", "Issue a user certificate, for 'cluster context create' on another machine. It is valid until it expires, or "
+            + "until the root CA is rotated ('cluster node ca --rotate'), which revokes all user certificates")
     {
-        _role = Text("--role", "reader (looks), operator (changes what runs; the default) or administrator (gives rights, sees keys, takes backups)");
-        _expiry = Text("--expiry", "How long it counts, such as 720h, but no longer than your own (default: as node certificates)");
+        _role = Text("--role",
+            "reader (read-only), operator (changes workloads; the default) or administrator (grants access, sees keys, takes backups)");
+        _expiry = Text("--expiry", "Validity period, such as 720h, at most that of your own certificate (default: same as node certificates)");
         _output = Text("--output", "The file to write (default: NAME.cluster.pem, or NAME.p12 for a browser)", "-o");
         _browser = Switch(
             "--browser",
-            "Write what browsers import (PKCS#12), and tell its password: for the dashboard that managers serve with 'clusterd --dashboard-addr'");
-        _name = One("NAME", "Whom it is for; stands in the log beside what the person changes");
+            "Write a PKCS#12 file for browsers and print its password; for the dashboard that managers serve with 'clusterd --dashboard-addr'");
+        _name = One("NAME", "User name; it is logged with every change that the user makes");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -62,7 +65,7 @@ internal sealed class CertIssueCommand : CliCommand
         await WholeFile.WriteAsync(path, replaces: true, WholeFile.Private, file => file.WriteAsync(content).AsTask());
         await Context.Error.WriteLineAsync(
             $"The browser asks for its password: {password}\n"
-                + "It does not know the managers either, and asks once whether to go on to each of them.");
+                + "The browser warns once for each manager that it does not know the site: continue.");
     }
 
     private static UserRole ParseRole(string? text) => text?.ToLowerInvariant() switch
@@ -70,6 +73,6 @@ internal sealed class CertIssueCommand : CliCommand
         null or "operator" => UserRole.Operator,
         "reader" => UserRole.Reader,
         "administrator" => UserRole.Administrator,
-        _ => throw new CliException($"role '{text}' is not known: allowed are reader, operator and administrator"),
+        _ => throw new CliException($"role '{text}' is not known: you can use reader, operator and administrator"),
     };
 }

@@ -3,12 +3,12 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Certificates;
 
-/// <summary>Swarm's <c>protocol=cfssl,url=https://…[,cacert=FILE]</c>.</summary>
+/// <summary>Parses Swarm's <c>protocol=cfssl,url=https://…[,cacert=FILE]</c>.</summary>
 internal static class ExternalCaSyntax
 {
     public const string Help =
-        $"A signing server that issues the certificates instead of the managers, as {Form}; cacert: "
-            + "the root that it signs for (default: the cluster's)";
+        $"External CA that issues the certificates instead of the managers, as {Form}; cacert: "
+            + "its root certificate (default: the cluster's)";
 
     private const string Form = $"protocol={ExternalAuthority.Protocol},url=https://…[,cacert=FILE]";
 
@@ -39,7 +39,7 @@ internal static class ExternalCaSyntax
         }
 
         if (external.Protocol != ExternalAuthority.Protocol)
-            throw new CliException($"external-ca '{text}': protocol={ExternalAuthority.Protocol} is needed; there is no other");
+            throw new CliException($"external-ca '{text}': protocol={ExternalAuthority.Protocol} is required; no other protocol is supported");
         return Uri.TryCreate(external.Url, UriKind.Absolute, out Uri? url) && url.Scheme == Uri.UriSchemeHttps
             ? external
             : throw new CliException($"external-ca '{text}': url=https://… is needed");

@@ -4,12 +4,12 @@ using Google.Protobuf;
 
 namespace Cluster.Cli.Certificates;
 
-/// <summary>Certificates and keys in files, as users have them.</summary>
+/// <summary>Reads certificates and keys from users' PEM files.</summary>
 internal static class PemFile
 {
     private const long MaxBytes = 64 << 10;
 
-    /// <summary>The first certificate, DER.</summary>
+    /// <summary>Returns the file's first certificate as DER.</summary>
     public static ByteString ReadCertificate(string path)
     {
         try
@@ -23,12 +23,12 @@ internal static class PemFile
         }
     }
 
-    /// <summary>An ECDSA or RSA key, PKCS#8.</summary>
+    /// <summary>Returns an ECDSA or RSA key as PKCS#8.</summary>
     public static ByteString ReadKey(string path)
     {
         string pem = Read(path);
         if (pem.Contains("ENCRYPTED", StringComparison.Ordinal))
-            throw new CliException($"{path} holds a key under a password: give it without, as 'openssl pkcs8 -topk8 -nocrypt' writes it");
+            throw new CliException($"{path} holds an encrypted key: give it unencrypted, as 'openssl pkcs8 -topk8 -nocrypt' writes it");
         try
         {
             using ECDsa key = ECDsa.Create();
@@ -58,6 +58,6 @@ internal static class PemFile
     private static string Read(string path)
     {
         if (new FileInfo(path) is { Exists: true, Length: > MaxBytes }) throw new CliException($"{path} is too large for a certificate or a key");
-        return File.ReadAllText(path);
+        return InputFile.ReadText(path);
     }
 }

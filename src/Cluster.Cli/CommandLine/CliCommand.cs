@@ -1,16 +1,17 @@
-using Cluster.Cli.Completion;
 using Grpc.Core;
 
 namespace Cluster.Cli.CommandLine;
 
 /// <summary>
-/// One verb: its flags as properties of the subclass, its work in <see cref="RunAsync"/>. Turns everything that goes wrong into one
-/// line on stderr and exit code 1.
+/// The base class of commands. A subclass declares its flags as properties and does its work in <see cref="RunAsync"/>.
+/// Every failure becomes one line on stderr and exit code 1.
 /// </summary>
 internal abstract class CliCommand : Command
 {
-    /// <summary>What shells say of a program that Ctrl-C has ended.</summary>
+    /// <summary>The exit code that shells report after Ctrl-C.</summary>
     private const int Interrupted = 130;
+
+    private DaemonConnection? _daemon;
 
     protected CliCommand(CliContext context, string name, string description, params string[] aliases) : base(name, description)
     {
@@ -19,9 +20,12 @@ internal abstract class CliCommand : Command
         SetAction(InvokeAsync);
     }
 
+    /// <summary>The exit code if the command fails.</summary>
+    public virtual int FailureCode => 1;
+
     protected CliContext Context { get; }
 
-    /// <summary>1 when one of several things has failed.</summary>
+    /// <summary>Set to 1 if one of several operations failed.</summary>
     protected int ExitCode { get; set; }
 
     protected TextWriter Output => Context.Output;
@@ -42,36 +46,66 @@ internal abstract class CliCommand : Command
     protected Argument<string[]> OneOrMore(string name, string description) =>
         Added(new Argument<string[]>(name) { Description = description, Arity = ArgumentArity.OneOrMore });
 
-    /// <summary>The Tab key completes it with the names that the cluster knows.</summary>
     protected Argument<T> Added<T>(Argument<T> argument)
     {
-        KnownNames.CompleteFrom(Context, argument);
+        argument.HelpName = argument.Name; // without it the help prints what can stand there as its name
         Add(argument);
         return argument;
     }
 
-    /// <summary>Flags of Swarm's command of the same name that this version refuses.</summary>
+    /// <summary>Declares flags of the equivalent Swarm command that this version rejects.</summary>
     protected void NotBuilt(params string[] flags)
     {
-        foreach (string flag in flags) Add(UnbuiltFlag.Create(flag));
+        foreach (string flag in flags) Add(UnsupportedFlag.Create(flag));
     }
 
-    /// <summary>The same for those of which there is more to say.</summary>
+    /// <summary>Like <see cref="NotBuilt"/>, with a reason.</summary>
     protected void NotBuiltSince(string reason, params string[] flags)
     {
-        foreach (string flag in flags) Add(UnbuiltFlag.Create(flag, reason));
+        foreach (string flag in flags) Add(UnsupportedFlag.Create(flag, reason));
     }
 
-    /// <summary>Flags of Swarm's that nobody needs here.</summary>
+    /// <summary>Declares Swarm flags that are unnecessary here.</summary>
     protected void NotNeededSince(string reason, params string[] flags)
     {
-        foreach (string flag in flags) Add(UnbuiltFlag.Needless(flag, reason));
+        foreach (string flag in flags) Add(UnsupportedFlag.Needless<bool>(flag, reason));
     }
 
-    /// <summary>Docker's way to let nodes into a registry, command by command.</summary>
-    protected void RefuseRegistryAuth() => NotNeededSince("'cluster registry login' lets all nodes in, once", "--with-registry-auth");
+    /// <summary>The same for flags that take a value.</summary>
+    protected void ValueNotNeededSince(string reason, params string[] flags)
+    {
+        foreach (string flag in flags) Add(UnsupportedFlag.Needless<string>(flag, reason));
+    }
 
-    /// <summary>Does the same for each, whatever becomes of the others. Each that fails has its line on stderr, and makes the exit code 1.</summary>
+    /// <summary>Rejects Docker's flag for passing registry credentials to nodes with each command.</summary>
+    protected void NoteRegistryAuth() => NotNeededSince("'cluster registry login' logs in all nodes at once", "--with-registry-auth");
+
+    /// <summary>
+    /// Prints until the output is complete or its reader has gone, so that <c>logs -f web | grep -m 1 ready</c> exits
+    /// at the first match.
+    /// </summary>
+    /// <param name="printAsync">Prints until its token is cancelled.</param>
+    /// <param name="isEndless">Whether Ctrl-C is the normal way to end.</param>
+    /// <param name="ct">Cancelled by Ctrl-C.</param>
+    protected async Task PrintAsync(Func<CancellationToken, Task> printAsync, bool isEndless, CancellationToken ct)
+    {
+        CancellationToken unread = Context.WhenUnread();
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct, unread);
+        try
+        {
+            await printAsync(ending.Token);
+        }
+        catch (Exception e) when ((unread.IsCancellationRequested || (isEndless && ct.IsCancellationRequested))
+            && e is RpcException or OperationCanceledException)
+        {
+            // The reader has seen enough.
+        }
+    }
+
+    /// <summary>
+    /// Runs the work for each name, even if some fail. Each failure prints a line on stderr and sets the exit code to
+    /// 1.
+    /// </summary>
     protected async Task ForEachAsync(IEnumerable<string> names, Func<string, Task> work, CancellationToken ct)
     {
         foreach (string name in names)
@@ -82,7 +116,7 @@ internal abstract class CliCommand : Command
             }
             catch (Exception e) when (!ct.IsCancellationRequested && Describe(e) is { } error)
             {
-                ExitCode = Fail(error);
+                ExitCode = Fail(await NotAContainerHint.ExplainAsync(_daemon, Name, error, ct), FailureCode);
             }
         }
     }
@@ -97,32 +131,71 @@ internal abstract class CliCommand : Command
     {
         try
         {
-            using DaemonConnection daemon = ConnectionChoice.Open(flags, Context);
-            await RunAsync(flags, daemon, ct);
+            foreach (string note in UnsupportedFlag.NotesOf(flags)) await Context.Error.WriteLineAsync(note);
+            _daemon = ConnectionChoice.Open(flags, Context);
+            await RunAsync(flags, _daemon, ct);
             await Output.FlushAsync(CancellationToken.None);
             return ExitCode;
         }
         catch (Exception e) when (Describe(e) is { } error)
         {
-            int exitCode = Fail(error);
+            int exitCode = Fail(await NotAContainerHint.ExplainAsync(_daemon, Name, error, ct), (e as CliException)?.ExitCode ?? FailureCode);
             return ct.IsCancellationRequested ? Interrupted : exitCode;
+        }
+        finally
+        {
+            _daemon?.Dispose();
         }
     }
 
-    /// <summary>Null: it is a bug.</summary>
+    /// <summary>Returns null if the exception is a bug.</summary>
     internal static string? Describe(Exception e) => e switch
     {
         OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled } => "interrupted",
         RpcException failure => RpcErrorText.Of(failure),
-        CodecException => $"the daemon's answer is not understood ({e.Message}): are 'cluster' and 'clusterd' of the same version?",
+        CodecException => $"the daemon's answer is not understood ({e.Message}): are 'cluster' and 'clusterd' the same version?",
         CliException or IOException or UnauthorizedAccessException => e.Message,
         _ => null,
     };
 
-    private int Fail(string message)
+    private int Fail(string message, int exitCode)
     {
         Output.Flush();
         Context.Error.WriteLine($"cluster: {message.ReplaceLineEndings(" ")}");
-        return 1;
+        return exitCode;
+    }
+}
+
+/// <summary>Flags of Docker that do nothing here. A missing one is refused by name, and a needless one gets a note.</summary>
+internal static class UnsupportedFlag
+{
+    public const string Marker = "is not built yet", WindowsMarker = "is not supported";
+
+    private const string NeedlessMarker = "is not needed";
+
+    /// <param name="name">The flag's name, with its dashes.</param>
+    /// <param name="reason">The reason and the alternative. May be empty.</param>
+    public static Option Create(string name, string reason = "") => Refuse(name, reason.Length == 0 ? Marker : $"{Marker}: {reason}");
+
+    public static Option OfWindows(string name, string reason) => Refuse(name, $"{WindowsMarker}: {reason}");
+
+    /// <typeparam name="T">bool for a switch, string for a flag with a value.</typeparam>
+    public static Option<T> Needless<T>(string name, string reason) =>
+        new(name) { Hidden = true, Description = $"{NeedlessMarker}: {reason}" };
+
+    /// <summary>A line for each needless flag that was given.</summary>
+    public static IEnumerable<string> NotesOf(ParseResult flags) => flags.CommandResult.Command.Options
+        .Where(option => option.Description?.StartsWith(NeedlessMarker, StringComparison.Ordinal) == true
+            && flags.GetResult(option) is { Implicit: false })
+        .Select(static option => $"note: {option.Name} {option.Description}");
+
+    public static bool IsMeant(string error) =>
+        error.Contains(Marker, StringComparison.Ordinal) || error.Contains(WindowsMarker, StringComparison.Ordinal);
+
+    private static Option<string[]> Refuse(string name, string reason)
+    {
+        Option<string[]> option = new(name) { Hidden = true, Arity = ArgumentArity.ZeroOrMore };
+        option.Validators.Add(result => result.AddError($"{name} {reason}"));
+        return option;
     }
 }

@@ -1,32 +1,36 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 using Cluster.Cli.Terminals;
 using Cluster.Model.Ids;
 
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>What a command has of the outside world; tests give their own.</summary>
+/// <summary>A command's access to the outside world. Tests supply their own.</summary>
 internal sealed class CliContext
 {
     public const string SocketVariable = "CLUSTER_SOCKET";
     public const string DefaultSocket = "/run/cluster/clusterd.sock";
 
+    /// <summary>The daemon's path in the package. In a build it is next to the CLI.</summary>
+    private const string InstalledDaemon = "/usr/bin/clusterd";
+
     private const int DefaultWidth = 80, DefaultHeight = 25;
 
-    /// <summary>Results, printed so that no terminal obeys what is in them.</summary>
+    /// <summary>The writer for results. It escapes terminal control characters.</summary>
     public TextWriter Output { get; private init; } = TextWriter.Null;
 
-    /// <summary>Progress and errors, printed so that no terminal obeys what is in them.</summary>
+    /// <summary>The writer for progress and errors. It escapes terminal control characters.</summary>
     public TextWriter Error { get; private init; } = TextWriter.Null;
 
-    /// <summary>For what containers print, byte for byte.</summary>
+    /// <summary>The writer for container output, byte for byte.</summary>
     public required TextWriter RawOutput
     {
         get;
         init => (field, Output) = (value, new VisibleWriter(value));
     }
 
-    /// <summary>For what containers print, and to move the cursor.</summary>
+    /// <summary>The writer for container output and cursor movement.</summary>
     public required TextWriter RawError
     {
         get;
@@ -36,31 +40,38 @@ internal sealed class CliContext
     /// <summary>Whether <see cref="RawError"/>, where progress goes, can move its cursor.</summary>
     public bool IsTerminal { get; init; }
 
-    /// <summary>Columns of that terminal, at the moment.</summary>
+    /// <summary>The terminal's current width in columns.</summary>
     public Func<int> Width { get; init; } = static () => DefaultWidth;
 
-    /// <summary>Lines of that terminal, at the moment.</summary>
+    /// <summary>The terminal's current height in lines.</summary>
     public Func<int> Height { get; init; } = static () => DefaultHeight;
 
-    /// <summary>Asks for a secret, or takes a line of standard input; null when there is none.</summary>
+    /// <summary>Returns a token that is cancelled when the reader of standard output has gone.</summary>
+    public Func<CancellationToken> WhenUnread { get; init; } = static () => CancellationToken.None;
+
+    /// <summary>Prompts for a secret, or reads a line from standard input. Returns null if there is none.</summary>
     public Func<string, string?> ReadSecret { get; init; } = _ => null;
 
-    /// <summary>Standard input is somebody who types.</summary>
+    /// <summary>Whether standard input is a terminal.</summary>
     public bool IsInputTerminal { get; init; }
 
-    /// <summary>Standard output is somebody who reads.</summary>
+    /// <summary>Whether standard output is a terminal.</summary>
     public bool IsOutputTerminal { get; init; }
 
     /// <summary>Standard input, for files that are given as <c>-</c>.</summary>
     public Func<Stream> OpenInput { get; init; } = static () => Stream.Null;
 
-    /// <summary>Where <see cref="RawOutput"/> and <see cref="RawError"/> go, for bytes.</summary>
+    /// <summary>
+    /// Gives byte-level access to the destination of <see cref="RawOutput"/> and <see cref="RawError"/>.
+    /// </summary>
     public Func<Stream> OpenOutput { get; init; } = static () => Stream.Null;
 
     /// <inheritdoc cref="OpenOutput"/>
     public Func<Stream> OpenError { get; init; } = static () => Stream.Null;
 
-    /// <summary>Gives the terminal over to a program elsewhere until it is disposed of, and tells when its size changes.</summary>
+    /// <summary>
+    /// Hands the terminal to a remote program until the result is disposed, and reports size changes.
+    /// </summary>
     public Func<Action, ITerminal> TakeTerminal { get; init; } = static _ => throw new CliException("there is no terminal");
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -69,7 +80,12 @@ internal sealed class CliContext
 
     public Func<string, string?> Environment { get; init; } = _ => null;
 
-    /// <summary>So much of a line of progress that it stays one on a terminal: what moves the cursor counts lines.</summary>
+    /// <summary>Whether the daemon is installed. If not, this machine has only the CLI and is not a node.</summary>
+    public Func<bool> IsDaemonInstalled { get; init; } = static () => true;
+
+    /// <summary>
+    /// Truncates a progress line so that it does not wrap on a terminal, because cursor movement counts lines.
+    /// </summary>
     public string Fit(string line) => IsTerminal ? HumanText.Shorten(Visible.Value(line), Math.Max(1, Width() - 1)) : Visible.Value(line);
 
     public static CliContext ForProcess() => new()
@@ -81,13 +97,19 @@ internal sealed class CliContext
         Height = static () => Console.WindowHeight,
         IsInputTerminal = !Console.IsInputRedirected,
         IsOutputTerminal = !Console.IsOutputRedirected,
-        Environment = System.Environment.GetEnvironmentVariable,
+        WhenUnread = ClosedPipe.WhenGone,
+        Environment = VariableOf,
         ReadSecret = SecretPrompt.Read,
         OpenInput = Console.OpenStandardInput,
         OpenOutput = Console.OpenStandardOutput,
         OpenError = Console.OpenStandardError,
         TakeTerminal = static resized => new RawTerminal(resized),
+        IsDaemonInstalled = static () => File.Exists(InstalledDaemon) || File.Exists(Path.Combine(AppContext.BaseDirectory, "clusterd")),
     };
+
+    /// <summary>sudo does not pass PWD on, and without it <c>${PWD}/data</c> would be another directory.</summary>
+    private static string? VariableOf(string name) =>
+        System.Environment.GetEnvironmentVariable(name) ?? (name == "PWD" ? Directory.GetCurrentDirectory() : null);
 
     private sealed class RandomIds : IIdSource
     {
@@ -97,5 +119,44 @@ internal sealed class CliContext
             RandomNumberGenerator.Fill(bytes);
             return BinaryPrimitives.ReadUInt128BigEndian(bytes) | UInt128.One;
         }
+    }
+}
+
+/// <summary>Detects that the program reading standard output through a pipe has exited.</summary>
+internal static class ClosedPipe
+{
+    /// <summary>
+    /// The kernel reports this at once. Otherwise only a write would notice, and the next line may take hours.
+    /// </summary>
+    /// <returns>A token that is cancelled when the reader has gone, or never if there is no pipe.</returns>
+    public static CancellationToken WhenGone()
+    {
+        if (!Console.IsOutputRedirected) return CancellationToken.None;
+        CancellationTokenSource gone = new();
+        new Thread(() =>
+        {
+            if (Interop.WaitForReaderToGo(Interop.StandardOutput)) gone.Cancel();
+        }) { IsBackground = true, Name = "output reader" }.Start();
+        return gone.Token;
+    }
+}
+
+/// <summary>Prompts for a line without echoing it.</summary>
+internal static class SecretPrompt
+{
+    /// <returns>Null if there is no line.</returns>
+    public static string? Read(string question)
+    {
+        if (Console.IsInputRedirected) return Console.In.ReadLine();
+        Console.Error.Write(question);
+        StringBuilder line = new();
+        for (ConsoleKeyInfo key; (key = Console.ReadKey(intercept: true)).Key != ConsoleKey.Enter;)
+        {
+            if (key.Key == ConsoleKey.Backspace && line.Length > 0) line.Length--;
+            else if (!char.IsControl(key.KeyChar)) line.Append(key.KeyChar);
+        }
+
+        Console.Error.WriteLine();
+        return line.ToString();
     }
 }

@@ -2,18 +2,23 @@ using Cluster.Model;
 
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>A command that cannot go on: one line that says what was refused, why, and what to do.</summary>
-internal sealed class CliException(string message) : Exception(message);
+/// <summary>Ends a command with one line that says what was rejected, why, and what to do.</summary>
+/// <param name="message">The line.</param>
+/// <param name="exitCode">Null means the command's usual failure code.</param>
+internal sealed class CliException(string message, int? exitCode = null) : Exception(message)
+{
+    public int? ExitCode { get; } = exitCode;
+}
 
 internal static class CliResults
 {
-    public static T OrFail<T>(this Result<T> result) => result.Refusal is { } refusal ? throw new CliException(refusal.Message) : result.Value;
+    public static T OrFail<T>(this Result<T> result) => result.Error is { } error ? throw new CliException(error.Message) : result.Value;
 
-    /// <summary>For a refusal that does not say what it is about.</summary>
+    /// <summary>Returns the value or throws, adding a subject to an error that does not name one.</summary>
     public static T OrFail<T>(this Result<T> result, string subject) =>
-        result.Refusal is { } refusal ? throw new CliException($"{subject}: {refusal.Message}") : result.Value;
+        result.Error is { } error ? throw new CliException($"{subject}: {error.Message}") : result.Value;
 
-    /// <summary>For a refusal that begins with the value: it is named after its flag.</summary>
+    /// <summary>Returns the value or throws, adding the flag's name to an error that begins with the value.</summary>
     public static T OrFail<T>(this Result<T> result, Option flag) =>
-        result.Refusal is { } refusal ? throw new CliException($"{flag.Name} {refusal.Message}") : result.Value;
+        result.Error is { } error ? throw new CliException($"{flag.Name} {error.Message}") : result.Value;
 }

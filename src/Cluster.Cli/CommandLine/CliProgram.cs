@@ -1,20 +1,27 @@
 using System.CommandLine.Parsing;
+using Cluster.Cli.Completion;
 
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>Runs one command line: exit code 0 when it did what it was asked to, 1 when not, with one line about it on stderr.</summary>
+/// <summary>Runs one command line. The exit code is 0 on success, and 1 on failure, with one line on stderr.</summary>
 internal static class CliProgram
 {
-    /// <summary>What begins with '@' means itself, and no file of further arguments.</summary>
-    private static readonly ParserConfiguration AsTyped = new() { ResponseFileTokenReplacer = null };
+    /// <summary>An argument that begins with '@' is literal, not a response file.</summary>
+    internal static readonly ParserConfiguration AsTyped = new() { ResponseFileTokenReplacer = null };
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, CliContext context, CancellationToken ct)
     {
         RootCommand root = CliRoot.Create(context);
+        if (LineCompletion.Of(root, context, arguments) is { } offered)
+        {
+            foreach (string one in offered) await context.Output.WriteLineAsync(one);
+            return 0;
+        }
+
         ParseResult parsed = Parse(root, arguments);
         if (IsOnlyANoun(parsed)) parsed = root.Parse([.. arguments, "--help"], AsTyped);
         InvocationConfiguration invocation = new() { Output = context.Output, Error = context.Error, EnableDefaultExceptionHandler = false };
-        if (parsed.Action is System.CommandLine.Help.HelpAction)
+        if (parsed.Action is System.CommandLine.Help.HelpAction && !NamesNoCommand(parsed))
         {
             StringWriter help = new() { NewLine = "\n" };
             invocation.Output = help;
@@ -23,14 +30,19 @@ internal static class CliProgram
             return exitCode;
         }
 
-        if (parsed.Errors.Count == 0) return await parsed.InvokeAsync(invocation, ct);
+        if (parsed.Errors.Count == 0 && !NamesNoCommand(parsed)) return await parsed.InvokeAsync(invocation, ct);
         await context.Error.WriteLineAsync($"cluster: {Describe(parsed)}");
-        return 1;
+        return (parsed.CommandResult.Command as CliCommand)?.FailureCode ?? 1;
     }
 
     /// <summary>
-    /// <c>-it</c> means <c>-i -t</c>, also where it belongs to a container's command, which needs it as it was typed: there "--" goes before the
-    /// command.
+    /// Detects a case like <c>cluster servcie --help</c>, where showing the parent's help would hide the typo.
+    /// </summary>
+    private static bool NamesNoCommand(ParseResult parsed) => parsed is { UnmatchedTokens.Count: > 0, CommandResult.Command.Subcommands.Count: > 0 };
+
+    /// <summary>
+    /// The parser expands <c>-it</c> to <c>-i -t</c> even in a container's command, which needs it unchanged, so "--"
+    /// is inserted before that command.
     /// </summary>
     private static ParseResult Parse(RootCommand root, IReadOnlyList<string> arguments)
     {
@@ -45,26 +57,26 @@ internal static class CliProgram
         bool Reaches(int count) => root.Parse([.. arguments.Take(count)], AsTyped).GetResult(command) is { Tokens.Count: > 0 };
     }
 
-    /// <summary>As in <c>cluster service</c>: show what can follow.</summary>
+    /// <summary>Detects a case like <c>cluster service</c>, which should show the subcommands.</summary>
     private static bool IsOnlyANoun(ParseResult parsed) =>
         parsed.Errors.Count > 0 && parsed.UnmatchedTokens.Count == 0
         && parsed.CommandResult.Command is { Subcommands.Count: > 0, Action: null };
 
     private static string Describe(ParseResult parsed)
     {
-        ParseError first = parsed.Errors.FirstOrDefault(e => UnbuiltFlag.IsMeant(e.Message)) ?? parsed.Errors[0];
+        ParseError? first = parsed.Errors.MaxBy(static error => UnsupportedFlag.IsMeant(error.Message)); // else the first
         CommandResult command = Meant(parsed);
         Stack<string> names = CommandPath.Of(command);
         string path = string.Join(' ', names);
-        string problem = first.Message.TrimEnd('.');
-        if (first.SymbolResult is OptionResult { IdentifierToken: { } flag, Tokens: [.., var value] }
+        string problem = first?.Message.TrimEnd('.') ?? "";
+        if (first?.SymbolResult is OptionResult { IdentifierToken: { } flag, Tokens: [.., var value] }
             && problem.StartsWith("Cannot parse", StringComparison.Ordinal))
             problem = $"{flag.Value} '{value.Value}' is not a number";
         else if (parsed.UnmatchedTokens is [var unknown, ..])
         {
             if (DockerWords.Answer([.. names.Skip(1), .. parsed.UnmatchedTokens]) is { } answer) return answer;
 
-            // An unknown flag is taken for an argument, and what follows it is then one too many.
+            // An unknown flag is parsed as an argument, which makes the next argument look like the surplus one.
             string? flagLike = parsed.CommandResult.Tokens.Select(token => token.Value).Concat(parsed.UnmatchedTokens)
                 .FirstOrDefault(token => token.StartsWith('-'));
             problem = flagLike is null
@@ -75,7 +87,9 @@ internal static class CliProgram
         return $"{problem}; see '{path} --help'";
     }
 
-    /// <summary>A verb behind an unknown noun is not the verb that stands alone: <c>servcie ls</c> has nothing to do with <c>ls</c>.</summary>
+    /// <summary>
+    /// A verb after an unknown noun is not the top-level verb: <c>servcie ls</c> is unrelated to <c>ls</c>.
+    /// </summary>
     private static CommandResult Meant(ParseResult parsed)
     {
         CommandResult command = parsed.CommandResult;

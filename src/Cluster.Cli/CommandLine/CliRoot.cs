@@ -7,24 +7,29 @@ using Cluster.Cli.Dashboard;
 using Cluster.Cli.Debugging;
 using Cluster.Cli.Events;
 using Cluster.Cli.Explanations;
-using Cluster.Cli.Files;
 using Cluster.Cli.Images;
 using Cluster.Cli.Info;
 using Cluster.Cli.Live;
+using Cluster.Cli.Machine;
 using Cluster.Cli.Networks;
 using Cluster.Cli.Nodes;
 using Cluster.Cli.Registries;
 using Cluster.Cli.Revisions;
+using Cluster.Cli.Routes;
+using Cluster.Cli.Secrets;
 using Cluster.Cli.Services;
 using Cluster.Cli.Stacks;
 using Cluster.Cli.Tasks;
 using Cluster.Cli.Versions;
 using Cluster.Cli.Volumes;
+using Cluster.Cli.Volumes.Backups;
 using Cluster.Model.States;
 
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>All commands: a noun, a verb; and Docker's verbs for containers of this machine.</summary>
+/// <summary>
+/// Builds the command tree: noun-verb commands, and Docker's top-level verbs for standalone containers.
+/// </summary>
 internal static class CliRoot
 {
     public static RootCommand Create(CliContext context)
@@ -43,75 +48,99 @@ internal static class CliRoot
         ConnectionChoice.Identity,
         ConnectionChoice.Host,
         Noun(
-            "node", "Machines: make or join a cluster, list, change and remove its nodes",
+            "node", "Create or join a cluster, and manage its nodes",
             new NodeInitCommand(context), new NodeJoinCommand(context), new NodeJoinTokenCommand(context), new NodeLeaveCommand(context),
             new NodeListCommand(context), new NodeInspectCommand(context), new NodeUpdateCommand(context), NodeRoleCommand.Promote(context),
             NodeRoleCommand.Demote(context), new NodeUnlockCommand(context), new NodeUnlockKeyCommand(context), new NodeTasksCommand(context),
             new NodeRemoveCommand(context), new NodeCaCommand(context)),
         Noun(
-            "service", "Services: containers that the cluster keeps running",
+            "service", "Manage services: containers that the cluster keeps running",
             new ServiceCreateCommand(context), new ServiceListCommand(context), new ServiceTasksCommand(context), new ServiceInspectCommand(context),
             new ServiceRunsCommand(context), new ServiceUpdateCommand(context), HistoryCommand.OfServices(context),
             DifferenceCommand.OfServices(context), new ServiceRollbackCommand(context), new ServiceScaleCommand(context),
+            new ServiceRebalanceCommand(context),
             new ServiceLogsCommand(context), new ServiceStatsCommand(context), new ServiceRemoveCommand(context)),
         Noun(
-            "stack", "Stacks: what a Compose file describes, deployed together",
+            "stack", "Manage stacks: services deployed together from a Compose file",
             new StackDeployCommand(context), new StackConfigCommand(context), new StackListCommand(context), new StackTasksCommand(context),
             new StackServicesCommand(context), HistoryCommand.OfStacks(context), DifferenceCommand.OfStacks(context),
-            new StackRollbackCommand(context), new StackExportCommand(context), new StackRemoveCommand(context)),
+            new StackLogsCommand(context), new StackRollbackCommand(context), new StackExportCommand(context),
+            new StackRemoveCommand(context)),
         Noun(
-            "network", "Overlay networks, on which containers of services find each other, on whichever node they are; and those of this machine",
+            "network", "Manage overlay networks, which connect containers across nodes, and this machine's networks",
             new NetworkCreateCommand(context), new NetworkListCommand(context), new NetworkInspectCommand(context),
             new NetworkRemoveCommand(context), new NetworkPruneCommand(context),
             NetworkConnectCommand.Connect(context), NetworkConnectCommand.Disconnect(context),
             new NetworkVerifyCommand(context)),
-        Files(context, FileKind.Secret, "Secrets: files for containers that nobody else gets to see"),
-        Files(context, FileKind.Config, "Configs: files for containers that are no secret"),
-        Noun("task", "Tasks: single attempts to run a container of a service", TaskExecCommand.OfTasks(context), new TaskInspectCommand(context),
-            new TaskTopCommand(context)),
-        Noun("container", "Containers that people run on this machine; their verbs stand alone, too: 'cluster run'", OfContainers(context)),
         Noun(
-            "image", "Images of this machine", ImageTransferCommand.Pull(context), ImageTransferCommand.Push(context),
+            "route", "Manage routes: the names under which the nodes answer for services on ports 80 and 443",
+            new RouteListCommand(context), new RouteInspectCommand(context), new RouteConfigCommand(context)),
+        Files(context, SecretKind.Secret, "Manage secrets: confidential files for containers"),
+        Files(context, SecretKind.Config, "Manage configs: non-confidential files for containers"),
+        Noun("task", "Manage tasks: single attempts to run a container of a service", new AllTasksCommand(context), TaskExecCommand.OfTasks(context),
+            new TaskInspectCommand(context), new TaskKillCommand(context), new TaskTopCommand(context)),
+        Noun(
+            "container", "Manage standalone containers on this machine; these commands also work at the top level: 'cluster run'",
+            [.. OfContainers(context), new ContainerTopCommand(context), new ContainerPruneCommand(context)]),
+        Noun(
+            "image", "Manage images on this machine", ImageTransferCommand.Pull(context), ImageTransferCommand.Push(context),
             new ImageBuildCommand(context), new ImageTagCommand(context), new ImageLoadCommand(context), new ImageSaveCommand(context),
             new ImageListCommand(context), new ImageHistoryCommand(context), new ImageRemoveCommand(context), new ImagePruneCommand(context)),
         Noun(
-            "volume", "Volumes of this machine", new VolumeCreateCommand(context), new VolumeListCommand(context), new VolumeInspectCommand(context),
-            new VolumeRemoveCommand(context), new VolumePruneCommand(context)),
+            "volume",
+                "Manage volumes and their data", new VolumeCreateCommand(context), new VolumeListCommand(context), new VolumeInspectCommand(context),
+            new VolumeCopyCommand(context), new VolumeSaveCommand(context), new VolumeLoadCommand(context),
+            Noun(
+                "snapshot", "Keep the files of a volume as they are at one moment",
+                new SnapshotCreateCommand(context), new SnapshotListCommand(context), new SnapshotRemoveCommand(context)),
+            new VolumeRestoreCommand(context),
+            Noun(
+                "backup", "Back up volumes with restic, to a directory, an NFS share or S3", new VolumeBackupCreateCommand(context),
+                new VolumeBackupListCommand(context), new VolumeBackupRestoreCommand(context)),
+            new VolumeRemoveCommand(context), new VolumePruneCommand(context),
+            new VolumeUpdateCommand(context), new VolumeMoveCommand(context)),
         Noun(
-            "registry", "Registries that want a login, or that machines do not trust by themselves",
+            "registry", "Manage registry logins and certificates",
             new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)),
         Noun(
-            "backup", "Backups of the cluster's state",
+            "backup", "Back up and restore the cluster state",
             new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context)),
         Noun("cert", "Identities of people", new CertIssueCommand(context)),
         Noun(
-            "context", "Ways to clusters elsewhere",
+            "context", "Manage contexts: saved connections to other clusters",
             new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)),
         Noun(
-            "debug", "What helps to find out what is wrong",
+            "debug", "Show internal state for troubleshooting",
             new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)),
         new ExplainCommand(context),
+        new ForwardCommand(context),
         new DashboardCommand(context),
         new TopCommand(context),
         new EventsCommand(context),
+        Noun("system", "Manage this machine", new SystemPruneCommand(context)),
         new CompletionCommand(context),
+        new HelpCommand(context),
         new InfoCommand(context),
         new VersionCommand(context),
     };
 
     private static Command[] OfContainers(CliContext context) =>
     [
-        new ContainerRunCommand(context), new ContainerListCommand(context), TaskExecCommand.OfContainers(context),
+        new ContainerRunCommand(context), new ContainerCreateCommand(context), new ContainerListCommand(context),
+        TaskExecCommand.OfContainers(context),
         new ContainerAttachCommand(context), new ContainerLogsCommand(context),
         new ContainerStartCommand(context), ContainerStopCommand.Stop(context), ContainerStopCommand.Restart(context),
         new ContainerKillCommand(context), new ContainerWaitCommand(context), new ContainerRemoveCommand(context),
         new ContainerRenameCommand(context), new ContainerInspectCommand(context),
+        ContainerPauseCommand.Pause(context), ContainerPauseCommand.Unpause(context), new ContainerCopyCommand(context),
+        new ContainerDiffCommand(context), new ContainerPortCommand(context), new ContainerStatsCommand(context),
+        new ContainerCommitCommand(context),
     ];
 
-    private static Command Files(CliContext context, FileKind kind, string description) => Noun(
-        FileReferenceSyntax.Name(kind), description,
-        new FileCreateCommand(context, kind), new FileListCommand(context, kind), new FileInspectCommand(context, kind),
-        new FileUpdateCommand(context, kind), new FileRemoveCommand(context, kind));
+    private static Command Files(CliContext context, SecretKind kind, string description) => Noun(
+        SecretReferenceSyntax.Name(kind), description,
+        new SecretCreateCommand(context, kind), new SecretListCommand(context, kind), new SecretInspectCommand(context, kind),
+        new SecretUpdateCommand(context, kind), new SecretRemoveCommand(context, kind));
 
     private static Command Noun(string name, string description, params Command[] verbs)
     {

@@ -1,6 +1,6 @@
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>Asks before something is removed that nobody has named.</summary>
+/// <summary>Asks for confirmation before removing objects that the user did not name.</summary>
 internal static class Confirmation
 {
     public static async Task AskAsync(CliContext context, string question, CancellationToken ct)
@@ -9,7 +9,7 @@ internal static class Confirmation
         await context.Error.FlushAsync(ct);
         using StreamReader input = new(context.OpenInput());
         string? answer = await input.ReadLineAsync(ct);
-        if (answer is null) throw new CliException("nobody is there to answer, so nothing was removed: --force asks nothing");
+        if (answer is null) throw new CliException("the prompt got no answer, so nothing was removed: use --force to skip it");
         if (answer.Trim().ToLowerInvariant() is not ("y" or "yes")) throw new CliException("nothing was removed");
     }
 }

@@ -2,17 +2,18 @@ using System.Collections.Frozen;
 
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>What Docker's words are called here, for who has them in the fingers; asked only about words that are no command.</summary>
+/// <summary>
+/// Maps Docker commands to their equivalents, for users who type them out of habit. Consulted only for unknown
+/// commands.
+/// </summary>
 internal static class DockerWords
 {
-    /// <summary>What does the same.</summary>
+    /// <summary>Docker commands and their equivalents.</summary>
     public static readonly FrozenDictionary<string, string> Commands = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["swarm"] = "cluster node",
         ["node drain"] = "cluster node update --availability drain",
-        ["create"] = "cluster run",
         ["update"] = "cluster service update",
-        ["stats"] = "cluster service stats",
         ["images"] = "cluster image ls",
         ["build"] = "cluster image build",
         ["pull"] = "cluster image pull",
@@ -28,18 +29,18 @@ internal static class DockerWords
         ["system events"] = "cluster events",
         ["compose"] = "cluster stack",
         ["compose up"] = "cluster stack deploy",
+        ["compose logs"] = "cluster stack logs",
         ["compose down"] = "cluster stack rm",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>What nothing does, and what there is instead.</summary>
+    /// <summary>Docker commands without an equivalent, and their alternatives.</summary>
     private static readonly FrozenDictionary<string, string> Missing = new Dictionary<string, string>(StringComparer.Ordinal)
     {
-        ["cp"] = "files come into containers as configs, secrets and mounts of 'cluster service create'",
-        ["volume update"] = Volumes.VolumeListCommand.NoClusterVolumes,
+        ["system df"] = "'cluster image ls' and 'cluster ps -s' show sizes; for volumes: du -sh /var/lib/cluster/volumes/*",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Null: these are no words of Docker's that mean something here.</summary>
-    /// <param name="words">Of the command line, from its first on.</param>
+    /// <summary>Returns a hint, or null if the words are not a Docker command with a meaning here.</summary>
+    /// <param name="words">The command line, from its first word.</param>
     public static string? Answer(IReadOnlyList<string> words)
     {
         if (words is ["swarm", var verb, ..]) return $"'swarm {verb}' is 'cluster node {verb}' here";

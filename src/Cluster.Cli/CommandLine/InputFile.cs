@@ -5,9 +5,17 @@ internal static class InputFile
 {
     private const string StandardInput = "-";
 
-    /// <param name="context">For standard input.</param>
-    /// <param name="path">What was given.</param>
-    /// <param name="maxBytes">More is refused, before it is all read: the file may be a device without an end.</param>
+    /// <summary>Like <see cref="ReadAsync"/>, for text files written by users.</summary>
+    public static async Task<string> ReadTextAsync(CliContext context, string path, int maxBytes, CancellationToken ct) =>
+        TextFileDecoder.Decode(await ReadAsync(context, path, maxBytes, ct), path == StandardInput ? "standard input" : path).OrFail();
+
+    /// <param name="path">The path of an existing file.</param>
+    public static string ReadText(string path) => TextFileDecoder.Decode(File.ReadAllBytes(path), path).OrFail();
+
+    /// <param name="context">Provides standard input.</param>
+    /// <param name="path">The argument as given.</param>
+    /// <param name="maxBytes">Larger input is rejected before it is fully read, because the file may be an endless
+    /// device.</param>
     public static async Task<byte[]> ReadAsync(CliContext context, string path, int maxBytes, CancellationToken ct)
     {
         if (path != StandardInput && !File.Exists(path)) throw new CliException($"there is no file '{path}': give a path, or - for standard input");

@@ -8,7 +8,7 @@ internal static class PointInTime
 {
     public const string Forms = "2026-01-02T15:04:05 (with Z: in UTC), seconds since 1970, or a duration before now such as 10m";
 
-    /// <summary>None when the flag was not given.</summary>
+    /// <summary>Returns none if the flag was not given.</summary>
     public static ClusterTime Parse(string flag, string? text, TimeProvider time)
     {
         if (text is null) return default;
@@ -18,7 +18,7 @@ internal static class PointInTime
         if (!DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime at))
             throw new CliException($"{flag} '{text}' is not a time: write {Forms}");
 
-        // Without a zone it is in the caller's, as with Docker.
+        // As in Docker, a time without a zone is in the caller's zone.
         TimeSpan ahead = at.Kind == DateTimeKind.Unspecified ? time.LocalTimeZone.GetUtcOffset(at) : TimeSpan.Zero;
         return new ClusterTime(Math.Max(0, at.Ticks - ahead.Ticks));
     }

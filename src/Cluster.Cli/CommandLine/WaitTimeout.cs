@@ -3,29 +3,32 @@ using Grpc.Core;
 
 namespace Cluster.Cli.CommandLine;
 
-/// <summary>How long a command waits for what the cluster does without it too: until that is done, <c>--timeout</c> is over, or Ctrl-C.</summary>
-internal static class Patience
+/// <summary>
+/// Limits how long a command waits for work that the cluster continues anyway: until it is done, <c>--timeout</c>
+/// expires, or Ctrl-C.
+/// </summary>
+internal static class WaitTimeout
 {
-    /// <summary>A timer takes no more.</summary>
+    /// <summary>The longest duration that a timer accepts.</summary>
     private static readonly TimeSpan Unlimited = TimeSpan.FromDays(49);
 
     public static Option<TimeSpan?> CreateTimeout() => new("--timeout")
     {
-        Description = "Wait no longer than this, such as 2m; what was asked for goes on",
+        Description = "Wait at most this long, such as 2m; the cluster continues afterwards",
         CustomParser = result =>
         {
             Result<TimeSpan> timeout = GoDuration.Parse(result.Tokens[0].Value);
             if (timeout.IsOk) return timeout.Value;
-            result.AddError($"--timeout: {timeout.Refusal!.Message}");
+            result.AddError($"--timeout: {timeout.Error!.Message}");
             return null;
         },
     };
 
-    /// <param name="context">With the time.</param>
-    /// <param name="timeout">Null: none.</param>
-    /// <param name="goesOn">What the cluster goes on with, and how to look at it.</param>
-    /// <param name="wait">The waiting; ends with its token.</param>
-    /// <param name="ct">Ctrl-C.</param>
+    /// <param name="context">Provides the clock.</param>
+    /// <param name="timeout">Null means no timeout.</param>
+    /// <param name="goesOn">Describes the work that the cluster continues, and how to check on it.</param>
+    /// <param name="wait">Waits until its token is cancelled.</param>
+    /// <param name="ct">Cancelled by Ctrl-C.</param>
     public static async Task WaitAsync(CliContext context, TimeSpan? timeout, string goesOn, Func<CancellationToken, Task> wait, CancellationToken ct)
     {
         using CancellationTokenSource limit = new(timeout < Unlimited ? timeout.Value : Timeout.InfiniteTimeSpan, context.Time);

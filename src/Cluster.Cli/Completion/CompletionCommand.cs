@@ -1,16 +1,15 @@
 namespace Cluster.Cli.Completion;
 
-/// <summary><c>completion</c>: prints what a shell has to run so that the Tab key completes commands, flags and names.</summary>
+/// <summary><c>completion</c>: prints the shell script for Tab completion of commands, flags and names.</summary>
 internal sealed class CompletionCommand : CliCommand
 {
     private readonly Argument<string> _shell;
 
     public CompletionCommand(CliContext context)
-        : base(context, "completion", "Print what makes the Tab key complete commands, flags and names: "
+        : base(context, "completion", "Print the shell script for Tab completion of commands, flags and names: "
             + "for bash 'source <(cluster completion bash)', in ~/.bashrc")
     {
         _shell = One("SHELL", "bash, zsh or fish");
-        _shell.CompletionSources.Add("bash", "zsh", "fish");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -21,15 +20,20 @@ internal sealed class CompletionCommand : CliCommand
             "bash" => Bash,
             "zsh" => Zsh,
             "fish" => Fish,
-            _ => throw new CliException($"shell '{shell}' is not known: allowed are bash, zsh and fish"),
+            _ => throw new CliException($"shell '{shell}' is not known: you can use bash, zsh and fish"),
         });
     }
 
-    // The directive [suggest:N] makes 'cluster' print, one a line, what can stand at position N of the line.
+    // The directive [suggest:N] makes 'cluster' print the candidates for position N of the line, one per line. Bash
+    // treats the text after '=' or ':' as a separate word, and replaces only that.
     private const string Bash = """
         _cluster_complete() {
-            local IFS=$'\n' word=${COMP_WORDS[COMP_CWORD]}
-            COMPREPLY=($(cluster "[suggest:$COMP_POINT]" "$COMP_LINE" 2>/dev/null | grep -F -- "$word"))
+            local IFS=$'\n' typed=${COMP_LINE:0:COMP_POINT} word=${COMP_WORDS[COMP_CWORD]}
+            [[ $word == [=:] ]] && word=
+            typed=${typed##*[[:space:]]}
+            COMPREPLY=($(cluster "[suggest:$COMP_POINT]" "$COMP_LINE" 2>/dev/null))
+            COMPREPLY=("${COMPREPLY[@]#"${typed%"$word"}"}")
+            [[ ${#COMPREPLY[@]} == 1 && ${COMPREPLY[0]} == *= ]] && compopt -o nospace
         }
         complete -o default -F _cluster_complete cluster
 

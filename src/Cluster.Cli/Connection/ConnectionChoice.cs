@@ -3,7 +3,9 @@ using Cluster.Rpc;
 
 namespace Cluster.Cli.Connection;
 
-/// <summary>Whom a command talks to: the daemon of this machine, or a manager somewhere with a person's certificate.</summary>
+/// <summary>
+/// Selects the endpoint that a command talks to: the local daemon, or a remote manager with a user certificate.
+/// </summary>
 internal static class ConnectionChoice
 {
     public const string ContextVariable = "CLUSTER_CONTEXT";
@@ -16,19 +18,19 @@ internal static class ConnectionChoice
 
     public static readonly Option<string> Context = new("--context")
     {
-        Description = $"The way to the cluster (default: ${ContextVariable}, else what 'cluster context use' chose, else the daemon of this machine)",
+        Description = $"Context to use (default: ${ContextVariable}, else that of 'cluster context use', else this machine's daemon)",
         Recursive = true,
     };
 
     public static readonly Option<string> Identity = new("--identity")
     {
-        Description = "A file that 'cluster cert issue' wrote: reach the cluster with it, without a context",
+        Description = "Identity file from 'cluster cert issue', to use instead of a context",
         Recursive = true,
     };
 
     public static readonly Option<string> Host = new("--host", "-H")
     {
-        Description = "Managers to ask, host:port, several separated by ',' (with --identity or a context; default: those that it names)",
+        Description = "Addresses of managers, HOST:PORT,HOST:PORT (default: those in the identity or context)",
         Recursive = true,
     };
 
@@ -42,16 +44,20 @@ internal static class ConnectionChoice
         IReadOnlyList<string>? hosts = flags.GetValue(Host) is { } host ? ParseHosts(host) : null;
         if (identity is not null) return new DaemonConnection(context, identity, () => At(IdentityBundle.Read(identity), hosts));
 
-        // What is said on the command line comes before what is said around it, a socket before a context that is only in use.
+        // Flags take precedence over the environment, and a socket over the current context.
         ContextStore contexts = new(context.Environment);
         name ??= socket is not null ? ContextStore.Default : NotEmpty(context.Environment(ContextVariable)) ?? contexts.Current;
         if (name == ContextStore.Default && hosts is not null)
-            throw new CliException("--host needs to know who asks: give --identity FILE too ('cluster cert issue' makes one), or a context");
+            throw new CliException("--host needs an identity: give --identity FILE too ('cluster cert issue' makes one), or a context");
         if (name == ContextStore.Default) return new DaemonConnection(context, socket ?? CliContext.DefaultSocket);
         return new DaemonConnection(context, name, () => At(contexts.Load(name), hosts));
     }
 
-    /// <summary>As in <c>CLUSTER_SOCKET= cluster</c>: what is empty is not set.</summary>
+    /// <summary>Returns the connection flags that were given, for a command that runs other commands.</summary>
+    public static IEnumerable<string> Repeat(ParseResult flags) => new[] { Socket, Context, Identity, Host }.SelectMany(
+        option => flags.GetValue(option) is { } value ? (string[])[option.Name, value] : []);
+
+    /// <summary>An empty value counts as unset, as in <c>CLUSTER_SOCKET= cluster</c>.</summary>
     private static string? NotEmpty(string? text) => text is { Length: > 0 } ? text : null;
 
     private static IdentityBundle At(IdentityBundle identity, IReadOnlyList<string>? hosts) =>
@@ -76,5 +82,20 @@ internal static class ConnectionChoice
         }
 
         return hosts.Count > 0 ? hosts : throw new CliException("--host: an address is needed");
+    }
+}
+
+/// <summary>Parses manager addresses from user input.</summary>
+internal static class ManagerAddress
+{
+    private const string DefaultPort = "2377";
+
+    /// <summary>Normalizes host, host:port, or IPv6 with or without brackets to host:port.</summary>
+    public static string WithPort(string address)
+    {
+        bool isBareV6 = address.Count(c => c == ':') > 1 && !address.StartsWith('[');
+        if (isBareV6) return $"[{address}]:{DefaultPort}";
+        bool hasPort = address.LastIndexOf(':') > address.LastIndexOf(']');
+        return hasPort ? address : $"{address}:{DefaultPort}";
     }
 }

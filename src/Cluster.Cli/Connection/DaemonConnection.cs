@@ -8,7 +8,7 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Connection;
 
-/// <summary>The services of the daemon on this machine, or of a manager elsewhere.</summary>
+/// <summary>A connection to the services of the local daemon or a remote manager.</summary>
 internal sealed class DaemonConnection : ClusterConnection
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
@@ -20,13 +20,13 @@ internal sealed class DaemonConnection : ClusterConnection
     private Lazy<RpcChannel> _channel;
     private volatile string? _distrust;
 
-    /// <summary>The daemon of this machine.</summary>
+    /// <summary>Selects the daemon on this machine.</summary>
     public DaemonConnection(CliContext context, string socket)
         : this(context, ContextStore.Default, socket, _ => new RpcChannel(new RpcChannelOptions { Address = RpcAddress.Unix(socket) }))
     {
     }
 
-    /// <summary>The first manager of a context that takes a connection; looked for when it is needed.</summary>
+    /// <summary>Connects on first use to the first manager of a context that accepts a connection.</summary>
     public DaemonConnection(CliContext context, string name, Func<IdentityBundle> identity)
         : this(context, name, socket: null, daemon => daemon.Connect(context, identity()))
     {
@@ -39,10 +39,12 @@ internal sealed class DaemonConnection : ClusterConnection
         _channel = new Lazy<RpcChannel>(_open);
     }
 
-    /// <summary>Not of this machine: what is only about a machine itself cannot be asked.</summary>
+    /// <summary>Whether the connection is remote, in which case machine-local calls are unavailable.</summary>
     public bool IsRemote => _socket is null;
 
-    /// <summary>Whose rights count elsewhere, once somebody was called there; null: root's on this machine.</summary>
+    /// <summary>
+    /// The user whose permissions apply, set once a remote call was made. Null means root on this machine.
+    /// </summary>
     public UserIdentity? Person { get; private set; }
 
     public LocalNode.LocalNodeClient Node => IsRemote ? throw OnlyHere() : new LocalNode.LocalNodeClient(_channel.Value);
@@ -59,13 +61,14 @@ internal sealed class DaemonConnection : ClusterConnection
     public LocalNetworks.LocalNetworksClient LocalNetworks =>
         IsRemote ? throw OnlyHere() : new LocalNetworks.LocalNetworksClient(_channel.Value);
 
-    public Exec.ExecClient Exec => new(_channel.Value);
+    public LocalVolumeData.LocalVolumeDataClient LocalVolumeData =>
+        IsRemote ? throw OnlyHere() : new LocalVolumeData.LocalVolumeDataClient(_channel.Value);
 
     public Api.V1.Usage.UsageClient Usage => new(_channel.Value);
 
     protected override ChannelBase Channel => _channel.Value;
 
-    public DateTime Within(TimeSpan patience) => _context.Time.GetUtcNow().UtcDateTime + patience;
+    public DateTime Within(TimeSpan timeout) => _context.Time.GetUtcNow().UtcDateTime + timeout;
 
     public override async Task<T> CallAsync<T>(Func<AsyncUnaryCall<T>> call)
     {
@@ -81,7 +84,9 @@ internal sealed class DaemonConnection : ClusterConnection
 
     public override CliException Explain(RpcException e) => new(WhyNobodyListens() ?? RpcErrorText.Of(e));
 
-    /// <summary>From now on with the first manager of the context that takes a connection now. Nothing else may be under way.</summary>
+    /// <summary>
+    /// Reconnects to the first manager of the context that accepts a connection now. No other call may be in progress.
+    /// </summary>
     public void ChooseAgain()
     {
         Close();
@@ -93,8 +98,8 @@ internal sealed class DaemonConnection : ClusterConnection
         if (_channel.IsValueCreated) _channel.Value.Dispose();
     }
 
-    private CliException OnlyHere() => new(
-        $"this command is for the machine that it runs on, and context {_contextName} is a cluster elsewhere: use --context {ContextStore.Default}");
+    public CliException OnlyHere() => new(
+        $"this command works only on the local machine, but context {_contextName} is a remote cluster: use --context {ContextStore.Default}");
 
     private RpcChannel Connect(CliContext context, IdentityBundle identity)
     {
@@ -126,7 +131,7 @@ internal sealed class DaemonConnection : ClusterConnection
             }
             catch (SocketException)
             {
-                // The next one.
+                // Try the next manager.
             }
         }
 
@@ -137,7 +142,7 @@ internal sealed class DaemonConnection : ClusterConnection
     {
         if (_distrust is { } reason)
         {
-            return $"the manager that answered is not believed: {reason}. If the cluster's root was exchanged, "
+            return $"the manager that answered is not trusted: {reason}. If the cluster's root CA was rotated, "
                 + $"context {_contextName} needs a new identity: 'cluster cert issue' on a manager, "
                 + "then 'cluster context rm' and 'cluster context create' here";
         }
@@ -151,12 +156,20 @@ internal sealed class DaemonConnection : ClusterConnection
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AccessDenied)
         {
-            return $"permission denied at {_socket}: the daemon's socket is for root; use sudo";
+            return Interop.GroupOf(_socket) is { } group
+                ? $"permission denied at {_socket}: use sudo, or 'sudo usermod -aG {group} $USER' and log in again"
+                : $"permission denied at {_socket}: the daemon's socket is for root; use sudo";
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            return $"clusterd is not running on this machine: nobody listens at {_socket}; start it with 'systemctl start clusterd', "
-                + "or name another socket with --socket";
+            return _context.IsDaemonInstalled()
+                ? $"clusterd is not running on this machine: nothing listens at {_socket}; start it with 'systemctl start clusterd', "
+                    + "or name another socket with --socket"
+                : $"this machine is not a node (it has no clusterd): {WayElsewhere()}";
         }
     }
+
+    private string WayElsewhere() => new ContextStore(_context.Environment).List() is [var known, ..]
+        ? $"'cluster context use {known}' selects a remote cluster"
+        : "'cluster context create NAME --identity FILE' gives access to a remote cluster, with a file from 'cluster cert issue' on a manager";
 }

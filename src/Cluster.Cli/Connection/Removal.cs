@@ -2,14 +2,14 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Connection;
 
-/// <summary>What was removed is there until the last container of it has ended.</summary>
+/// <summary>Waits for a removed object, which exists until its last container has exited.</summary>
 internal static class Removal
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
 
-    /// <param name="context">With the time.</param>
-    /// <param name="find">Asks for it by its id: something new may have the name already.</param>
-    /// <param name="ct">Ends the waiting.</param>
+    /// <param name="context">Provides the clock.</param>
+    /// <param name="find">Looks the object up by id, because a new object may already have its name.</param>
+    /// <param name="ct">Cancels the wait.</param>
     public static async Task WaitUntilGoneAsync(CliContext context, Func<Task> find, CancellationToken ct)
     {
         while (await IsThereAsync(find)) await Task.Delay(PollPeriod, context.Time, ct);
@@ -24,7 +24,7 @@ internal static class Removal
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.NotFound or StatusCode.Unavailable)
         {
-            // While there is no leader nobody can say.
+            // The answer is unknown while there is no leader.
             return e.StatusCode == StatusCode.Unavailable;
         }
     }

@@ -4,15 +4,16 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Connection;
 
-/// <summary>Sends a file to the daemon, part by part.</summary>
+/// <summary>Streams a file to the daemon in parts.</summary>
 internal static class Upload
 {
-    /// <param name="daemon">To explain why nobody answers.</param>
-    /// <param name="call">That was begun.</param>
-    /// <param name="file">An error in reading it is the caller's: the daemon would wait for the rest.</param>
-    /// <param name="partBytes">Of one message.</param>
-    /// <param name="message">With a part.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="daemon">Explains connection failures.</param>
+    /// <param name="call">The call, already started.</param>
+    /// <param name="file">The file. A read error goes to the caller, because the daemon would wait for the
+    /// rest.</param>
+    /// <param name="partBytes">The size of one part.</param>
+    /// <param name="message">Wraps a part in a message.</param>
+    /// <param name="ct">Cancels the call.</param>
     public static async Task<TResponse> SendAsync<TRequest, TResponse>(
         DaemonConnection daemon, AsyncClientStreamingCall<TRequest, TResponse> call, Stream file, int partBytes, Func<ByteString, TRequest> message,
         CancellationToken ct)

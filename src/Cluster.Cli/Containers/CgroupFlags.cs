@@ -2,27 +2,27 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Containers;
 
-/// <summary>Which part of the processors and disks of this machine a container has.</summary>
+/// <summary>The flags for a standalone container's share of the machine's CPUs and disks.</summary>
 internal sealed class CgroupFlags
 {
     private readonly Option<int?> _cpuShares =
-        new("--cpu-shares", "-c") { Description = "Its part of the CPUs where others want them, too (default: 1024)" };
+        new("--cpu-shares", "-c") { Description = "CPU share relative to other containers (default: 1024)" };
 
-    private readonly Option<int?> _cpuPeriod = new("--cpu-period") { Description = "Microseconds of which --cpu-quota is a part; --cpus says both" };
-    private readonly Option<int?> _cpuQuota = new("--cpu-quota") { Description = "Microseconds of CPU time in each of these periods" };
-    private readonly Option<string> _cpus = new("--cpuset-cpus") { Description = "The CPUs that it may run on, such as 0-2,4" };
-    private readonly Option<string> _memoryNodes = new("--cpuset-mems") { Description = "The memory nodes that it may use, such as 0,1" };
+    private readonly Option<int?> _cpuPeriod = new("--cpu-period") { Description = "CPU period for --cpu-quota, in microseconds; --cpus sets both" };
+    private readonly Option<int?> _cpuQuota = new("--cpu-quota") { Description = "CPU time allowed in each period, in microseconds" };
+    private readonly Option<string> _cpus = new("--cpuset-cpus") { Description = "CPUs that the container may run on, such as 0-2,4" };
+    private readonly Option<string> _memoryNodes = new("--cpuset-mems") { Description = "Memory nodes that the container may use, such as 0,1" };
 
     private readonly Option<int?> _ioWeight =
-        new("--blkio-weight") { Description = "Its part of the disks where others want them, too: 10 to 1000" };
+        new("--blkio-weight") { Description = "Disk share relative to other containers, from 10 to 1000" };
 
     private readonly (Option<string[]> Option, DeviceRateKind Kind)[] _rates =
     [
-        (Rate("--blkio-weight-device", "Its part of one disk, such as /dev/sda:500"), DeviceRateKind.Weight),
-        (Rate("--device-read-bps", "Most bytes that it reads in a second, such as /dev/sda:1m"), DeviceRateKind.ReadBytes),
-        (Rate("--device-write-bps", "Most bytes that it writes in a second, such as /dev/sda:1m"), DeviceRateKind.WriteBytes),
-        (Rate("--device-read-iops", "Most reads in a second, such as /dev/sda:100"), DeviceRateKind.ReadOperations),
-        (Rate("--device-write-iops", "Most writes in a second, such as /dev/sda:100"), DeviceRateKind.WriteOperations),
+        (Rate("--blkio-weight-device", "Relative I/O weight on one device, such as /dev/sda:500"), DeviceRateKind.Weight),
+        (Rate("--device-read-bps", "Limit bytes read per second from a device, such as /dev/sda:1m"), DeviceRateKind.ReadBytes),
+        (Rate("--device-write-bps", "Limit bytes written per second to a device, such as /dev/sda:1m"), DeviceRateKind.WriteBytes),
+        (Rate("--device-read-iops", "Limit reads per second from a device, such as /dev/sda:100"), DeviceRateKind.ReadOperations),
+        (Rate("--device-write-iops", "Limit writes per second to a device, such as /dev/sda:100"), DeviceRateKind.WriteOperations),
     ];
 
     public IEnumerable<Option> Options =>

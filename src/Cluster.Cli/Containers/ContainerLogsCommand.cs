@@ -1,9 +1,10 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Services;
 using Grpc.Core;
 
 namespace Cluster.Cli.Containers;
 
-/// <summary><c>logs</c>.</summary>
+/// <summary><c>logs</c>: prints a container's output.</summary>
 internal sealed class ContainerLogsCommand : CliCommand
 {
     private readonly Option<bool> _follow;
@@ -15,28 +16,47 @@ internal sealed class ContainerLogsCommand : CliCommand
     private readonly Argument<string> _container;
 
     public ContainerLogsCommand(CliContext context)
-        : base(context, "logs", "Show what a container of this machine printed")
+        : base(context, "logs", "Show the logs of a container on this machine, or of a service or task")
     {
-        _follow = Switch("--follow", "Go on with what it prints, until it has ended", "-f");
-        _tail = Text("--tail", "Only so many lines from the end (default: all)", "-n");
-        _since = Text("--since", $"Only from a time on: {PointInTime.Forms}");
-        _until = Text("--until", "Only up to a time, in the same forms");
+        _follow = Switch("--follow", "Keep printing new lines until the container has ended", "-f");
+        _tail = Text("--tail", "Show only the last lines (default: all)", "-n");
+        _since = Text("--since", $"Show logs since this time: {PointInTime.Forms}");
+        _until = Text("--until", "Show logs before this time, in the same formats as --since");
         _timestamps = Switch("--timestamps", "Show when each line was printed", "-t");
         _details = Switch("--details", "Show the labels and variables that --log-opt labels=... and env=... name");
-        _container = One(ContainerText.Argument, ContainerText.Form);
+        _container = One(ContainerText.OrService, ContainerText.OrServiceForm);
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        string name = flags.GetRequiredValue(_container);
+        LogText text = new(Context, flags.GetValue(_timestamps), flags.GetValue(_details));
+        if (await ExecTarget.IsOfClusterAsync(daemon, name, ct))
+        {
+            if (flags.GetValue(_until) is not null) throw new CliException($"--until is for containers on this machine, and {name} is not one");
+            SubscribeLogsRequest ofService = new()
+            {
+                Follow = flags.GetValue(_follow),
+                Tail = LogText.Tail(flags.GetValue(_tail)),
+                SinceTicks = PointInTime.Parse("--since", flags.GetValue(_since), Context.Time).Ticks,
+            };
+            await PrintAsync(ending => new ServiceLogs(Context, daemon, text).PrintAsync(name, ofService, ending), isEndless: ofService.Follow, ct);
+            return;
+        }
+
         ReadContainerLogsRequest request = new()
         {
-            Container = flags.GetRequiredValue(_container),
+            Container = name,
             Follow = flags.GetValue(_follow),
             Tail = LogText.Tail(flags.GetValue(_tail)),
             SinceTicks = PointInTime.Parse("--since", flags.GetValue(_since), Context.Time).Ticks,
             UntilTicks = PointInTime.Parse("--until", flags.GetValue(_until), Context.Time).Ticks,
         };
-        LogText text = new(Context, flags.GetValue(_timestamps), flags.GetValue(_details));
+        await PrintAsync(ending => PrintAsync(daemon, request, text, ending), isEndless: request.Follow, ct);
+    }
+
+    private async Task PrintAsync(DaemonConnection daemon, ReadContainerLogsRequest request, LogText text, CancellationToken ct)
+    {
         using AsyncServerStreamingCall<LogBatch> reading = daemon.Containers.ReadContainerLogs(request, cancellationToken: ct);
         try
         {
@@ -46,13 +66,13 @@ internal sealed class ContainerLogsCommand : CliCommand
                 await Output.FlushAsync(ct);
             }
         }
-        catch (Exception e) when (ct.IsCancellationRequested && request.Follow && e is RpcException or OperationCanceledException)
-        {
-            // Ctrl-C is how following ends.
-        }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
         {
             throw daemon.Explain(e);
+        }
+        finally
+        {
+            await text.EndAsync();
         }
     }
 }

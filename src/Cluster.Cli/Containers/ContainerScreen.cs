@@ -5,19 +5,22 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Containers;
 
-/// <summary>A container of this machine as if it was a program of this shell: it gets what is typed, and is shown until its end.</summary>
+/// <summary>
+/// Runs a standalone container in the foreground: it forwards input and shows output until the container exits.
+/// </summary>
 internal static class ContainerScreen
 {
-    /// <summary>What a terminal sends with Ctrl-C.</summary>
+    /// <summary>The signal that a terminal sends on Ctrl-C.</summary>
     private const string Interrupt = "SIGINT";
 
-    /// <param name="context">Gets what it prints.</param>
-    /// <param name="daemon">Of this machine.</param>
-    /// <param name="id">Of the container.</param>
-    /// <param name="typed">For it.</param>
-    /// <param name="beginAsync">Called when nothing can be missed any more, since it may be over, and gone, at once.</param>
-    /// <param name="ct">Interrupts it.</param>
-    /// <returns>Its exit code; 0 where somebody leaves it to itself.</returns>
+    /// <param name="context">Receives the container's output.</param>
+    /// <param name="daemon">The local daemon.</param>
+    /// <param name="id">The container's id.</param>
+    /// <param name="typed">The container's input.</param>
+    /// <param name="beginAsync">Called once no output can be missed, because the container may exit and be removed
+    /// immediately.</param>
+    /// <param name="ct">Interrupts the container.</param>
+    /// <returns>The container's exit code, or 0 if the user detaches.</returns>
     public static async Task<int> ShowAsync(
         CliContext context, DaemonConnection daemon, string id, TypedInput typed, Func<Task> beginAsync, CancellationToken ct)
     {
@@ -38,7 +41,7 @@ internal static class ContainerScreen
         }
     }
 
-    /// <summary>Never throws: who waits for the end of the container hears of what goes wrong.</summary>
+    /// <summary>Never throws. The code that waits for the container's exit sees any failure.</summary>
     private static async Task StopAsync(DaemonConnection daemon, string id)
     {
         try
@@ -47,7 +50,7 @@ internal static class ContainerScreen
         }
         catch (RpcException)
         {
-            // It has ended by itself.
+            // The container has already exited.
         }
     }
 }

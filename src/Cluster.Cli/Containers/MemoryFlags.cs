@@ -4,7 +4,7 @@ using Cluster.Model.States;
 
 namespace Cluster.Cli.Containers;
 
-/// <summary>How much memory a container of this machine has, and what it has in memory.</summary>
+/// <summary>The flags for a standalone container's memory limits and in-memory file systems.</summary>
 internal sealed class MemoryFlags : SpecFlags
 {
     private readonly Option<string> _most;
@@ -15,11 +15,11 @@ internal sealed class MemoryFlags : SpecFlags
 
     public MemoryFlags() : base(isUpdate: false)
     {
-        _most = Text("--memory", "Most memory, such as 64m", "-m");
-        _kept = Text("--memory-reservation", "Memory that this machine keeps for it, and does not offer to its cluster");
-        _swap = Text("--memory-swap", "Most memory and swap together, such as 128m; -1: unlimited swap (default: none)");
-        _shared = Text("--shm-size", "Most memory that its processes share in /dev/shm (default: 64m)");
-        _directories = Texts("--tmpfs", "A directory in memory: /run, or /run:size=64m,mode=1777");
+        _most = Text("--memory", "Maximum memory, such as 64m", "-m");
+        _kept = Text("--memory-reservation", "Memory reserved for the container; the cluster does not schedule tasks into it");
+        _swap = Text("--memory-swap", "Limit on memory plus swap, such as 128m; -1: unlimited swap (default: none)");
+        _shared = Text("--shm-size", "Size of /dev/shm (default: 64m)");
+        _directories = Texts("--tmpfs", "Mount a tmpfs: /run, or /run:size=64m,mode=1777");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)

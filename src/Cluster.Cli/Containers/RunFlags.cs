@@ -6,12 +6,12 @@ using Cluster.Model.States;
 namespace Cluster.Cli.Containers;
 
 /// <summary>
-/// The flags of <c>docker run</c>. What a service's containers have too is read by the same classes, as far as the flags have the same names; words
-/// that only <c>service create</c> has are not taken.
+/// The flags of <c>docker run</c>. Flags that have the same name for services are read by the same classes. Flags that
+/// only <c>service create</c> has are not accepted.
 /// </summary>
 internal sealed class RunFlags : SpecFlags
 {
-    /// <summary>Flags of services that are called otherwise here, or that mean nothing for one container.</summary>
+    /// <summary>Service flags that have another name here, or no meaning for a single container.</summary>
     private static readonly string[] OfServices =
     [
         "--config", "--container-label", "--drain", "--generic-resource", "--group", "--host", "--limit-cpu", "--limit-memory", "--limit-pids",
@@ -34,6 +34,7 @@ internal sealed class RunFlags : SpecFlags
     private readonly Option<string> _gpus;
     private readonly Option<string[]> _groups;
     private readonly Option<string[]> _hosts;
+    private readonly Option<string> _domain;
     private readonly Option<string> _keptCpus;
     private readonly Option<string> _cpus;
     private readonly Option<long?> _pids;
@@ -46,34 +47,35 @@ internal sealed class RunFlags : SpecFlags
     {
         _shared =
         [
-            new ProcessFlags(isUpdate: false, environment), new FileFlags(isUpdate: false), new NameFlags(isUpdate: false),
+            new ProcessFlags(isUpdate: false, environment), new SecretFlags(isUpdate: false), new NameFlags(isUpdate: false),
             new HealthFlags(isUpdate: false),
             new ResourceFlags(isUpdate: false), new IsolationFlags(isUpdate: false), new PrivilegeFlags(isUpdate: false, ofService: false),
         ];
         _ports = Texts("--publish", "Publish a port on this machine: 8080:80, 127.0.0.1:8080:80 on one address only, or 80 on a free port", "-p");
-        _allPorts = Switch("--publish-all", "Publish each port that it exposes, or its image, on a free port", "-P");
-        _exposed = Texts("--expose", "Another port that it listens on, such as 80 or 53/udp: for --publish-all, and for proxies that look for it");
-        _volumesFrom = Texts("--volumes-from", "Use the volumes and directories of another container, at the same places: NAME or NAME:ro");
-        _volumes = Texts("--volume", "Keep files in a volume, data:/var/lib/data, or use a directory, /srv/www:/www:ro", "-v");
+        _allPorts = Switch("--publish-all", "Publish all exposed ports on free ports", "-P");
+        _exposed = Texts("--expose", "Expose a port, such as 80 or 53/udp, for --publish-all and for proxies that discover ports");
+        _volumesFrom = Texts("--volumes-from", "Mount the volumes and bind mounts of another container at the same paths: NAME or NAME:ro");
+        _volumes = Texts("--volume", "Mount a volume, data:/var/lib/data, or a host directory, /srv/www:/www:ro", "-v");
         _networks = Texts(
             "--network",
-            "bridge (default), host or none; or a network on which containers find each other by name: NAME, or name=NAME,alias=OTHER-NAME: "
-                + "of this machine ('cluster network create --driver bridge') or of the cluster ('cluster network create --attachable'); "
-                + "or container:NAME, the network that this one has",
+            "bridge (default), host, none, or container:NAME to share a container's network; or a network with name resolution, "
+                + "as NAME or name=NAME,alias=OTHER-NAME: local ('cluster network create --driver bridge') or cluster-wide "
+                + "('cluster network create --attachable')",
             "--net");
-        _aliases = Texts("--network-alias", "Another name under which it is found on its networks");
-        _address = Text("--ip", "Its IPv4 address on the network that --network names (default: the next free one)");
+        _aliases = Texts("--network-alias", "Network alias for the container", "--net-alias");
+        _address = Text("--ip", "IPv4 address on the network given with --network (default: the next free one)");
         _labels = Texts("--label", "Label, key=value", "-l");
-        _labelFiles = Texts("--label-file", "File of labels, one a line");
-        _gpus = Text("--gpus", "GPUs of this machine: all, how many, or device=0,2");
-        _groups = Texts("--group-add", "Further group of the container's user");
-        _hosts = Texts("--add-host", "Line of /etc/hosts, name:address");
-        _keptCpus = Text("--reserve-cpu", "CPUs that this machine does not offer to its cluster while it runs");
-        _cpus = Text("--cpus", "Most CPUs, such as 0.5");
-        _pids = LongNumber("--pids-limit", "Most processes (default: unlimited)");
-        _stopTimeout = Number("--stop-timeout", "Seconds until it is killed when it is to stop (default: 10)");
-        _restart = Text("--restart", "What happens when it has ended: no (default), on-failure[:N], always, or unless-stopped");
-        _remove = Switch("--rm", "Remove it as soon as it has ended");
+        _labelFiles = Texts("--label-file", "Read labels from a file, one per line");
+        _gpus = Text("--gpus", "GPUs to add to the container: all, a count, or device=0,2");
+        _groups = Texts("--group-add", "Additional group of the container's user");
+        _hosts = Texts("--add-host", "Add an entry to /etc/hosts, name:address");
+        _domain = Text("--domainname", "Domain behind the host name, such as example.org");
+        _keptCpus = Text("--reserve-cpu", "CPUs reserved for the container; the cluster does not schedule tasks onto them");
+        _cpus = Text("--cpus", "Maximum CPUs, such as 0.5");
+        _pids = LongNumber("--pids-limit", "Maximum number of processes (default: unlimited)");
+        _stopTimeout = Number("--stop-timeout", "Seconds between the stop signal and SIGKILL (default: 10)");
+        _restart = Text("--restart", "Restart policy when the container exits: no (default), on-failure[:N], always, or unless-stopped");
+        _remove = Switch("--rm", "Remove the container and its anonymous volumes when it exits");
     }
 
     public void AddTo(Command command)
@@ -82,11 +84,11 @@ internal sealed class RunFlags : SpecFlags
         foreach (Option option in (IEnumerable<Option>)[.. shared, .. _memory.Options, .. _cgroup.Options, .. Options]) command.Add(option);
     }
 
-    /// <summary>What the flags that services have as well say of the container.</summary>
+    /// <summary>Applies the flags that are shared with services.</summary>
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) =>
         _shared.Append(_memory).Aggregate(spec, (present, part) => part.Apply(present, flags));
 
-    public LocalContainerSpec Read(string name, string image, IEnumerable<string> command, ParseResult flags)
+    public StandaloneSpec Read(string name, string image, IEnumerable<string> command, ParseResult flags)
     {
         ContainerSpec given = new() { Image = image, Args = command.ToValueList() };
         ServiceSpec shared = WithoutEntrypoint(Apply(new ServiceSpec { Name = name, Container = given }, flags), flags);
@@ -94,7 +96,7 @@ internal sealed class RunFlags : SpecFlags
         Mount[] volumes = [.. (flags.GetValue(_volumes) ?? []).Select(static text => WithFullPath(VolumeSyntax.Parse(text).OrFail()))];
         (NetworkMode mode, ValueList<NetworkAttachment> networks, string owner) = Networks(flags);
         (LocalRestart restart, int attempts) = LocalRestartSyntax.Parse(flags.GetValue(_restart) ?? "").OrFail();
-        return new LocalContainerSpec
+        return new StandaloneSpec
         {
             Name = name,
             Container = shared.Container with
@@ -102,7 +104,7 @@ internal sealed class RunFlags : SpecFlags
                 Labels = ReadLabels(flags),
                 Groups = (flags.GetValue(_groups) ?? []).ToValueList(),
                 Hosts = (flags.GetValue(_hosts) ?? []).ToValueList(),
-                Mounts = [.. shared.Container.Mounts, .. volumes],
+                Mounts = [.. shared.Container.Mounts.Select(WithDotsResolved), .. volumes],
                 Privileges = privileges with { Devices = [.. privileges.Devices, .. Gpus(flags)] },
                 StopGracePeriod = flags.GetValue(_stopTimeout) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             },
@@ -112,6 +114,7 @@ internal sealed class RunFlags : SpecFlags
                 Reservations = shared.Resources.Reservations with { NanoCpus = ValueOr(flags, _keptCpus, 0, Cpus) },
                 PidsLimit = Math.Max(0, flags.GetValue(_pids) ?? 0), // -1 is Docker's word for unlimited
             },
+            DomainName = flags.GetValue(_domain) ?? "",
             Cgroup = _cgroup.Read(flags),
             LogDriver = shared.LogDriver,
             Network = mode,
@@ -129,13 +132,15 @@ internal sealed class RunFlags : SpecFlags
         };
     }
 
-    /// <summary>An empty <c>--entrypoint</c> takes the image's away: what stands after the image is all that runs.</summary>
+    /// <summary>
+    /// An empty <c>--entrypoint</c> clears the image's entrypoint, so only the words after the image are run.
+    /// </summary>
     private static ServiceSpec WithoutEntrypoint(ServiceSpec spec, ParseResult flags)
     {
         ContainerSpec container = spec.Container;
         if (flags.GetValue<string>("--entrypoint") is null || !container.Command.IsEmpty) return spec;
         return container.Args.IsEmpty
-            ? throw new CliException("--entrypoint '' takes the image's away: say what to run, after the image")
+            ? throw new CliException("--entrypoint '' clears the image's entrypoint: give a command after the image")
             : spec with { Container = container with { Command = container.Args, Args = [] } };
     }
 
@@ -152,29 +157,32 @@ internal sealed class RunFlags : SpecFlags
     private static Mount WithFullPath(Mount mount) =>
         mount.Type == MountType.Bind ? mount with { Source = Path.GetFullPath(mount.Source) } : mount;
 
+    /// <summary>As in Docker, the source of <c>--mount</c> is relative only if it begins with a dot.</summary>
+    private static Mount WithDotsResolved(Mount mount) => mount.Source.StartsWith('.') ? WithFullPath(mount) : mount;
+
     private ValueList<WantedAddress> Addresses(ParseResult flags, ValueList<NetworkAttachment> networks)
     {
         if (flags.GetValue(_address) is not { Length: > 0 } text) return [];
         if (!NetworkAddress.TryParse(text, out NetworkAddress address)) throw new CliException($"--ip '{text}' is not an IP address");
         return networks is [var network]
             ? [new WantedAddress(network.Name, address)]
-            : throw new CliException("--ip is its address on one network that was made with 'cluster network create --driver bridge': "
-                + "give that with --network, and others with 'cluster network connect'");
+            : throw new CliException("--ip needs exactly one network created with 'cluster network create --driver bridge': give "
+                + "it with --network, and add others with 'cluster network connect'");
     }
 
-    /// <summary>The owner is another container, whose network it is; none: it has its own.</summary>
+    /// <summary>The owner is the container whose network this one shares, or empty if it has its own.</summary>
     private (NetworkMode Mode, ValueList<NetworkAttachment> Networks, string Owner) Networks(ParseResult flags)
     {
         string[] given = flags.GetValue(_networks) ?? [], aliases = flags.GetValue(_aliases) ?? [];
         if (given is [var only] && aliases.Length == 0 && only.StartsWith(HostConfigJson.OtherContainer, StringComparison.Ordinal))
             return (NetworkMode.Bridge, [], only[HostConfigJson.OtherContainer.Length..]);
         NetworkMode[] modes = [.. given.Select(ModeOf).OfType<NetworkMode>().Distinct()];
-        if (modes.Length > 1) throw new CliException($"--network {modes[0]} and --network {modes[1]} exclude each other".ToLowerInvariant());
+        if (modes.Length > 1) throw new CliException($"--network {modes[0]} and --network {modes[1]} cannot be combined".ToLowerInvariant());
         ValueList<NetworkAttachment> networks = given.Where(static name => ModeOf(name) is null)
             .Select(static text => NetworkAttachmentSyntax.Parse(text).OrFail())
             .Select(network => network with { Aliases = [.. network.Aliases, .. aliases] }).ToValueList();
         return aliases.Length > 0 && networks.IsEmpty
-            ? throw new CliException("--network-alias is a name on a network that was made with 'cluster network create --driver bridge': "
+            ? throw new CliException("--network-alias needs a network created with 'cluster network create --driver bridge': "
                 + "give one with --network")
             : (modes.FirstOrDefault(), networks, "");
     }

@@ -1,6 +1,6 @@
 namespace Cluster.Cli.Contexts;
 
-/// <summary><c>context create</c>: keeps an identity under a name.</summary>
+/// <summary><c>context create</c>: stores an identity under a name.</summary>
 internal sealed class ContextCreateCommand : CliCommand
 {
     private readonly Option<string> _identity;
@@ -8,7 +8,7 @@ internal sealed class ContextCreateCommand : CliCommand
     private readonly Argument<string> _name;
 
     public ContextCreateCommand(CliContext context)
-        : base(context, "create", "Keep a way to a cluster under a name")
+        : base(context, "create", "Save access to a cluster under a name")
     {
         _identity = Text("--identity", "The file that 'cluster cert issue' wrote (required)");
         _identity.Required = true;
@@ -26,7 +26,7 @@ internal sealed class ContextCreateCommand : CliCommand
     }
 }
 
-/// <summary><c>context use</c>: the context of the commands that follow.</summary>
+/// <summary><c>context use</c>: selects the context for later commands.</summary>
 internal sealed class ContextUseCommand : CliCommand
 {
     private readonly Argument<string> _name;
@@ -43,7 +43,7 @@ internal sealed class ContextUseCommand : CliCommand
     }
 }
 
-/// <summary><c>context ls</c>.</summary>
+/// <summary><c>context ls</c>: lists the contexts.</summary>
 internal sealed class ContextListCommand : CliCommand
 {
     private static readonly ListFormat Format = new(
@@ -56,7 +56,7 @@ internal sealed class ContextListCommand : CliCommand
         : base(context, "ls", "List the contexts; * marks the one in use", "list")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Managers}}'");
-        _quiet = Switch("--quiet", "Only names", "-q");
+        _quiet = Switch("--quiet", "Print only names", "-q");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -78,13 +78,13 @@ internal sealed class ContextListCommand : CliCommand
     }
 }
 
-/// <summary><c>context rm</c>.</summary>
+/// <summary><c>context rm</c>: removes contexts.</summary>
 internal sealed class ContextRemoveCommand : CliCommand
 {
     private readonly Argument<string[]> _names;
 
     public ContextRemoveCommand(CliContext context)
-        : base(context, "rm", "Forget contexts, with their keys", "remove") => _names = OneOrMore("CONTEXT", "A context's name");
+        : base(context, "rm", "Delete contexts and their keys", "remove") => _names = OneOrMore("CONTEXT", "A context's name");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

@@ -1,12 +1,13 @@
 namespace Cluster.Cli.Contexts;
 
 /// <summary>
-/// Named ways to clusters, a file each in <c>~/.config/cluster/contexts</c> (or below <c>$XDG_CONFIG_HOME</c>), and the name of the one in
-/// use. Without one, commands go to the daemon of this machine.
+/// Stores named cluster connections, one file each in <c>~/.config/cluster/contexts</c> (or below
+/// <c>$XDG_CONFIG_HOME</c>), and the name of the current one. Without a current context, commands go to the local
+/// daemon.
 /// </summary>
 internal sealed class ContextStore(Func<string, string?> environment)
 {
-    /// <summary>The daemon of this machine.</summary>
+    /// <summary>Selects the daemon on this machine.</summary>
     public const string Default = "default";
 
     private const string Extension = ".pem";
@@ -41,7 +42,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
     {
         if (name == Default)
         {
-            // Before the first context there is no directory either.
+            // The directory does not exist until the first context is created.
             if (File.Exists(CurrentPath)) File.Delete(CurrentPath);
             return;
         }
@@ -71,6 +72,6 @@ internal sealed class ContextStore(Func<string, string?> environment)
             && char.IsAsciiLetterOrDigit(name[0]);
         return isFit
             ? Path.Combine(Root, "contexts", name + Extension)
-            : throw new CliException($"'{name}' is not a context's name: allowed are 1-64 letters, digits, '-', '_' and '.', and not 'default'");
+            : throw new CliException($"'{name}' is not a valid context name: you can use 1-64 letters, digits, '-', '_' and '.', and not 'default'");
     }
 }

@@ -10,8 +10,8 @@ using Cluster.Rpc;
 namespace Cluster.Cli.Contexts;
 
 /// <summary>
-/// All that a person needs to use a cluster from anywhere, in one PEM file: the managers' addresses, the person's certificate and key, and
-/// the root that vouches for the managers; two, while the cluster exchanges it.
+/// One PEM file with everything that a user needs to access a cluster remotely: the managers' addresses, the user's
+/// certificate and key, and the root that signs the managers' certificates (two roots during a rotation).
 /// </summary>
 internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string CertificatePem, string KeyPem, IReadOnlyList<string> RootsPem)
 {
@@ -19,7 +19,7 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
     private const string CertificateLabel = "CERTIFICATE";
 
     public UserIdentity Person => UserIdentity.TryRead(X509Certificate2.CreateFromPem(CertificatePem))
-        ?? throw new CliException("the identity's certificate is not a person's");
+        ?? throw new CliException("the identity's certificate is not a user certificate");
 
     public static IdentityBundle Create(
         IEnumerable<string> managers, ReadOnlySpan<byte> certificateDer, ECDsa key, params IEnumerable<byte[]> rootsDer) =>
@@ -29,7 +29,7 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
 
     public static IdentityBundle Read(string path)
     {
-        string text = File.ReadAllText(path);
+        string text = InputFile.ReadText(path);
         List<string> certificates = [];
         string? key = null;
         for (ReadOnlySpan<char> rest = text; PemEncoding.TryFind(rest, out PemFields fields); rest = rest[fields.Location.End..])
@@ -41,7 +41,7 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
 
         string managers = text.Split('\n').FirstOrDefault(line => line.StartsWith(ManagersPrefix, StringComparison.Ordinal)) ?? "";
         if (key is null || certificates.Count is not (2 or 3) || managers.Length == 0)
-            throw new CliException($"{path} is not what 'cluster cert issue' writes: managers, a certificate, its key and the root's certificate");
+            throw new CliException($"{path} is not an identity file from 'cluster cert issue' (managers, certificate, key and root certificate)");
         return new IdentityBundle(
             managers[ManagersPrefix.Length..].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
             certificates[0],
@@ -56,8 +56,8 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
     }
 
     /// <summary>
-    /// As browsers import it, PKCS#12, with the roots. Under the older of its ways to encrypt, since Apple's key chains read no newer one: the
-    /// password is to be one that nobody guesses.
+    /// Exports the bundle as PKCS#12 for browsers, including the roots. It uses the older encryption scheme, because
+    /// Apple's keychains read no newer one, so the password must be unguessable.
     /// </summary>
     public byte[] ToPkcs12(string password)
     {
@@ -66,9 +66,11 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
         return all.ExportPkcs12(Pkcs12ExportPbeParameters.Pkcs12TripleDesSha1, password);
     }
 
-    /// <summary>Shows the person's certificate and takes only a manager of the same cluster for an answer.</summary>
-    /// <param name="time">The time.</param>
-    /// <param name="refused">Told why a server was not taken for one.</param>
+    /// <summary>
+    /// Returns TLS settings that present the user's certificate and accept only a manager of the same cluster.
+    /// </summary>
+    /// <param name="time">The clock.</param>
+    /// <param name="refused">Called with the reason why a server was rejected.</param>
     public RpcClientTls ToTls(TimeProvider time, Action<string> refused)
     {
         X509Certificate2 certificate = X509Certificate2.CreateFromPem(CertificatePem, KeyPem);
@@ -82,9 +84,9 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
             Certificate = () => context,
             ValidateServer = (_, server, chain, _) =>
             {
-                if (trust.Verify(server as X509Certificate2, chain?.ChainPolicy.ExtraStore ?? [], out string refusal) is { Role: NodeRole.Manager })
+                if (trust.Verify(server as X509Certificate2, chain?.ChainPolicy.ExtraStore ?? [], out string error) is { Role: NodeRole.Manager })
                     return true;
-                refused(refusal.Length > 0 ? refusal : "it is not a manager's");
+                refused(error.Length > 0 ? error : "it is not a manager's");
                 return false;
             },
         };

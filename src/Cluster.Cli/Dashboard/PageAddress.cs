@@ -1,13 +1,12 @@
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 
 namespace Cluster.Cli.Dashboard;
 
 /// <summary>
-/// Where the page is, and who may ask for it: whoever knows the secret, which is the first part of every path. A cookie would go to all ports of this
-/// machine, also to those of programs of other people.
+/// The dashboard's URL and its access check. A request must know the secret, which is the first segment of every path.
+/// A cookie would be sent to all ports of this machine, including other users' programs.
 /// </summary>
 internal sealed class PageAddress(int port, UInt128 secret)
 {
@@ -16,19 +15,29 @@ internal sealed class PageAddress(int port, UInt128 secret)
     private readonly string _authority = string.Create(CultureInfo.InvariantCulture, $"{Host}:{port}");
     private readonly string _secret = secret.ToString("x32", CultureInfo.InvariantCulture);
 
-    public string Origin => $"http://{_authority}";
+    /// <summary>The page's origin as the browser sees it, for a request that <see cref="PathOf"/> accepts.</summary>
+    public static string OriginOf(SocketExchange request) => $"http://{request.Header("Host")}";
 
-    public override string ToString() => $"{Origin}/{_secret}/";
+    public override string ToString() => $"http://{_authority}/{_secret}/";
 
-    /// <summary>What is asked for below the secret; null: the request is refused.</summary>
-    public string? PathOf(HttpListenerRequest request)
+    /// <summary>Returns the requested path below the secret, or null if the request is rejected.</summary>
+    public string? PathOf(SocketExchange request)
     {
-        // A name that leads here is another page's attempt to be taken for this one (DNS rebinding).
-        if (request.Headers["Host"] != _authority) return null;
-        string[] parts = (request.Url?.AbsolutePath ?? "").Split('/', 3);
+        // Any other host name that resolves here is another site's attempt to pose as this one (DNS rebinding).
+        if (!IsLoopback(request.Header("Host"))) return null;
+        string[] parts = request.Path.Split('/', 3);
         return parts is ["", var given, var path] && IsSecret(given) ? path : null;
     }
 
-    /// <summary>Takes as long for a good guess as for a bad one.</summary>
+    /// <summary>Any port is accepted, since <c>ssh -L</c> may forward another one.</summary>
+    private static bool IsLoopback(string? authority) => authority?.Split(':') switch
+    {
+        [Host or "localhost"] => true,
+        [Host or "localhost", var number] =>
+            ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out _),
+        _ => false,
+    };
+
+    /// <summary>Compares in constant time.</summary>
     private bool IsSecret(string given) => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(given), Encoding.UTF8.GetBytes(_secret));
 }

@@ -3,7 +3,66 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Debugging;
 
-/// <summary><c>debug raft</c>: this manager's view of the managers' Raft group; on the leader with how far the others are.</summary>
+/// <summary><c>debug memory</c>: shows how much memory this manager's daemon uses, and for what.</summary>
+internal sealed class DebugMemoryCommand : CliCommand
+{
+    private readonly Option<string> _format;
+
+    public DebugMemoryCommand(CliContext context)
+        : base(context, "memory", "Show what this manager keeps in memory") =>
+        _format = Text("--format", "json, or a TEMPLATE such as '{{.Resident}} {{.Heap}}'");
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        DescribeManagerRequest request = new();
+        ManagerMemory memory = (await daemon.CallAsync(() => daemon.Managers.DescribeManagerAsync(request, daemon.Soon(ct)))).Memory;
+        JsonObject json = new()
+        {
+            ["Resident"] = memory.ResidentBytes,
+            ["Heap"] = memory.HeapBytes,
+            ["HeapUnused"] = memory.HeapUnusedBytes,
+            ["HeapCommitted"] = memory.HeapCommittedBytes,
+            ["LogEntries"] = memory.LogEntries,
+            ["LogBytes"] = memory.LogBytes,
+            ["HistoryBatches"] = memory.HistoryBatches,
+            ["HistoryRows"] = memory.HistoryRows,
+            ["HistoryBytes"] = memory.HistoryBytes,
+        };
+        await Output.WriteLineAsync(ObjectFormat.Render(flags.GetValue(_format), json) ?? string.Create(CultureInfo.InvariantCulture, $"""
+            Resident: {Megabytes(memory.ResidentBytes)}
+            Managed heap: {Megabytes(memory.HeapBytes)} alive, {Megabytes(memory.HeapUnusedBytes)} unused, {Megabytes(memory.HeapCommittedBytes)} held
+            Log: {memory.LogEntries} entries, {Megabytes(memory.LogBytes)}
+            Changes for watchers: {memory.HistoryRows} in {memory.HistoryBatches} versions, {Megabytes(memory.HistoryBytes)} of log
+            """));
+    }
+
+    private static string Megabytes(ulong bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:F1} MB");
+}
+
+/// <summary>
+/// <c>debug owned</c>: lists the tasks that this machine's agent holds. Anything here with another task's id is
+/// orphaned.
+/// </summary>
+internal sealed class DebugOwnedCommand : CliCommand
+{
+    private readonly Option<string> _format;
+
+    public DebugOwnedCommand(CliContext context)
+        : base(context, "owned", "List the tasks assigned to this machine") =>
+        _format = Text("--format", "json, or a TEMPLATE on {tasks, container_namespace}");
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ListOwnedResponse response = await daemon.CallAsync(() => daemon.Node.ListOwnedAsync(new ListOwnedRequest(), daemon.Soon(ct)));
+        JsonObject json = new() { ["tasks"] = JsonText.Of(response.TaskIds), ["container_namespace"] = response.ContainerNamespace };
+        if (ObjectFormat.Render(flags.GetValue(_format), json) is { } text) await Output.WriteLineAsync(text);
+        else foreach (string id in response.TaskIds) await Output.WriteLineAsync(id);
+    }
+}
+
+/// <summary>
+/// <c>debug raft</c>: shows this manager's view of the Raft group and, on the leader, the followers' progress.
+/// </summary>
 internal sealed class DebugRaftCommand : CliCommand
 {
     private static readonly ListFormat Members = new(
@@ -62,7 +121,7 @@ internal sealed class DebugRaftCommand : CliCommand
 
     private static JsonObject ToJson(RaftMember member, DescribeManagerResponse raft)
     {
-        // Only the leader knows how far the others are.
+        // Only the leader knows the other members' progress.
         bool isKnown = raft.LeaderMemberId == raft.RaftMemberId || member.Id == raft.RaftMemberId;
         return new JsonObject
         {

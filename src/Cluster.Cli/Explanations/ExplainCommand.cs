@@ -1,37 +1,77 @@
 using System.Globalization;
 using Cluster.Api.V1;
-using Cluster.Model.Naming;
+using Cluster.Cli.Nodes;
+using Cluster.Cli.Services;
+using Cluster.Cli.Stacks;
 using Cluster.Model.Objects;
+using Cluster.Model.Time;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
+using UpdateState = Cluster.Model.States.UpdateState;
+using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 
 namespace Cluster.Cli.Explanations;
 
-/// <summary><c>explain</c>: why tasks of a service do not run, and which nodes could take one.</summary>
+/// <summary><c>explain</c>: shows why a service's tasks are not running, and which nodes could take one.</summary>
 internal sealed class ExplainCommand : CliCommand
 {
     private readonly Option<bool> _nodes;
     private readonly Argument<string> _name;
 
     public ExplainCommand(CliContext context)
-        : base(context, "explain", "Say why tasks of a service do not run, what keeps them from which nodes, and what would change it")
+        : base(context, "explain", "Explain why tasks of a service are not running, and how to fix it")
     {
-        _nodes = Switch("--nodes", "Also a line for each node");
-        _name = One("SERVICE", "A service or a task: a name such as web or web.2, an id or the start of one");
+        _nodes = Switch("--nodes", "Also print a line for each node");
+        _name = One("SERVICE", "A service or a task: a name such as web or web.2, an id or an id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         ServiceRecord service = (await FindAsync(daemon, flags.GetRequiredValue(_name), ct)).ToModel();
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
-        foreach (string line in TasksOf(service, tasks)) await Output.WriteLineAsync(line);
+        await Output.WriteLineAsync(Summary(service, tasks));
+        foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
+        foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
+        if (RollbackOf(service) is { } rollback) await Output.WriteLineAsync("  " + rollback);
+        foreach (string line in await ScalingReport.TellAsync(daemon, service, Context.Time, ct))
+            await Output.WriteLineAsync("  " + line);
+        foreach (string port in (await ClosedPorts.ReadAsync(daemon, [service], ct)).Describe(service)) await Output.WriteLineAsync("  " + port);
+        foreach (string line in await Volumes.VolumeMoves.DescribeAsync(daemon, service, now: null, ct))
+            await Output.WriteLineAsync("  " + line);
+        IReadOnlyList<TaskTrouble> troubles = TaskTrouble.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));
+        await WriteAsync(daemon, troubles, ct);
+
+        // Placement reasons do not explain a task that has a node and fails there.
+        if (!flags.GetValue(_nodes) && troubles.Count > 0 && !troubles.Any(static trouble => trouble.WaitsForNode)) return;
         ExplainPlacementRequest request = new() { Service = service.Id.ToString() };
         ExplainPlacementResponse placement = await daemon.CallAsync(() => daemon.Control.ExplainPlacementAsync(request, daemon.Soon(ct)));
         NodeFit[] fitting = [.. placement.Nodes.Where(static node => node.Obstacles.Count == 0)];
         string names = fitting.Length > 0 ? $": {string.Join(", ", fitting.Select(static node => node.Name))}" : "";
-        await Output.WriteLineAsync($"{Count(fitting.Length, placement.Nodes.Count)} can take one more task{names}");
+        ListVolumeClaimsRequest volumes = new() { Service = service.Spec.Name };
+        IReadOnlyList<Api.V1.VolumeClaim> claims = await WaitingServices.ListAsync(daemon, volumes, ct);
+
+        // Tasks with data stay with their data, so the list of nodes applies to additional replicas.
+        bool isForMore = claims.Any(static claim => claim.Node.Length > 0) && !troubles.Any(static trouble => trouble.WaitsForNode);
+        if (isForMore) await WriteAsync(claims.Select(VolumeText.Of));
+        string count = Count(fitting.Length, placement.Nodes.Count);
+        await Output.WriteLineAsync(
+            isForMore ? $"if you add a replica, {count} can take it{names}" : $"{count} can take one more task{names}");
         if (fitting.Length < placement.Nodes.Count) await WriteAsync(FiltersOf(placement));
         if (flags.GetValue(_nodes)) await WriteAsync(NodesOf(placement));
+        if (!isForMore) await WriteAsync(claims.Select(VolumeText.Of));
+    }
+
+    /// <summary>When and why the last update was rolled back; null if it was not.</summary>
+    private string? RollbackOf(ServiceRecord service)
+    {
+        const string Prefix = "rolled back";
+        if (service.Update is not { State: UpdateState.RollbackStarted or UpdateState.RollbackCompleted } update)
+            return null;
+        string why = update.Message.StartsWith(Prefix, StringComparison.Ordinal)
+            ? update.Message[Prefix.Length..]
+            : $": {update.Message}";
+        string when = HumanText.Ago(update.StartedAt, Context.Time).ToLowerInvariant();
+        return $"its last update was rolled back {when}{why.ReplaceLineEndings(" ")}";
     }
 
     private static async Task<Service> FindAsync(DaemonConnection daemon, string name, CancellationToken ct)
@@ -55,28 +95,31 @@ internal sealed class ExplainCommand : CliCommand
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
-            throw new CliException($"no such service or task: {name}");
+            throw new CliException(await daemon.DescribeStackAsync(name, ct) ?? $"no such service or task: {name}");
         }
     }
 
-    /// <summary>Those that are to run and do not, with the reason that they have been told.</summary>
-    private IEnumerable<string> TasksOf(ServiceRecord service, IReadOnlyList<TaskRecord> tasks)
+    private static string Summary(ServiceRecord service, IReadOnlyList<TaskRecord> tasks)
     {
-        TaskRecord[] wanted = [.. tasks.Where(static task => task.DesiredState <= TaskState.Running).OrderBy(static task => task.Slot)];
+        TaskRecord[] wanted = [.. tasks.Where(static task => task.DesiredState <= TaskState.Running)];
         int running = wanted.Count(static task => task.Status.State == TaskState.Running);
-        yield return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {wanted.Length} tasks run");
-        if (service.Update is { IsPaused: true, Message: { } update }) yield return $"  its update has {update}";
-        foreach (TaskRecord task in wanted.Where(static task => task.Status.State != TaskState.Running))
+        return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {wanted.Length} tasks run");
+    }
+
+    /// <summary>Among tasks with the same problem, only the first is shown with its output.</summary>
+    private async Task WriteAsync(DaemonConnection daemon, IReadOnlyList<TaskTrouble> troubles, CancellationToken ct)
+    {
+        TroubleReport report = new(daemon, Context.Time);
+        HashSet<string> told = [];
+        foreach (TaskTrouble trouble in troubles)
         {
-            string name = TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode), state = task.Status.State.ToString().ToLowerInvariant();
-            string reason = task.WaitsForOthers
-                ? $"waits for {string.Join(", ", service.Spec.DependsOn.Select(static other => other.Service))}"
-                : task.Status.Error.Length > 0 ? task.Status.Error : task.Status.Message;
-            yield return $"  {name}: {state} {HumanText.Ago(task.Status.Since, Context.Time)}{(reason.Length > 0 ? $", {reason}" : "")}";
+            IReadOnlyList<string> lines = await report.TellAsync(trouble, withOutput: told.Add(trouble.Reason), ct);
+            foreach (string line in lines) await Output.WriteLineAsync("  " + line);
         }
     }
 
     private static IEnumerable<string> FiltersOf(ExplainPlacementResponse placement) => placement.Nodes
+        .OrderBy(RankAsExample)
         .SelectMany(static node => node.Obstacles.Select(obstacle => (node.Name, Obstacle: obstacle)))
         .GroupBy(static found => found.Obstacle.Filter, StringComparer.Ordinal)
         .OrderByDescending(static filter => filter.Count()).ThenBy(static filter => filter.Key, StringComparer.Ordinal)
@@ -84,6 +127,12 @@ internal sealed class ExplainCommand : CliCommand
             CultureInfo.InvariantCulture,
             $"{filter.Key}\t{filter.Count()}\t{filter.First().Name}: {filter.First().Obstacle.Detail}\t{filter.First().Obstacle.Remedy}"))
         .Prepend("MISSING\tNODES\tSUCH AS\tWHAT WOULD HELP");
+
+    /// <summary>The advice is about the first node: one with the data comes first, and one that is down last.</summary>
+    private static (bool IsDown, bool LacksData, int Obstacles) RankAsExample(NodeFit node) => (
+        node.Obstacles.Any(static obstacle => obstacle.Filter == "ready nodes"),
+        node.Obstacles.Any(static obstacle => obstacle.Filter.StartsWith("data of volume ", StringComparison.Ordinal)),
+        node.Obstacles.Count);
 
     private static IEnumerable<string> NodesOf(ExplainPlacementResponse placement) => placement.Nodes
         .Select(static node => string.Create(CultureInfo.InvariantCulture, $"{node.Name}\t{node.Active}\t{Describe(node)}"))
@@ -99,5 +148,22 @@ internal sealed class ExplainCommand : CliCommand
     private async Task WriteAsync(IEnumerable<string> lines)
     {
         foreach (string line in TextTable.Align(lines)) await Output.WriteLineAsync(line);
+    }
+}
+
+/// <summary>Describes where a task's data is.</summary>
+internal static class VolumeText
+{
+    public static string Of(VolumeClaim claim)
+    {
+        string task = string.Create(CultureInfo.InvariantCulture, $"{claim.Service}.{claim.Slot}");
+        string before = claim.FormerNode.Length > 0 ? $"; {claim.FormerNode} had it before" : "";
+        string place = claim switch
+        {
+            { NodeId: "" } => "none yet" + before,
+            { Node: "" } => $"on {claim.FormerNode}, which was removed; {task} waits until this machine joins again as {claim.FormerNode}",
+            _ => $"on {claim.Node}; {task} runs only where it is" + before,
+        };
+        return $"data of {task} in volume {claim.Volume}: {place}";
     }
 }

@@ -2,14 +2,14 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Images;
 
-/// <summary>What <c>--filter</c> says of images.</summary>
+/// <summary>Parses <c>--filter</c> for images.</summary>
 internal static class ImageFilterFlag
 {
-    public const string Help = "label=KEY or label=KEY=VALUE, label!=… for those without, until=24h for those that were made before";
+    public const string Help = "label=KEY or label=KEY=VALUE, label!=… for images without the label, until=24h for images created before then";
 
-    /// <param name="filters">As they were given.</param>
-    /// <param name="time">That it is.</param>
-    /// <param name="more">Keys that the command has besides those for all.</param>
+    /// <param name="filters">The filters as given.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="more">The command's own keys, in addition to the common ones.</param>
     public static ImageFilter Read(string[]? filters, TimeProvider time, params string[] more)
     {
         ListFilter filter = ListFilter.Parse(filters ?? [], [.. more, "label", "label!", "until"]).Only("dangling", "true", "false");

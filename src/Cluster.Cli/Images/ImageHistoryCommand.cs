@@ -3,7 +3,7 @@ using Cluster.Model.Time;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image history</c>.</summary>
+/// <summary><c>image history</c>: shows an image's build steps.</summary>
 internal sealed class ImageHistoryCommand : CliCommand
 {
     private const int StepWidth = 45;
@@ -20,14 +20,14 @@ internal sealed class ImageHistoryCommand : CliCommand
     private readonly Argument<string> _image;
 
     public ImageHistoryCommand(CliContext context)
-        : base(context, "history", "Show the steps that an image of this machine was made by, the last first")
+        : base(context, "history", "Show the build steps of an image on this machine, newest first")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE'");
         _noTrunc = Switch("--no-trunc", "Do not shorten ids and steps");
-        _quiet = Switch("--quiet", "Only ids", "-q");
-        _image = One("IMAGE", "An image's name, or the start of its id");
+        _quiet = Switch("--quiet", "Print only ids", "-q");
+        _image = One("IMAGE", "Image name or id prefix");
         NotNeededSince("--format has both forms of a time: {{.CreatedSince}} and {{.CreatedAt}}", "--human", "-H");
-        NotBuiltSince("a machine has the variant of an image that it can run, and no other", "--platform");
+        NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -1,6 +1,6 @@
 namespace Cluster.Cli.Images;
 
-/// <summary>Ids of images in lists.</summary>
+/// <summary>Formats image ids for lists.</summary>
 internal static class ImageId
 {
     private const string Prefix = "sha256:";

@@ -3,7 +3,7 @@ using Cluster.Model.Time;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image ls</c>.</summary>
+/// <summary><c>image ls</c>: lists images.</summary>
 internal sealed class ImageListCommand : CliCommand
 {
     private static readonly ListFormat Format = new(
@@ -22,17 +22,17 @@ internal sealed class ImageListCommand : CliCommand
     private readonly Option<string[]> _filter;
 
     public ImageListCommand(CliContext context)
-        : base(context, "ls", "List the images of this machine", "list")
+        : base(context, "ls", "List the images on this machine", "list")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE'");
-        _quiet = Switch("--quiet", "Only ids", "-q");
+        _quiet = Switch("--quiet", "Print only ids", "-q");
         _noTrunc = Switch("--no-trunc", "Do not shorten ids");
         _digests = Switch("--digests", "Show digests");
         _filter = Texts(
             "--filter", "reference=PATTERN, such as reference=lab/*:1, dangling=true for those without a tag, before=IMAGE, since=IMAGE, "
                 + ImageFilterFlag.Help, "-f");
         NotBuilt("--tree");
-        NotNeededSince("there are no images between those that have names", "--all", "-a");
+        NotNeededSince("intermediate images are not kept", "--all", "-a");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

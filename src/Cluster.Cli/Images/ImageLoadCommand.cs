@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image load</c>: an archive into this machine's images.</summary>
+/// <summary><c>image load</c>: imports an archive into this machine's images.</summary>
 internal sealed class ImageLoadCommand : CliCommand
 {
     private const int PartBytes = 1 << 20;
@@ -12,9 +12,10 @@ internal sealed class ImageLoadCommand : CliCommand
     private readonly Option<bool> _quiet;
 
     public ImageLoadCommand(CliContext context)
-        : base(context, "load", "Load an archive (of 'docker save', or an OCI layout) on this machine; other nodes get it from a manager only")
+        : base(context, "load",
+            "Load an archive (from 'docker save', or an OCI layout) on this machine; other nodes can fetch it only if this is a manager")
     {
-        _input = Text("--input", "The archive's file (default: standard input)", "-i");
+        _input = Text("--input", "Archive to read (default: standard input)", "-i");
         _quiet = Switch("--quiet", "Only the references", "-q");
         NotBuilt("--platform");
     }

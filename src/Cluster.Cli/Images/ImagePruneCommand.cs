@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image prune</c>: frees the room of what no container of this machine is made of.</summary>
+/// <summary><c>image prune</c>: removes images that no container on this machine uses.</summary>
 internal sealed class ImagePruneCommand : CliCommand
 {
     private readonly Option<bool> _all;
@@ -10,10 +10,10 @@ internal sealed class ImagePruneCommand : CliCommand
     private readonly Option<bool> _force;
 
     public ImagePruneCommand(CliContext context)
-        : base(context, "prune", "Remove images that no container of this machine is made of, but for those that were made or loaded here by name")
+        : base(context, "prune", "Remove images that no container on this machine uses, except those that were built or loaded here with a name")
     {
-        _all = Switch("--all", "Also images with names that were built here, or loaded from archives, and would have to be made again", "-a");
-        _force = Switch("--force", "Do not ask first", "-f");
+        _all = Switch("--all", "Also remove images that were built here, or loaded from archives", "-a");
+        _force = Switch("--force", "Do not prompt for confirmation", "-f");
         _filter = Texts("--filter", "Only images with " + ImageFilterFlag.Help);
     }
 
@@ -21,10 +21,10 @@ internal sealed class ImagePruneCommand : CliCommand
     {
         bool all = flags.GetValue(_all);
         PruneImagesRequest request = new() { All = all, Filter = ImageFilterFlag.Read(flags.GetValue(_filter), Context.Time) };
-        string which = request.Filter.CalculateSize() > 0 ? "those images of the filter"
+        string which = request.Filter.CalculateSize() > 0 ? "the images matching the filter"
             : all ? "all images" : "all images without a name, or from registries and other nodes";
         if (!flags.GetValue(_force))
-            await Confirmation.AskAsync(Context, $"This removes {which} that no container of this machine is made of. Go on?", ct);
+            await Confirmation.AskAsync(Context, $"This removes {which} that no container on this machine uses. Continue?", ct);
         RemoveImagesResponse response = await daemon.CallAsync(() => daemon.Images.PruneImagesAsync(request, daemon.Soon(ct)));
         if (response.References.Count > 0) await Output.WriteLineAsync("Deleted Images:");
         foreach (string reference in response.References) await Output.WriteLineAsync(reference);

@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image rm</c>.</summary>
+/// <summary><c>image rm</c>: removes images.</summary>
 internal sealed class ImageRemoveCommand : CliCommand
 {
     private readonly Option<bool> _force;
@@ -11,8 +11,8 @@ internal sealed class ImageRemoveCommand : CliCommand
     public ImageRemoveCommand(CliContext context)
         : base(context, "rm", "Remove images from this machine", "remove")
     {
-        _force = Switch("--force", "Also when a container is made of it, which goes on; and all names of an id", "-f");
-        _images = OneOrMore("IMAGE", "An image's name, or the start of its id");
+        _force = Switch("--force", "Remove the image even if a container uses it (the container keeps running), and all tags of an id", "-f");
+        _images = OneOrMore("IMAGE", "Image name or id prefix");
         NotBuilt("--no-prune", "--platform");
     }
 

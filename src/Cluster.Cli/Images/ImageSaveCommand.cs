@@ -3,19 +3,19 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image save</c>: images of this machine as one archive.</summary>
+/// <summary><c>image save</c>: exports local images as one archive.</summary>
 internal sealed class ImageSaveCommand : CliCommand
 {
     private readonly Option<string> _output;
     private readonly Argument<string[]> _images;
 
     public ImageSaveCommand(CliContext context)
-        : base(context, "save", "Save images of this machine as an archive, which 'cluster image load', docker and podman take: "
+        : base(context, "save", "Save images on this machine as an archive, which 'cluster image load', docker and podman can load: "
             + "cluster image save -o shop.tar shop/web:1 shop/db:1")
     {
-        _output = Text("--output", "The file that it becomes, when it is whole (default: standard output)", "-o");
-        _images = OneOrMore("IMAGE", "An image's name, one without a tag for all tags that it has, or the start of an id");
-        NotBuiltSince("a machine has the variant of an image that it can run, and no other", "--platform");
+        _output = Text("--output", "File to write; it appears only when complete (default: standard output)", "-o");
+        _images = OneOrMore("IMAGE", "Image name (without a tag: all its tags) or id prefix");
+        NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -29,15 +29,15 @@ internal sealed class ImageSaveCommand : CliCommand
         }
 
         if (flags.GetValue(_output) is null && Context.IsOutputTerminal)
-            throw new CliException("an archive is nothing for a terminal: name its file with -o, or send standard output elsewhere");
+            throw new CliException("cannot write an archive to a terminal: name a file with -o, or redirect standard output");
         await using Stream output = flags.GetValue(_output) is { } device ? OpenDevice(device) : Context.OpenOutput();
         await ReceiveAsync(daemon, call, output, ct);
     }
 
-    /// <summary>Such as <c>/dev/null</c>: no file is to take its place.</summary>
+    /// <summary>Whether the path is a device such as <c>/dev/null</c>, which must not be replaced by a file.</summary>
     private static bool IsDevice(string path) => Path.GetFullPath(path).StartsWith("/dev/", StringComparison.Ordinal);
 
-    /// <summary>Not for itself alone: others write there, too.</summary>
+    /// <summary>Opens the device for shared access, because other programs write to it too.</summary>
     private static FileStream OpenDevice(string path) => new(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
 
     private static async Task ReceiveAsync(

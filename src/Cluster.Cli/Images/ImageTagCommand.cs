@@ -2,17 +2,17 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image tag</c>.</summary>
+/// <summary><c>image tag</c>: gives an image another name.</summary>
 internal sealed class ImageTagCommand : CliCommand
 {
     private readonly Argument<string> _image;
     private readonly Argument<string> _name;
 
     public ImageTagCommand(CliContext context)
-        : base(context, "tag", "Give an image of this machine another name: cluster image tag lab/web:1 registry.example.org/web:1")
+        : base(context, "tag", "Give an image on this machine another name: cluster image tag lab/web:1 registry.example.org/web:1")
     {
         _image = One("IMAGE", "The image's name");
-        _name = One("NAME", "The name that it gets, too");
+        _name = One("NAME", "Additional name for the image");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -3,7 +3,10 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image pull</c> and <c>image push</c>: between this machine and registries, with progress on a terminal.</summary>
+/// <summary>
+/// <c>image pull</c> and <c>image push</c>: transfer images between this machine and registries, with progress on a
+/// terminal.
+/// </summary>
 internal sealed class ImageTransferCommand : CliCommand
 {
     private readonly bool _isPush;
@@ -15,17 +18,24 @@ internal sealed class ImageTransferCommand : CliCommand
     {
         _isPush = isPush;
         _image = One("IMAGE", "Such as nginx:1 or registry.example.org/web:1");
-        _quiet = Switch("--quiet", "Only the name of the image", "-q");
-        NotBuiltSince("name each tag in a command of its own", "--all-tags", "-a");
-        NotBuiltSince("a machine has the variant of an image that it can run, and no other", "--platform");
-        NotNeededSince("no signatures are asked for; a digest in the name says exactly which image is meant", "--disable-content-trust");
+        _quiet = Switch("--quiet", "Print only the image name", "-q");
+        NotBuiltSince("use a separate command for each tag", "--all-tags", "-a");
+        NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");
+        const string NoSignatures = "signatures are not checked; use a digest in the name to pin an image";
+        Option<bool> noTrust = UnsupportedFlag.Needless<bool>("--disable-content-trust", NoSignatures);
+        noTrust.Validators.Add(static result =>
+        {
+            if (result is { Implicit: false } && !result.GetValueOrDefault<bool>())
+                result.AddError($"--disable-content-trust=false {UnsupportedFlag.Marker}: {NoSignatures}");
+        });
+        Add(noTrust);
     }
 
     public static ImageTransferCommand Pull(CliContext context) => new(
-        context, isPush: false, "pull", "Get an image from its registry or another node, or what is new of it; nodes do so themselves for services");
+        context, isPush: false, "pull", "Pull or update an image from its registry or another node; nodes do this automatically for services");
 
     public static ImageTransferCommand Push(CliContext context) => new(
-        context, isPush: true, "push", "Send an image of this machine to its registry; 'cluster image tag' gives it a name there");
+        context, isPush: true, "push", "Push an image from this machine to its registry; name it for that registry with 'cluster image tag'");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -37,7 +47,7 @@ internal sealed class ImageTransferCommand : CliCommand
         await Output.WriteLineAsync(image.Reference);
     }
 
-    /// <summary>Gives the image when it is there.</summary>
+    /// <summary>Returns the image once the transfer is complete.</summary>
     public static async Task<Image> FollowAsync(
         CliContext context, DaemonConnection daemon, AsyncServerStreamingCall<PullImageResponse> call, bool isQuiet, CancellationToken ct)
     {
@@ -60,10 +70,10 @@ internal sealed class ImageTransferCommand : CliCommand
             if (isShown) Show(context, "");
         }
 
-        return image ?? throw new CliException("the daemon did not say what became of the image: ask with 'cluster image ls'");
+        return image ?? throw new CliException("the daemon did not report the result: check with 'cluster image ls'");
     }
 
-    /// <summary>In place of what stood there.</summary>
+    /// <summary>Overwrites the previous progress text.</summary>
     private static void Show(CliContext context, string progress)
     {
         context.RawError.Write($"\r\e[2K{context.Fit(progress)}");

@@ -6,15 +6,17 @@ using OverlaySettings = Cluster.Model.Specs.OverlaySettings;
 
 namespace Cluster.Cli.Info;
 
-/// <summary><c>info</c>: what this machine is in which cluster; also without one, and when no manager answers.</summary>
+/// <summary>
+/// <c>info</c>: shows this machine's cluster and role. Also works outside a cluster, and when no manager responds.
+/// </summary>
 internal sealed class InfoCommand : CliCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     private readonly Option<string> _format;
 
     public InfoCommand(CliContext context)
-        : base(context, "info", "Show what this machine is in which cluster") =>
+        : base(context, "info", "Show the state of this machine and its cluster") =>
         _format = Text("--format", "json, or a TEMPLATE such as '{{.LocalNodeState}}'", "-f");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -28,6 +30,7 @@ internal sealed class InfoCommand : CliCommand
             ["Role"] = status.NodeId.Length == 0 ? "" : status.Role.ToString().ToLowerInvariant(),
             ["Managers"] = JsonText.Of(status.Managers),
             ["ConnectedManager"] = status.ConnectedManager,
+            ["Warning"] = WarningOf(status),
             ["CertificateExpiry"] = status.CertificateNotAfterTicks == 0 ? "" : HumanText.Rfc3339(new ClusterTime(status.CertificateNotAfterTicks)),
             ["ServerVersion"] = status.DaemonVersion,
             ["Error"] = status.Error,
@@ -46,14 +49,21 @@ internal sealed class InfoCommand : CliCommand
         }
     }
 
-    /// <summary>Null: this is no manager, or the cluster does not answer.</summary>
+    private static string WarningOf(GetNodeStatusResponse status)
+    {
+        if (status.State != LocalNodeState.Active || status.ConnectedManager.Length > 0) return "";
+        string why = status.ConnectionError.Length > 0 ? status.ConnectionError : "no manager has answered yet";
+        return $"this node is not connected to a manager, and keeps trying ({why.ReplaceLineEndings(" ")})";
+    }
+
+    /// <summary>Returns null if this node is not a manager, or if the cluster does not respond.</summary>
     private static async Task<ClusterSpec?> SettingsAsync(GetNodeStatusResponse status, DaemonConnection daemon, CancellationToken ct)
     {
         if (status.State != LocalNodeState.Active || status.Role != NodeRole.Manager) return null;
         try
         {
             return (await daemon.Control.GetClusterAsync(
-                new GetClusterRequest(), deadline: daemon.Within(Patience), cancellationToken: ct)).Cluster.Spec;
+                new GetClusterRequest(), deadline: daemon.Within(Timeout), cancellationToken: ct)).Cluster.Spec;
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {

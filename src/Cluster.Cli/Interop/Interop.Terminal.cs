@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Cli;
 
-/// <summary>How the kernel treats the terminal that standard input comes from: termios(3), ioctl_tty(2).</summary>
+/// <summary>Accesses the settings of the terminal on standard input: termios(3), ioctl_tty(2).</summary>
 internal static partial class Interop
 {
     public const int StandardInput = 0;
@@ -10,17 +10,17 @@ internal static partial class Interop
     private const int AtOnce = 0;
     private const nuint GetWindowSize = 0x5413;
 
-    /// <summary>More than the structure has on any machine.</summary>
+    /// <summary>Larger than the structure on any machine.</summary>
     private const int SettingsBytes = 256;
 
-    /// <summary>Null: it comes from none.</summary>
+    /// <summary>Returns the settings, or null if standard input is not a terminal.</summary>
     public static byte[]? ReadTerminal()
     {
         byte[] settings = new byte[SettingsBytes];
         return tcgetattr(StandardInput, settings) == 0 ? settings : null;
     }
 
-    /// <summary>The same, but each key comes as it is and at once, and is not shown.</summary>
+    /// <summary>Returns the settings in raw mode: each key arrives unchanged, immediately and without echo.</summary>
     public static byte[] Raw(byte[] settings)
     {
         byte[] raw = [.. settings];
@@ -30,7 +30,7 @@ internal static partial class Interop
 
     public static void SetTerminal(byte[] settings) => _ = tcsetattr(StandardInput, AtOnce, settings);
 
-    /// <summary>Not asked of the runtime's console, which would give the terminal its own settings.</summary>
+    /// <summary>Avoids the runtime's console, which would apply its own settings to the terminal.</summary>
     public static (int Columns, int Rows) TerminalSize()
     {
         WindowSize size = default;

@@ -1,23 +1,23 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Containers;
 using Grpc.Core;
 
 namespace Cluster.Cli.Live;
 
-/// <summary>What containers use that people run on this machine themselves: no manager knows of them, so they are seen only here.</summary>
-internal sealed class OwnContainers(DaemonConnection daemon)
+/// <summary>
+/// Reads the resource usage of this machine's standalone containers. No manager knows them, so they are visible only
+/// here.
+/// </summary>
+internal sealed class StandaloneUsage(DaemonConnection daemon)
 {
     private IReadOnlyList<LocalContainer> _running = [];
 
-    /// <summary>As if one more node had answered, one without an id.</summary>
+    /// <summary>Returns the usage as that of an extra node without an id.</summary>
     public async Task<NodeUsage> ReadAsync(CancellationToken ct)
     {
         NodeUsage all = new();
         if (daemon.IsRemote) return all;
-        _running =
-        [
-            .. (await daemon.CallAsync(() => daemon.Containers.ListContainersAsync(new ListContainersRequest(), daemon.Soon(ct)))).Containers
-                .Where(static container => container.Status.State == LocalContainerState.Running),
-        ];
+        _running = [.. (await daemon.ListContainersAsync(ct)).Where(static container => container.Status.State == LocalContainerState.Running)];
         if (_running.Count == 0) return all;
         try
         {
@@ -26,14 +26,14 @@ internal sealed class OwnContainers(DaemonConnection daemon)
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
         {
-            // containerd is about to begin
+            // containerd is still starting
         }
 
         return all;
     }
 
-    /// <summary>By their names.</summary>
-    public IEnumerable<(string Name, ServiceUse Use)> UseOf(UsageLook look)
+    /// <summary>Returns the usage by container name.</summary>
+    public IEnumerable<(string Name, ServiceUse Use)> UseOf(UsageSnapshot look)
     {
         ILookup<string, TaskUsage> usages = look.Nodes.Where(static node => node.NodeId.Length == 0).SelectMany(static node => node.Tasks)
             .ToLookup(static usage => usage.TaskId, StringComparer.Ordinal);

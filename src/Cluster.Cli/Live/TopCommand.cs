@@ -1,13 +1,14 @@
 using System.Globalization;
 using Cluster.Api.V1;
+using Cluster.Cli.Containers;
 using Cluster.Cli.Nodes;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Live;
 
 /// <summary>
-/// <c>top</c>: the managers, what nodes are used for, and which services use them, with the containers that people run on this machine; again and
-/// again until somebody ends it.
+/// <c>top</c>: shows the managers and the resource usage of nodes, services and this machine's standalone containers,
+/// refreshing until interrupted.
 /// </summary>
 internal sealed class TopCommand : CliCommand
 {
@@ -23,17 +24,42 @@ internal sealed class TopCommand : CliCommand
         "{{.Name}}\t{{.Replicas}}\t{{.Cpu}}\t{{.Memory}}\t{{.Network}}");
 
     private readonly Option<bool> _noStream;
+    private readonly Option<string> _since, _node;
+    private readonly Argument<string?> _container;
 
     public TopCommand(CliContext context)
-        : base(context, "top", "Show how busy the cluster is: its managers, its nodes and all that runs there, its services, and containers here") =>
-        _noStream = Switch("--no-stream", "Only once");
+        : base(context, "top", "Show the load of managers, nodes, services and of the containers on this machine. "
+            + "With a container or task: the processes in it")
+    {
+        _noStream = Switch("--no-stream", "Print once and exit");
+        _since = Text("--since", $"Show the use of the cluster, or of a task, over time. {FigureTable.Help}");
+        _node = Text("--node", "With --since: show only this node");
+        _container = Added(new Argument<string?>(ContainerText.OrTask) { Description = ContainerText.OrTaskForm, Arity = ArgumentArity.ZeroOrOne });
+    }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        if (flags.GetValue(_since) is { } since)
+        {
+            ReadFiguresRequest of =
+                new() { Node = flags.GetValue(_node) ?? "", Task = flags.GetValue(_container) ?? "" };
+            await FigureTable.WriteAsync(Context, daemon, of, since, format: null, ct);
+            return;
+        }
+
+        if (flags.GetValue(_node) is not null) throw new CliException("--node needs --since, as in --since 1h");
+        if (flags.GetValue(_container) is { } container)
+        {
+            ExitCode = await ContainerTopCommand.ShowAsync(Context, daemon, container, ct);
+            return;
+        }
+
         bool isOnce = flags.GetValue(_noStream);
         Dictionary<string, string> serviceOf = [];
-        OwnContainers own = new(daemon);
-        await new UsageView(Context, daemon, new ReadUsageRequest { Machines = true }) { Own = own }.ShowAsync(isOnce, async (look, picture) =>
+        StandaloneUsage own = new(daemon);
+        UsageView view = new(Context, async ending =>
+            [.. await UsageView.ReadClusterAsync(daemon, new ReadUsageRequest { Machines = true }, ending), await own.ReadAsync(ending)]);
+        await PrintAsync(ending => view.ShowAsync(isOnce, async (look, picture) =>
         {
             if (look.Nodes.Any(node => node.NodeId.Length > 0 && node.Tasks.Any(usage => !serviceOf.ContainsKey(usage.TaskId))))
                 serviceOf = (await daemon.ListTasksAsync("", "", ct)).ToDictionary(task => task.Id.ToString(), task => task.ServiceId.ToString());
@@ -50,7 +76,7 @@ internal sealed class TopCommand : CliCommand
             await Managers.WriteAsync(picture, format: null, quiet: false, managers);
             await WriteAsync(picture, Nodes, machines, room.Nodes);
             await WriteAsync(picture, Services, services, room.Services);
-        }, ct);
+        }, ending), isEndless: false, ct);
     }
 
     private static async Task WriteAsync(TextWriter picture, ListFormat format, IReadOnlyList<JsonObject> rows, int room)
@@ -62,7 +88,7 @@ internal sealed class TopCommand : CliCommand
 
     private static JsonObject ManagerRow(Node node, DescribeManagerResponse raft)
     {
-        // Only the leader knows how far the others are.
+        // Only the leader knows the other members' progress.
         RaftMember? member = raft.LeaderMemberId == raft.RaftMemberId ? raft.Members.FirstOrDefault(member => member.NodeId == node.Id) : null;
         return new JsonObject
         {
@@ -72,7 +98,7 @@ internal sealed class TopCommand : CliCommand
         };
     }
 
-    private static JsonObject NodeRow(Node node, UsageLook look)
+    private static JsonObject NodeRow(Node node, UsageSnapshot look)
     {
         NodeUsage? usage = look.Nodes.FirstOrDefault(usage => usage.NodeId == node.Id);
         NodeRecord model = node.ToModel();
@@ -89,9 +115,10 @@ internal sealed class TopCommand : CliCommand
         };
     }
 
-    /// <summary>The busiest first.</summary>
+    /// <summary>Returns the rows, busiest first.</summary>
     private static IReadOnlyList<JsonObject> ServiceRows(
-        IReadOnlyList<(Service Service, ServiceCounts Counts)> services, UsageLook look, Dictionary<string, string> serviceOf, OwnContainers own)
+        IReadOnlyList<(Service Service, ServiceCounts Counts)> services, UsageSnapshot look, Dictionary<string, string> serviceOf,
+        StandaloneUsage own)
     {
         ILookup<string, TaskUsage> usages =
             look.Nodes.SelectMany(node => node.Tasks).ToLookup(usage => serviceOf.GetValueOrDefault(usage.TaskId, ""), StringComparer.Ordinal);
@@ -111,4 +138,43 @@ internal sealed class TopCommand : CliCommand
 
     private static IReadOnlyList<JsonObject> ByName(IEnumerable<JsonObject> rows) =>
         [.. rows.OrderBy(static row => (string)row["Name"]!, StringComparer.Ordinal)];
+}
+
+/// <summary>The number of <c>top</c> rows that fit on a terminal. More would scroll the start out of view.</summary>
+internal readonly record struct TableRoom(int Nodes, int Services)
+{
+    public static readonly TableRoom Unlimited = new(int.MaxValue, int.MaxValue);
+
+    /// <summary>Three headers, two empty lines, two notes about omitted rows, and the cursor's line.</summary>
+    private const int OtherLines = 8;
+
+    private const int Least = 3;
+
+    /// <summary>Nodes get up to half of the lines that the managers leave. Services get the rest.</summary>
+    public static TableRoom Share(int height, int managers, int nodes)
+    {
+        int left = height - OtherLines - managers;
+        int forNodes = Math.Min(nodes, Math.Max(Least, left / 2));
+        return new(forNodes, Math.Max(Least, left - forNodes));
+    }
+}
+
+/// <summary>The combined resource usage of a service's containers.</summary>
+/// <param name="Cpu">In units of one CPU.</param>
+/// <param name="MemoryBytes">The current memory usage.</param>
+/// <param name="Received">Bytes per second.</param>
+/// <param name="Sent">Bytes per second.</param>
+internal readonly record struct ServiceUse(double Cpu, long MemoryBytes, double Received, double Sent)
+{
+    public static ServiceUse Of(IEnumerable<TaskUsage> containers, UsageSnapshot look)
+    {
+        ServiceUse all = default;
+        foreach (TaskUsage usage in containers)
+        {
+            (double received, double sent) = look.NetworkOf(usage);
+            all = new(all.Cpu + look.CpuOf(usage), all.MemoryBytes + usage.MemoryBytes, all.Received + received, all.Sent + sent);
+        }
+
+        return all;
+    }
 }

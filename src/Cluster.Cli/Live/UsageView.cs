@@ -3,27 +3,27 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Live;
 
-/// <summary>Shows what the cluster is used for: once, or again and again until somebody ends it, on a terminal in place.</summary>
-internal sealed class UsageView(CliContext context, DaemonConnection daemon, ReadUsageRequest request)
+/// <summary>Shows container usage once, or repeatedly until interrupted. On a terminal it redraws in place.</summary>
+/// <param name="context">Provides the output.</param>
+/// <param name="readAsync">Takes one sample.</param>
+internal sealed class UsageView(CliContext context, Func<CancellationToken, Task<IReadOnlyList<NodeUsage>>> readAsync)
 {
-    /// <summary>What is used of processors is a difference between two looks.</summary>
+    /// <summary>CPU usage is the difference between two samples.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2), FirstPeriod = TimeSpan.FromSeconds(1);
 
     private const string ClearScreen = "\e[H\e[2J";
 
-    /// <summary>Is looked at with the cluster's nodes; null: nothing.</summary>
-    public OwnContainers? Own { get; init; }
-
-    /// <param name="isOnce">Once, and no more.</param>
-    /// <param name="draw">Writes all that is to be seen. It may ask for more: what was there before stands until it has written.</param>
-    /// <param name="ct">Ends it.</param>
-    public async Task ShowAsync(bool isOnce, Func<UsageLook, TextWriter, Task> draw, CancellationToken ct)
+    /// <param name="isOnce">Whether to show only one sample.</param>
+    /// <param name="draw">Writes the whole view. It may make further calls; the previous view stays until it is
+    /// done.</param>
+    /// <param name="ct">Stops the view.</param>
+    public async Task ShowAsync(bool isOnce, Func<UsageSnapshot, TextWriter, Task> draw, CancellationToken ct)
     {
-        UsageLook look = new(await ReadAsync(ct), Before: null);
+        UsageSnapshot look = new(await readAsync(ct), Before: null);
         for (TimeSpan period = FirstPeriod; ; period = Period)
         {
             await Task.Delay(period, context.Time, ct);
-            look = new UsageLook(await ReadAsync(ct), look with { Before = null });
+            look = new UsageSnapshot(await readAsync(ct), look with { Before = null });
             StringWriter picture = new() { NewLine = "\n" };
             await draw(look, picture);
             if (!isOnce && context.IsTerminal) await context.RawOutput.WriteAsync(ClearScreen);
@@ -35,12 +35,35 @@ internal sealed class UsageView(CliContext context, DaemonConnection daemon, Rea
         }
     }
 
-    private async Task<IReadOnlyList<NodeUsage>> ReadAsync(CancellationToken ct)
+    /// <summary>Samples the nodes of the cluster.</summary>
+    public static async Task<IReadOnlyList<NodeUsage>> ReadClusterAsync(DaemonConnection daemon, ReadUsageRequest request, CancellationToken ct)
     {
         using AsyncServerStreamingCall<NodeUsage> call = daemon.Usage.ReadUsage(request, daemon.Soon(ct));
         List<NodeUsage> nodes = [];
         await foreach (NodeUsage node in call.ResponseStream.ReadAllAsync(ct)) nodes.Add(node);
-        if (Own is { } own) nodes.Add(await own.ReadAsync(ct));
         return nodes;
     }
+}
+
+/// <summary>Formats one container's usage with the terms and columns of <c>docker stats</c>.</summary>
+internal static class UsageRow
+{
+    public static readonly IReadOnlyList<ListColumn> Columns =
+    [
+        new("CPUPerc", "CPU %"), new("MemUsage", "MEM USAGE / LIMIT"), new("MemPerc", "MEM %"), new("NetIO", "NET I/O"),
+        new("BlockIO", "BLOCK I/O"), new("PIDs", "PIDS"),
+    ];
+
+    public static JsonObject Of(TaskUsage usage, string name, UsageSnapshot look) => new()
+    {
+        ["ID"] = usage.TaskId,
+        ["Name"] = name,
+        ["CPUPerc"] = HumanText.Percent(look.CpuOf(usage)),
+        ["MemUsage"] = $"{HumanText.DecimalSize(usage.MemoryBytes)} / "
+            + (usage.MemoryLimitBytes > 0 ? HumanText.DecimalSize(usage.MemoryLimitBytes) : "-"),
+        ["MemPerc"] = usage.MemoryLimitBytes > 0 ? HumanText.Percent((double)usage.MemoryBytes / usage.MemoryLimitBytes) : "-",
+        ["NetIO"] = $"{HumanText.DecimalSize(usage.ReceivedBytes)} / {HumanText.DecimalSize(usage.SentBytes)}",
+        ["BlockIO"] = $"{HumanText.DecimalSize(usage.ReadBytes)} / {HumanText.DecimalSize(usage.WrittenBytes)}",
+        ["PIDs"] = usage.Processes,
+    };
 }

@@ -1,14 +1,18 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Containers;
 using Cluster.Model.Objects;
 using Grpc.Core;
 
 namespace Cluster.Cli.Networks;
 
-/// <summary>Networks of this machine beside those of the cluster. A context has only those of the cluster, a machine in none only its own.</summary>
+/// <summary>
+/// Queries this machine's networks together with the cluster's. A remote context has only the cluster's, and a machine
+/// outside a cluster only its own.
+/// </summary>
 internal static class MachineNetworks
 {
-    /// <summary>Both kinds; on a machine that is no manager only its own.</summary>
-    /// <param name="warnings">Where it is said that the cluster's are missing.</param>
+    /// <summary>Lists both kinds of networks, or only the local ones on a machine that is not a manager.</summary>
+    /// <param name="warnings">Receives the warning that the cluster's networks are missing.</param>
     public static async Task<IReadOnlyList<NetworkRecord>> ListAllNetworksAsync(
         this DaemonConnection daemon, TextWriter warnings, CancellationToken ct)
     {
@@ -21,12 +25,14 @@ internal static class MachineNetworks
         catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
         {
             if (!await IsInNoClusterAsync(daemon, ct))
-                await warnings.WriteLineAsync($"warning: only networks of this machine are looked at: {e.Status.Detail}");
+                await warnings.WriteLineAsync($"warning: only networks of this machine are considered: {e.Status.Detail}");
             return own;
         }
     }
 
-    /// <summary>Ids of those that a service, or a container of this machine, is on; and of that for published ports.</summary>
+    /// <summary>
+    /// Returns the ids of the networks that a service or standalone container uses, and of the ingress network.
+    /// </summary>
     public static async Task<IReadOnlySet<string>> ListUsedNetworksAsync(
         this DaemonConnection daemon, IReadOnlyList<NetworkRecord> networks, CancellationToken ct)
     {
@@ -38,7 +44,7 @@ internal static class MachineNetworks
         return used;
     }
 
-    /// <summary>One of this machine goes before one of the cluster that has the same name.</summary>
+    /// <summary>A local network takes precedence over a cluster network with the same name.</summary>
     public static async Task<NetworkRecord> FindNetworkAsync(this DaemonConnection daemon, string name, CancellationToken ct)
     {
         if (daemon.IsRemote) return await daemon.GetNetworkAsync(name, ct);
@@ -67,9 +73,6 @@ internal static class MachineNetworks
                 id => daemon.Control.RemoveNetworkAsync(new RemoveNetworkRequest { RequestId = id, NetworkId = name }, daemon.Soon(ct)), ct);
         }
     }
-
-    public static async Task<IEnumerable<LocalContainer>> ListContainersAsync(this DaemonConnection daemon, CancellationToken ct) =>
-        (await daemon.CallAsync(() => daemon.Containers.ListContainersAsync(new ListContainersRequest(), daemon.Soon(ct)))).Containers;
 
     private static async Task<List<NetworkRecord>> ListLocalNetworksAsync(this DaemonConnection daemon, string name, CancellationToken ct)
     {

@@ -3,7 +3,9 @@ using Cluster.Cli.Containers;
 
 namespace Cluster.Cli.Networks;
 
-/// <summary><c>network connect</c> and <c>network disconnect</c>: on which networks a container of this machine is.</summary>
+/// <summary>
+/// <c>network connect</c> and <c>network disconnect</c>: attach a standalone container to a network, or detach it.
+/// </summary>
 internal sealed class NetworkConnectCommand : CliCommand
 {
     private readonly bool _isConnected;
@@ -20,22 +22,22 @@ internal sealed class NetworkConnectCommand : CliCommand
         _container = One(ContainerText.Argument, ContainerText.Form);
         if (!isConnected)
         {
-            NotNeededSince("a container can always be taken off", "--force", "-f");
+            NotNeededSince("a container can always be disconnected", "--force", "-f");
             return;
         }
 
-        _aliases = Texts("--alias", "Another name under which the container is found there");
-        _address = Text("--ip", "Its IPv4 address there (default: the next free one); on networks of the cluster the managers choose it");
+        _aliases = Texts("--alias", "Alias for the container on this network");
+        _address = Text("--ip", "IPv4 address on this network (default: the next free one); on cluster networks the managers choose it");
         NotBuilt("--driver-opt", "--gw-priority", "--ip6", "--link", "--link-local-ip");
     }
 
     public static NetworkConnectCommand Connect(CliContext context) => new(
         context, isConnected: true, "connect",
-        "Put a container of this machine on a network; services: 'service update --network-add'");
+        "Connect a container on this machine to a network; for services use 'service update --network-add'");
 
     public static NetworkConnectCommand Disconnect(CliContext context) => new(
         context, isConnected: false, "disconnect",
-        "Take a container of this machine off a network; services: 'service update --network-rm'");
+        "Disconnect a container on this machine from a network; for services use 'service update --network-rm'");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

@@ -4,7 +4,7 @@ using NetworkSpec = Cluster.Model.Specs.NetworkSpec;
 
 namespace Cluster.Cli.Networks;
 
-/// <summary><c>network create</c>: prints the id.</summary>
+/// <summary><c>network create</c>: creates a network and prints its id.</summary>
 internal sealed class NetworkCreateCommand : CliCommand
 {
     private readonly Option<string> _driver;
@@ -24,23 +24,23 @@ internal sealed class NetworkCreateCommand : CliCommand
             context,
             "create",
             "Create an overlay network, on which services reach each other by name: cluster network create back; "
-                + "with '--driver bridge' one of this machine, for 'cluster run --network'")
+                + "with '--driver bridge' a local network, for 'cluster run --network'")
     {
         _driver = Text("--driver", $"{NetworkJson.Driver} (default), or {NetworkJson.LocalDriver}: on this machine only", "-d");
-        _ipv6 = Switch("--ipv6", "IPv6 addresses beside those of IPv4");
+        _ipv6 = Switch("--ipv6", "Enable IPv6 in addition to IPv4");
         _subnets = Texts("--subnet", "Addresses of the network, such as 10.0.1.0/24 (default: the next free ones); with --ipv6 also fd00:1::/64");
-        _gateway = Text("--gateway", "Address of the subnet that no task or service is given (default: its first one)");
-        _ipRange = Text("--ip-range", "Part of the subnet that tasks and services get addresses of, such as 10.0.1.128/25 (default: all of it)");
-        _auxiliaryAddresses = Texts("--aux-address", "Address of the subnet that something else has, such as router=10.0.1.254");
+        _gateway = Text("--gateway", "Gateway address, which no task or service gets (default: the subnet's first address)");
+        _ipRange = Text("--ip-range", "Range from which tasks and services get addresses, such as 10.0.1.128/25 (default: the whole subnet)");
+        _auxiliaryAddresses = Texts("--aux-address", "Address to reserve for something else, such as router=10.0.1.254");
         _internal = Switch(
-            "--internal", "Containers that are only on internal networks reach neither the world nor the nodes; their published ports answer");
+            "--internal", "Containers that are only on internal networks cannot reach outside hosts or the nodes; published ports still work");
         _options = Texts(
-            "--opt", "encrypted: WireGuard between nodes; mtu=BYTES: the largest packet (default: what the way between nodes carries)", "-o");
+            "--opt", "encrypted: WireGuard between nodes; mtu=BYTES: the largest packet (default: what the link between nodes allows)", "-o");
         _labels = Texts("--label", "Label, key=value");
         _name = One("NAME", "Name of the network");
-        _attachable = Switch("--attachable", "Beside services, containers that somebody runs on a node may be on it: cluster run --network NAME");
+        _attachable = Switch("--attachable", "Allow standalone containers to connect, with 'cluster run --network NAME'");
         NotBuilt("--config-from", "--config-only", "--ipam-driver", "--ipam-opt", "--ipv4", "--scope");
-        NotBuiltSince("the cluster makes the network for published ports itself", "--ingress");
+        NotBuiltSince("the cluster creates the ingress network itself", "--ingress");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -67,7 +67,7 @@ internal sealed class NetworkCreateCommand : CliCommand
         };
         foreach (string subnet in flags.GetValue(_subnets) ?? []) spec = SubnetSyntax.Add(spec, subnet).OrFail(_subnets);
         spec = NetworkOptionSyntax.Apply(spec, flags.GetValue(_options) ?? []).OrFail();
-        if (NetworkSpecValidator.Validate(spec) is { } refusal) throw new CliException(refusal.Message);
+        if (NetworkSpecValidator.Validate(spec) is { } error) throw new CliException(error.Message);
         if (isLocal)
         {
             CreateLocalNetworkRequest request = new() { Spec = spec.ToProto() };
@@ -79,5 +79,20 @@ internal sealed class NetworkCreateCommand : CliCommand
         CreateNetworkResponse response = await daemon.ChangeAsync(
             id => daemon.Control.CreateNetworkAsync(new CreateNetworkRequest { RequestId = id, Spec = spec.ToProto() }, daemon.Soon(ct)), ct);
         await Output.WriteLineAsync(response.Network.Id);
+        if (!spec.Subnet.IsNone) await WarnOfOverlapAsync(spec.Subnet, daemon, ct);
+    }
+
+    /// <summary>A given subnet is not refused: its containers may never need the hosts that it hides.</summary>
+    private async Task WarnOfOverlapAsync(Model.Addresses.Subnet subnet, DaemonConnection daemon, CancellationToken ct)
+    {
+        foreach (Node node in await daemon.ListNodesAsync(ct))
+        {
+            Model.Addresses.Subnet routed = node.ToModel().Description.RoutedSubnets.FirstOrDefault(subnet.Overlaps);
+            if (routed.IsNone) continue;
+            await Context.Error.WriteLineAsync(
+                $"warning: {subnet} overlaps {routed}, to which node {node.Spec.Name} has a route: "
+                    + "containers on this network cannot reach hosts there that have its addresses");
+            return;
+        }
     }
 }

@@ -3,19 +3,40 @@ using Cluster.Cli.Certificates;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary>The flags that are settings of the whole cluster: at its beginning, and later.</summary>
+/// <summary>The flags for cluster-wide settings, at init and in later updates.</summary>
 internal sealed class ClusterSettingFlags
 {
     private readonly Option<string> _certificateExpiry =
-        new("--cert-expiry") { Description = "Validity of node certificates from the next one on, such as 2160h (new clusters: 2160h0m0s)" };
+        new("--cert-expiry") { Description = "How long new node certificates are valid, such as 2160h (default: 2160h)" };
     private readonly Option<string> _heartbeat =
-        new("--dispatcher-heartbeat") { Description = "Period of the agents' heartbeats, such as 5s (new clusters: 5s)" };
-    private readonly Option<int?> _historyLimit = new("--task-history-limit") { Description = "Ended tasks kept for each slot (new clusters: 5)" };
+        new("--dispatcher-heartbeat") { Description = "How often nodes report to a manager, such as 5s (default: 5s)" };
+    private readonly Option<int?> _historyLimit = new("--task-history-limit")
+    {
+        Description = "How many finished tasks to keep for each replica (default: 5)",
+    };
+
+    private readonly Option<int?> _autoRebalance = new("--auto-rebalance")
+    {
+        Description = "How many tasks the managers rebalance at a time, as 'cluster service rebalance' does, once no node has joined or left for a "
+            + "minute (new clusters: 0, disabled)",
+    };
+
+    private readonly Option<string> _volumeCopies = new("--volume-copies")
+    {
+        Description =
+            "How many nodes have each volume of a replicated service, unless the volume says otherwise (new clusters: 1)",
+    };
+
+    private readonly Option<string> _volumeCopiesEvery = new("--volume-copies-every")
+    {
+        Description =
+            "How often the copies of volumes get the changes, unless the volume says otherwise (new clusters: 1m)",
+    };
 
     private readonly Option<bool> _autolock = new("--autolock")
     {
         Description =
-            "Seal the keys of all managers under an unlock key that is on no disk: a manager that was started waits for 'cluster node "
+            "Encrypt the managers' keys with an unlock key that is not stored on disk: a restarted manager waits for 'cluster node "
                 + "unlock' (true or false)",
         Arity = ArgumentArity.ZeroOrOne,
     };
@@ -27,21 +48,28 @@ internal sealed class ClusterSettingFlags
         foreach (Option option in All) command.Add(option);
     }
 
-    public IReadOnlyList<Option> All => [_autolock, _certificateExpiry, _heartbeat, _historyLimit, _externalCas];
+    public IReadOnlyList<Option> All =>
+        [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _historyLimit, _externalCas, _volumeCopies,
+            _volumeCopiesEvery];
 
-    /// <summary>Whether autolock is to be on; null: as it is.</summary>
+    /// <summary>Returns the requested autolock setting, or null to leave it unchanged.</summary>
     public bool? Autolock(ParseResult flags) => IsGiven(_autolock, flags) ? flags.GetValue(_autolock) : null;
 
-    /// <summary>What is given of them.</summary>
+    /// <summary>Returns the flags that were given.</summary>
     public IReadOnlyList<Option> GivenIn(ParseResult flags) => [.. All.Where(option => IsGiven(option, flags))];
 
-    /// <summary>What is not given stays as it is.</summary>
+    /// <summary>Settings whose flags are not given stay unchanged.</summary>
     public void ApplyTo(ClusterSpec spec, ParseResult flags)
     {
         if (flags.GetValue(_certificateExpiry) is { } expiry) spec.CertificateExpiryTicks = Duration(_certificateExpiry, expiry);
         if (flags.GetValue(_heartbeat) is { } heartbeat) spec.HeartbeatPeriodTicks = Duration(_heartbeat, heartbeat);
         if (Autolock(flags) is { } autolock) spec.Autolock = autolock;
         if (flags.GetValue(_historyLimit) is { } limit) spec.TaskHistoryLimit = limit;
+        if (flags.GetValue(_autoRebalance) is { } moves) spec.AutoRebalance = moves;
+        (int copies, TimeSpan every) = Model.Volumes.CopyPolicy.Parse(
+            flags.GetValue(_volumeCopies), flags.GetValue(_volumeCopiesEvery)).OrFail();
+        if (copies > 0) spec.VolumeCopies = copies;
+        if (every > TimeSpan.Zero) spec.VolumeCopyIntervalTicks = every.Ticks;
         if (!IsGiven(_externalCas, flags)) return;
         spec.ExternalCas.Clear();
         string[] externalCas = flags.GetValue(_externalCas) ?? [];
@@ -50,10 +78,10 @@ internal sealed class ClusterSettingFlags
 
     private static bool IsGiven(Option option, ParseResult flags) => flags.GetResult(option) is { Implicit: false };
 
-    /// <summary>On the wire 0 is the default, which nobody means who writes it.</summary>
+    /// <summary>Rejects 0, which on the wire means the default and is never what the user intends.</summary>
     private static long Duration(Option option, string text)
     {
         TimeSpan value = GoDuration.Parse(text).OrFail();
-        return value > TimeSpan.Zero ? value.Ticks : throw new CliException($"{option.Name}: {text} is not more than nothing");
+        return value > TimeSpan.Zero ? value.Ticks : throw new CliException($"{option.Name}: {text} must be greater than zero");
     }
 }

@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node ca</c>: shows the cluster's root certificate, or exchanges it for another one.</summary>
+/// <summary><c>node ca</c>: shows or rotates the cluster's root certificate.</summary>
 internal sealed class NodeCaCommand : CliCommand
 {
     private readonly Option<bool> _rotate;
@@ -21,19 +21,19 @@ internal sealed class NodeCaCommand : CliCommand
         : base(
             context,
             "ca",
-            "Show the root certificate, or exchange it (--rotate). Nodes change over while everything runs; "
-            + "one that is down does so when it comes back. At the end join tokens are new ones, "
-            + "and certificates of 'cert issue' that the root of before has issued count no longer: that is also the way to take them back")
+            "Show the root certificate, or rotate it (--rotate). Nodes switch without downtime; "
+            + "a node that is down switches when it returns. Rotation also replaces "
+            + "the join tokens, and revokes all user certificates that 'cert issue' created under the old root")
     {
-        _rotate = Switch("--rotate", "Exchange the root for a new one: made by the cluster, or that of --ca-cert");
+        _rotate = Switch("--rotate", "Rotate the root CA: the cluster generates a new one, or uses --ca-cert");
         _certificate = Text("--ca-cert", "File with the new root's certificate, PEM");
         _key = Text("--ca-key", "File with the new root's key, PEM; not needed with --external-ca");
         _crossSigned = Text(
             "--ca-cross-cert",
-            "File with the new root's subject and key signed by the present root, PEM; only where the managers do not have the present root's key");
-        _expiry = Text("--cert-expiry", "Validity of node certificates from now on, such as 2160h");
+            "File with the new root cross-signed by the current root, PEM; needed only if the managers do not have the current root's key");
+        _expiry = Text("--cert-expiry", "How long new node certificates are valid, such as 2160h");
         _external = Texts("--external-ca", ExternalCaSyntax.Help + "; without it, the managers sign");
-        _detach = Switch("--detach", "Do not wait until all nodes have changed over", "-d");
+        _detach = Switch("--detach", "Do not wait until all nodes use the new root", "-d");
         _quiet = Switch("--quiet", "Show no progress", "-q");
     }
 
@@ -59,7 +59,7 @@ internal sealed class NodeCaCommand : CliCommand
         {
             RotationWaiter waiter = new(daemon, Context, flags.GetValue(_quiet));
             const string GoesOn = "it, and 'cluster node ca' shows the new root when it is done";
-            await Patience.WaitAsync(Context, timeout: null, GoesOn, ending => waiter.WaitAsync(begun.CertificateDer, ending), ct);
+            await WaitTimeout.WaitAsync(Context, timeout: null, GoesOn, ending => waiter.WaitAsync(begun.CertificateDer, ending), ct);
         }
 
         await WriteAsync(begun.CertificateDer);

@@ -1,10 +1,12 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Tasks;
 using Cluster.Model.Objects;
 using Grpc.Core;
+using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node ls</c>.</summary>
+/// <summary><c>node ls</c>: lists the nodes.</summary>
 internal sealed class NodeListCommand : CliCommand
 {
     private static readonly ListFormat Format = new(
@@ -20,11 +22,11 @@ internal sealed class NodeListCommand : CliCommand
     private readonly Option<bool> _quiet;
 
     public NodeListCommand(CliContext context)
-        : base(context, "ls", "List the cluster's nodes (on a manager); * marks this one", "list")
+        : base(context, "ls", "List the nodes of the cluster; * marks this one", "list")
     {
-        _filter = Texts("--filter", "Only nodes with key=value: id, name, role, membership, label (engine), node.label", "-f");
+        _filter = Texts("--filter", "Show only nodes with key=value: id, name, role, membership, label (engine), node.label", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Hostname}} {{.Status}}'");
-        _quiet = Switch("--quiet", "Only ids", "-q");
+        _quiet = Switch("--quiet", "Print only ids", "-q");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -39,6 +41,9 @@ internal sealed class NodeListCommand : CliCommand
             .OrderBy(node => node.Model.Spec.Name, StringComparer.Ordinal).ThenBy(node => node.Model.Id)
             .Select(node => Row(node.Proto, node.Model, node.Proto.Id == self));
         await Format.WriteAsync(Output, flags.GetValue(_format), flags.GetValue(_quiet), rows);
+        if (flags.GetValue(_quiet) || !ListFormat.IsTable(flags.GetValue(_format))) return;
+        await Output.FlushAsync(ct);
+        foreach (string note in LostLabels.AfterJoin(nodes)) await Context.Error.WriteLineAsync(note);
     }
 
     private static bool IsWanted(NodeRecord node, ListFilter filter) =>
@@ -63,7 +68,7 @@ internal sealed class NodeListCommand : CliCommand
         ["IDMark"] = $"{node.Id} {(isSelf ? '*' : ' ')}",
     };
 
-    /// <summary>Which one this machine is; without an answer none is marked.</summary>
+    /// <summary>Returns this machine's node id. If the daemon does not respond, no node is marked.</summary>
     private static async Task<string> SelfAsync(DaemonConnection daemon, CancellationToken ct)
     {
         if (daemon.IsRemote) return "";
@@ -75,5 +80,108 @@ internal sealed class NodeListCommand : CliCommand
         {
             return "";
         }
+    }
+}
+
+/// <summary><c>node inspect</c>: shows the details of nodes.</summary>
+internal sealed class NodeInspectCommand : CliCommand
+{
+    private readonly Option<string> _format;
+    private readonly Option<bool> _pretty;
+    private readonly Argument<string[]> _nodes;
+
+    public NodeInspectCommand(CliContext context)
+        : base(context, "inspect", "Show the details of nodes")
+    {
+        _format = Text("--format", "json, or a TEMPLATE such as '{{.Status.State}}'", "-f");
+        _pretty = Switch("--pretty", "Print readable text instead of JSON");
+        _nodes = OneOrMore("NODE", "'self', a name, an id or an id prefix");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        List<JsonObject> nodes = [];
+        foreach (string name in flags.GetRequiredValue(_nodes))
+        {
+            GetNodeRequest request = new() { Node = name };
+            Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(request, daemon.Soon(ct)))).Node;
+            nodes.Add(NodeJson.Of(node.ToModel(), node));
+        }
+
+        if (flags.GetValue(_pretty)) await PrettyText.WriteAsync(Output, nodes);
+        else await InspectFormat.WriteAsync(Output, flags.GetValue(_format), nodes);
+    }
+}
+
+/// <summary><c>node rm</c>: removes nodes that are gone.</summary>
+internal sealed class NodeRemoveCommand : CliCommand
+{
+    private readonly Option<bool> _force;
+    private readonly Argument<string[]> _nodes;
+
+    public NodeRemoveCommand(CliContext context)
+        : base(context, "rm", "Remove nodes that have left or are down; they can no longer connect", "remove")
+    {
+        _force = Switch("--force", "Remove the node even if it is up", "-f");
+        _nodes = OneOrMore("NODE", "A name, an id or an id prefix");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        await ForEachAsync(flags.GetRequiredValue(_nodes), RemoveAsync, ct);
+
+        async Task RemoveAsync(string name)
+        {
+            Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
+            IReadOnlyList<VolumeClaim> kept = await WaitingServices.ListAsync(daemon, new ListVolumeClaimsRequest { Node = node.Id }, ct);
+            string? labels = LostLabels.AtRemoval(node, [.. await daemon.ListNodesAsync(ct)]);
+            await daemon.ChangeAsync(
+                id => daemon.Control.RemoveNodeAsync(
+                    new RemoveNodeRequest { RequestId = id, NodeId = node.Id, Force = flags.GetValue(_force) }, daemon.Soon(ct)),
+                ct);
+            await Output.WriteLineAsync(name);
+            await Output.FlushAsync(ct);
+            await WaitingServices.TellAsync(
+                Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until this machine joins again as {node.Spec.Name}");
+            if (labels is not null) await Context.Error.WriteLineAsync(labels);
+        }
+    }
+}
+
+/// <summary><c>node ps</c>: lists the tasks on nodes.</summary>
+internal sealed class NodeTasksCommand : TaskListCommand
+{
+    private readonly Argument<string[]> _nodes;
+
+    public NodeTasksCommand(CliContext context)
+        : base(context, "List the tasks on nodes, with their states and why they ended") =>
+        _nodes = Added(new Argument<string[]>("NODE")
+        {
+            Description = "'self' (the default), a name, an id or an id prefix",
+            Arity = ArgumentArity.ZeroOrMore,
+        });
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        TaskTableFlags table = TableOf(flags);
+        string[] names = flags.GetValue(_nodes) is { Length: > 0 } given ? given : ["self"];
+        Dictionary<Model.Ids.ServiceId, ServiceRecord> services = [];
+        List<(ServiceRecord, TaskRecord)> tasks = [];
+        foreach (string name in names)
+        {
+            Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
+            foreach (TaskRecord task in await daemon.ListTasksAsync("", node.Id, ct))
+            {
+                if (!services.TryGetValue(task.ServiceId, out ServiceRecord? service))
+                {
+                    service = (await daemon.GetServiceAsync(task.ServiceId.ToString(), ct)).Service.ToModel();
+                    services.Add(task.ServiceId, service);
+                }
+
+                tasks.Add((service, task));
+            }
+        }
+
+        await new TaskTable(daemon, Context.Time).WriteAsync(Output, tasks, table, ct);
     }
 }

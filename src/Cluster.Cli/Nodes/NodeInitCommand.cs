@@ -8,7 +8,7 @@ namespace Cluster.Cli.Nodes;
 internal sealed class NodeInitCommand : CliCommand
 {
     public const string DataPathHelp =
-        "Address or network device of this machine for packets of overlay networks (default: the address that managers see it at)";
+        "Address or network device for the traffic between containers (default: the address that managers see)";
 
     public const string SnapshotsBySize = "managers take a snapshot when their log has grown enough, and keep what they need";
 
@@ -24,20 +24,21 @@ internal sealed class NodeInitCommand : CliCommand
     private readonly Option<string> _rootKey;
 
     public NodeInitCommand(CliContext context)
-        : base(context, "init", "Make a new cluster, with this machine as its first manager")
+        : base(context, "init", "Create a new cluster, with this machine as its first manager")
     {
-        _name = Text("--name", "What the cluster is to call this node, as no other (default: its host name)");
-        _advertise = Text("--advertise-addr", "Address or device that others reach this node at, as address[:port] (default: found out, port 2377)");
-        _listen = Text("--listen-addr", "Address or device to listen on, as address[:port] (default: 0.0.0.0:2377)");
+        _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
+        _advertise = Text(
+            "--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, port 2377)");
+        _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)");
         _dataPath = Text("--data-path-addr", DataPathHelp);
         _availability = Text("--availability", "Whether tasks may run here: active (default), pause or drain");
         _settings = new ClusterSettingFlags(this);
         _overlays = new OverlaySettingFlags(this);
         _forceNewCluster = Switch(
-            "--force-new-cluster", "This manager's cluster has lost its quorum for good: go on with this manager alone, with all that its log holds");
-        _rootCertificate = Text("--ca-cert", "File with a root certificate for the cluster, PEM (default: the cluster makes one)");
+            "--force-new-cluster", "Recover from a permanent loss of quorum: continue with this manager alone, keeping the state in its log");
+        _rootCertificate = Text("--ca-cert", "File with a root certificate for the cluster, PEM (default: the cluster generates one)");
         _rootKey = Text("--ca-key", "File with its key, PEM; without it an --external-ca signs");
-        NotNeededSince(SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
+        ValueNotNeededSince(SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -62,8 +63,8 @@ internal sealed class NodeInitCommand : CliCommand
         InitResponse response = await daemon.CallAsync(() => daemon.Node.InitAsync(request, cancellationToken: ct));
         if (request.ForceNewCluster)
         {
-            await Output.WriteLineAsync($"Cluster goes on: this node ({response.NodeId}) is now its only manager. "
-                + "The other managers of before are workers when they come back; 'cluster node promote' makes them managers again.");
+            await Output.WriteLineAsync($"Cluster recovered: this node ({response.NodeId}) is now its only manager. "
+                + "The former managers become workers when they return; 'cluster node promote' makes them managers again.");
             return;
         }
 
@@ -76,16 +77,16 @@ internal sealed class NodeInitCommand : CliCommand
 
             'cluster node join-token worker' shows this again; 'cluster node join-token manager' is for more managers.
             """));
-        if (spec.Autolock) await UnlockKeyText.WriteAsync(daemon, Output, ct);
+        if (spec.Autolock) await UnlockKeyNotice.WriteAsync(daemon, Output, ct);
     }
 
-    /// <summary>The cluster keeps its settings, so there is nothing that they could do.</summary>
+    /// <summary>Rejects the other flags. The cluster keeps its settings, so they would have no effect.</summary>
     private void RefuseOthers(ParseResult flags)
     {
         Option[] others = [_name, _advertise, _listen, _dataPath, _availability, _rootCertificate, _rootKey, .. _overlays.All];
         foreach (Option option in others.Where(option => flags.GetResult(option) is not null).Concat(_settings.GivenIn(flags)))
         {
-            throw new CliException($"{option.Name} has no place beside --force-new-cluster: the cluster keeps its settings");
+            throw new CliException($"{option.Name} cannot be combined with --force-new-cluster: the cluster keeps its settings");
         }
     }
 }

@@ -3,7 +3,7 @@ using Cluster.Model.Tokens;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node join</c>: makes this machine a node of a cluster that exists.</summary>
+/// <summary><c>node join</c>: joins this machine to an existing cluster.</summary>
 internal sealed class NodeJoinCommand : CliCommand
 {
     private readonly Option<string> _token;
@@ -19,9 +19,9 @@ internal sealed class NodeJoinCommand : CliCommand
     {
         _token = Text("--token", "The join token (required); '-' reads it from standard input");
         _token.Required = true;
-        _name = Text("--name", "What the cluster is to call this node, as no other (default: its host name)");
-        _advertise = Text("--advertise-addr", "Address or device that others reach this node at, as address[:port]");
-        _listen = Text("--listen-addr", "Address or device to listen on, as address[:port]");
+        _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
+        _advertise = Text("--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT]");
+        _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT]");
         _dataPath = Text("--data-path-addr", NodeInitCommand.DataPathHelp);
         _availability = Text("--availability", "Whether tasks may run here: active (default), pause or drain");
         _managers = OneOrMore("HOST:PORT", "A manager's address; several are tried in turn");

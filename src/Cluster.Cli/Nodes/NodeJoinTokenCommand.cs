@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node join-token</c>: what another machine needs to join.</summary>
+/// <summary><c>node join-token</c>: shows the token that another machine needs to join.</summary>
 internal sealed class NodeJoinTokenCommand : CliCommand
 {
     private readonly Option<bool> _quiet;
@@ -13,7 +13,7 @@ internal sealed class NodeJoinTokenCommand : CliCommand
         : base(context, "join-token", "Show how another machine joins this cluster, as worker or manager")
     {
         _quiet = Switch("--quiet", "Only the token", "-q");
-        _rotate = Switch("--rotate", "Make a new token; the one before lets nobody in any more");
+        _rotate = Switch("--rotate", "Generate a new token; the old one stops working");
         _role = One("ROLE", "worker or manager");
     }
 
@@ -32,7 +32,7 @@ internal sealed class NodeJoinTokenCommand : CliCommand
             return;
         }
 
-        if (rotate) await Output.WriteLineAsync($"The {(role == NodeRole.Worker ? "worker" : "manager")} token is a new one.\n");
+        if (rotate) await Output.WriteLineAsync($"The {(role == NodeRole.Worker ? "worker" : "manager")} token was rotated.\n");
         await Output.WriteLineAsync($"""
             To add a {(role == NodeRole.Worker ? "worker" : "manager")} to this cluster, run this on the other machine:
 

@@ -8,13 +8,15 @@ internal sealed class NodeLeaveCommand : CliCommand
     private readonly Option<bool> _force;
 
     public NodeLeaveCommand(CliContext context)
-        : base(context, "leave", "Leave the cluster: its tasks run elsewhere first, as far as there is room") =>
-        _force = Switch("--force", "Also when this loses the cluster's state (the last manager); waits for nobody", "-f");
+        : base(context, "leave", "Leave the cluster, after this node's tasks have moved to other nodes") =>
+        _force = Switch("--force", "Leave at once, even as the last manager, in which case the cluster state is lost", "-f");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         LeaveRequest request = new() { Force = flags.GetValue(_force) };
         await daemon.CallAsync(() => daemon.Node.LeaveAsync(request, cancellationToken: ct));
         await Output.WriteLineAsync("This node left the cluster.");
+        await Output.FlushAsync(ct);
+        await Context.Error.WriteLineAsync(LostLabels.AtLeave);
     }
 }

@@ -2,7 +2,9 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node promote</c> and <c>node demote</c>: the role follows while the node runs, and its containers notice nothing.</summary>
+/// <summary>
+/// <c>node promote</c> and <c>node demote</c>: change a running node's role without affecting its containers.
+/// </summary>
 internal sealed class NodeRoleCommand : CliCommand
 {
     private readonly NodeRole _role;
@@ -12,17 +14,18 @@ internal sealed class NodeRoleCommand : CliCommand
         : base(context, name, description)
     {
         _role = role;
-        _nodes = OneOrMore("NODE", "'self', a name, an id or the start of one");
+        _nodes = OneOrMore("NODE", "'self', a name, an id or an id prefix");
     }
 
     public static NodeRoleCommand Promote(CliContext context) => new(
-        context, NodeRole.Manager, "promote", "Make workers managers: they get the cluster's state, and count for the quorum when they have it");
+        context, NodeRole.Manager, "promote", "Make workers managers");
 
     public static NodeRoleCommand Demote(CliContext context) => new(
-        context, NodeRole.Worker, "demote", "Make managers workers: they leave the quorum and forget the cluster's state");
+        context, NodeRole.Worker, "demote", "Make managers workers");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        List<string> promoted = [];
         foreach (string name in flags.GetRequiredValue(_nodes))
         {
             bool isChanged = await NodeChange.ApplyAsync(daemon, name, TakeRole, ct);
@@ -30,7 +33,10 @@ internal sealed class NodeRoleCommand : CliCommand
             await Output.WriteLineAsync(!isChanged ? $"Node {name} is already {what}."
                 : _role == NodeRole.Manager ? $"Node {name} promoted to {what} in the cluster."
                 : $"Manager {name} demoted in the cluster.");
+            if (isChanged && _role == NodeRole.Manager) promoted.Add(name);
         }
+
+        if (promoted.Count > 0) await NodeText.TellPromotionAsync(Context, promoted, ct);
     }
 
     private bool TakeRole(NodeSpec spec)

@@ -2,7 +2,9 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node update</c>: a node's name, availability, labels and role; without a node, the settings of the cluster.</summary>
+/// <summary>
+/// <c>node update</c>: changes a node's name, availability, labels and role or, without a node, the cluster's settings.
+/// </summary>
 internal sealed class NodeUpdateCommand : CliCommand
 {
     private readonly Option<string> _name;
@@ -10,6 +12,8 @@ internal sealed class NodeUpdateCommand : CliCommand
     private readonly Option<string[]> _addLabels;
     private readonly Option<string[]> _removeLabels;
     private readonly Option<string> _role;
+    private readonly Option<bool> _wait;
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly ClusterSettingFlags _settings;
     private readonly Argument<string?> _node;
 
@@ -17,16 +21,18 @@ internal sealed class NodeUpdateCommand : CliCommand
         : base(context, "update", "Change a node: drain it, put labels on it for --constraint node.labels.KEY==VALUE. Without NODE: "
             + "change settings of the whole cluster")
     {
-        _name = Text("--name", "With NODE: its name from now on, by which constraints (node.hostname) go, whatever the machine calls itself");
-        _availability = Text("--availability", "With NODE: active, pause (no new tasks) or drain (also moves away what runs there)");
+        _name = Text("--name", "With NODE: rename the node; constraints on node.hostname use this name");
+        _availability = Text("--availability", "With NODE: active, pause (no new tasks) or drain (no new tasks, and running ones move away)");
         _addLabels = Texts("--label-add", "With NODE: add or change a label, key=value");
         _removeLabels = Texts("--label-rm", "With NODE: remove a label by its key");
         _role = Text("--role", "With NODE: worker or manager");
+        _wait = Switch("--wait", "With --availability drain: wait until no tasks run on the node");
+        Add(_timeout);
         _settings = new ClusterSettingFlags(this);
-        NotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
+        ValueNotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
         _node = Added(new Argument<string?>("NODE")
         {
-            Description = "'self', a name, an id or the start of one",
+            Description = "'self', a name, an id or an id prefix",
             Arity = ArgumentArity.ZeroOrOne,
         });
     }
@@ -38,15 +44,16 @@ internal sealed class NodeUpdateCommand : CliCommand
         {
             if (ofCluster.Count > 0) throw new CliException(
                 $"{ofCluster[0].Name} is a setting of the whole cluster, not of node {node}: "
-                    + "give it in a 'cluster node update' of its own, without NODE");
+                    + "give it in a separate 'cluster node update', without NODE");
             return UpdateNodeAsync(node, flags, daemon, ct);
         }
 
-        Option[] ofNodes = [_name, _availability, _addLabels, _removeLabels, _role];
-        Option? ofNode = ofNodes.FirstOrDefault(option => flags.GetResult(option) is not null);
-        if (ofNode is not null) throw new CliException($"{ofNode.Name} is about one node: say which, 'cluster node update {ofNode.Name} … NODE'");
+        Option[] ofNodes = [_name, _availability, _addLabels, _removeLabels, _role, _wait, _timeout];
+        Option? ofNode = ofNodes.FirstOrDefault(option => flags.GetResult(option) is { Implicit: false });
+        if (ofNode is not null)
+            throw new CliException($"{ofNode.Name} applies to one node: name it, as in 'cluster node update {ofNode.Name} … NODE'");
         if (ofCluster.Count == 0) throw new CliException(
-            "nothing is to be changed: give NODE and what is to change of it, "
+            "nothing to update: give NODE and the flags to change, "
                 + $"or settings of the cluster ({string.Join(", ", _settings.All.Select(option => option.Name))})");
         return UpdateClusterAsync(flags, daemon, ct);
     }
@@ -55,30 +62,59 @@ internal sealed class NodeUpdateCommand : CliCommand
     {
         await ClusterChange.ApplyAsync(daemon, spec => _settings.ApplyTo(spec, flags), ct);
         await Output.WriteLineAsync("Cluster updated.");
-        if (_settings.Autolock(flags) == true) await UnlockKeyText.WriteAsync(daemon, Output, ct);
+        if (_settings.Autolock(flags) == true) await UnlockKeyNotice.WriteAsync(daemon, Output, ct);
     }
 
     private async Task UpdateNodeAsync(string name, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        bool waits = flags.GetValue(_wait);
+        bool drains = flags.GetValue(_availability) is { } availability && NodeText.ParseAvailability(availability) == NodeAvailability.Drain;
+        if (waits && !drains) throw new CliException("--wait waits until a node is empty: give --availability drain with it");
+        bool isPromoted = false;
         await NodeChange.ApplyAsync(
             daemon,
             name,
             spec =>
             {
+                NodeRole before = spec.Role;
                 Change(spec, flags);
+                isPromoted = spec.Role == NodeRole.Manager && before != NodeRole.Manager;
                 return true;
             },
             ct);
         await Output.WriteLineAsync(name);
+        name = flags.GetValue(_name) ?? name; // by which it is found from now on
+        if (isPromoted) await NodeText.TellPromotionAsync(Context, [name], ct);
+        if (drains) await WaitingServices.WarnAsync(daemon, Context, name, ct);
+        if (!waits) return;
+        await Output.FlushAsync(ct);
+        string goesOn = $"moving tasks away: 'cluster node ps {name}' shows what is left";
+        await WaitTimeout.WaitAsync(Context, flags.GetValue(_timeout), goesOn, ending => new NodeDrain(Context, daemon).WaitAsync(name, ending), ct);
     }
 
     private void Change(NodeSpec spec, ParseResult flags)
     {
-        if (flags.GetValue(_name) is { } name) spec.Name = name.Length > 0 ? name : throw new CliException("--name: a node has to have a name");
+        if (flags.GetValue(_name) is { } name) spec.Name = name.Length > 0 ? name : throw new CliException("--name: the name cannot be empty");
         if (flags.GetValue(_availability) is { } availability) spec.Availability = NodeText.ParseAvailability(availability);
         if (flags.GetValue(_role) is { } role) spec.Role = NodeText.ParseRole(role);
         foreach ((string key, string value) in LabelSyntax.Parse(flags.GetValue(_addLabels) ?? []).OrFail().Items) spec.Labels[key] = value;
         foreach (string key in flags.GetValue(_removeLabels) ?? [])
             if (!spec.Labels.Remove(key)) throw new CliException($"the node has no label '{key}'");
     }
+}
+
+/// <summary>Changes the cluster's settings safely under concurrent updates.</summary>
+internal static class ClusterChange
+{
+    /// <param name="daemon">Any manager.</param>
+    /// <param name="change">The change, applied to the latest settings.</param>
+    /// <param name="ct">Cancels the call.</param>
+    public static Task ApplyAsync(DaemonConnection daemon, Action<ClusterSpec> change, CancellationToken ct) => NewestVersion.ChangeAsync(async () =>
+    {
+        ClusterInfo cluster = (await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new GetClusterRequest(), daemon.Soon(ct)))).Cluster;
+        change(cluster.Spec);
+        UpdateClusterRequest request = new() { Version = cluster.Meta.Version, Spec = cluster.Spec };
+        return await daemon.ChangeAsync(
+            id => daemon.Control.UpdateClusterAsync(new UpdateClusterRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+    });
 }

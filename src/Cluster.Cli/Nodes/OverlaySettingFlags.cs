@@ -3,12 +3,12 @@ using OverlaySettings = Cluster.Model.Specs.OverlaySettings;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary>The flags of what a new cluster's overlay networks go by from then on.</summary>
+/// <summary>The flags for a new cluster's permanent overlay network settings.</summary>
 internal sealed class OverlaySettingFlags
 {
     private readonly Option<string[]> _pools = new("--default-addr-pool")
     {
-        Description = "Range that networks get their subnets of, such as 10.20.0.0/16; several are used one after the other (default: "
+        Description = "Address range for the subnets of new networks, such as 10.20.0.0/16; can be repeated (default: "
             + $"{string.Join(", ", OverlaySettings.Default.AddressPools)})",
         Arity = ArgumentArity.OneOrMore,
     };
@@ -18,7 +18,7 @@ internal sealed class OverlaySettingFlags
     };
     private readonly Option<int?> _port = new("--data-path-port")
     {
-        Description = $"UDP port on which every node takes packets of overlay networks (default: {OverlaySettings.Default.DataPathPort})",
+        Description = $"UDP port for the traffic between containers of different nodes (default: {OverlaySettings.Default.DataPathPort})",
     };
 
     public OverlaySettingFlags(Command command)

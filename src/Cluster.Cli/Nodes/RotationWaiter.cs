@@ -6,8 +6,8 @@ using Grpc.Core;
 namespace Cluster.Cli.Nodes;
 
 /// <summary>
-/// Waits until the cluster has the new root, and says how far it is: on a terminal in place, elsewhere a line for each change. Names the nodes that
-/// it waits for.
+/// Waits for a root rotation to finish, and shows its progress and the nodes that it waits for. A terminal is updated
+/// in place; other output gets a line per change.
 /// </summary>
 internal sealed class RotationWaiter(DaemonConnection daemon, CliContext context, bool isQuiet)
 {
@@ -34,7 +34,7 @@ internal sealed class RotationWaiter(DaemonConnection daemon, CliContext context
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
         {
-            // The manager, or the leader behind it, is another one in a moment.
+            // Another manager or leader will take over shortly.
             return false;
         }
 
@@ -44,7 +44,7 @@ internal sealed class RotationWaiter(DaemonConnection daemon, CliContext context
             return true;
         }
 
-        if (!authority.NextRootCertificateDer.Equals(newRoot)) throw new CliException("the rotation was given up for another one");
+        if (!authority.NextRootCertificateDer.Equals(newRoot)) throw new CliException("the rotation was superseded by another one");
         Show([string.Create(CultureInfo.InvariantCulture, $"rotated {authority.Rotated} of {authority.Nodes} nodes"), .. Pending(authority)]);
         return false;
     }

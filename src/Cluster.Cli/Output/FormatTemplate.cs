@@ -3,7 +3,10 @@ using Cluster.Model.Templates;
 
 namespace Cluster.Cli.Output;
 
-/// <summary>A template of <c>--format</c>: Go's, with Docker's function <c>json</c>. What it does not understand is refused, not printed.</summary>
+/// <summary>
+/// A <c>--format</c> template: a Go template with Docker's <c>json</c> function. Anything that it does not understand
+/// is rejected rather than printed.
+/// </summary>
 internal sealed class FormatTemplate
 {
     private static readonly Dictionary<string, Func<JsonNode?[], JsonNode?>> Functions =
@@ -16,12 +19,14 @@ internal sealed class FormatTemplate
     private FormatTemplate(GoTemplate template, bool keepsLines, IReadOnlyCollection<string>? optional) =>
         (_template, _keepsLines, _optional) = (template, keepsLines, optional);
 
-    /// <summary>Fields of the top level that the template prints, in order.</summary>
+    /// <summary>The top-level fields that the template prints, in order.</summary>
     public IEnumerable<string> Fields => _template.Fields.Where(static path => path.Length > 0).Select(static path => path[0]);
 
     /// <param name="text">The template.</param>
-    /// <param name="keepsLines">A value may have several lines; else what is printed is one line among others, and a value stays within it.</param>
-    /// <param name="optional">Fields that an object may lack, and with them any below the top; null: what it lacks is refused.</param>
+    /// <param name="keepsLines">Whether a value may span several lines. Otherwise the output is one row of a list, and
+    /// values are kept on that line.</param>
+    /// <param name="optional">Top-level fields that an object may lack; any nested field may then be missing too. If
+    /// null, a missing field is an error.</param>
     public static FormatTemplate Parse(string text, bool keepsLines = false, IReadOnlyCollection<string>? optional = null) =>
         new(GoTemplate.Parse(text, Functions.Keys).OrFail("--format"), keepsLines, optional);
 

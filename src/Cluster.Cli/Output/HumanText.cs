@@ -31,10 +31,10 @@ internal static class HumanText
         return size.ToString("G3", CultureInfo.InvariantCulture) + units[unit];
     }
 
-    /// <summary>With one decimal; 1 is all of it.</summary>
+    /// <summary>Formats a fraction as a percentage with one decimal; 1 is 100 %.</summary>
     public static string Percent(double part) => string.Create(CultureInfo.InvariantCulture, $"{100 * part:0.0}%");
 
-    /// <summary>An image as in lists: with its tag, and only without one with its digest.</summary>
+    /// <summary>Formats an image for lists: with its tag, or with its digest if it has no tag.</summary>
     public static string ImageName(string image)
     {
         int digest = image.IndexOf('@', StringComparison.Ordinal);
@@ -43,11 +43,14 @@ internal static class HumanText
 
     public static string ShortId(string id) => id.Length <= ShortIdLength ? id : id[..ShortIdLength];
 
-    /// <summary>Shortened to the length with an ellipsis at the end.</summary>
+    /// <summary>Truncates the text to the length, ending with an ellipsis.</summary>
     public static string Shorten(string text, int length) => text.Length <= length ? text : string.Concat(text.AsSpan(0, length - 1), "\u2026");
 
-    /// <summary>As in lists: <c>a=1,b=2</c>.</summary>
+    /// <summary>Formats labels for lists: <c>a=1,b=2</c>.</summary>
     public static string Labels(Labels labels) => string.Join(',', labels.Items.Select(static label => $"{label.Key}={label.Value}"));
+
+    /// <summary>Formats a time to the minute: <c>2026-12-23 03:00 UTC</c>.</summary>
+    public static string Minute(ClusterTime time) => time.ToUtc().ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
     public static string Rfc3339(ClusterTime time) => time.IsNone ? "" : time.ToString();
 }

@@ -2,7 +2,10 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Output;
 
-/// <summary><c>--filter key=value</c>, as in Docker: values of one key are alternatives, different keys, and labels, must all hold.</summary>
+/// <summary>
+/// <c>--filter key=value</c>, as in Docker: values of one key are alternatives, whereas different keys and all labels
+/// must match.
+/// </summary>
 internal sealed class ListFilter
 {
     private readonly Dictionary<string, List<string>> _values = new(StringComparer.Ordinal);
@@ -31,22 +34,22 @@ internal sealed class ListFilter
 
     public IReadOnlyList<string> Of(string key) => _values.GetValueOrDefault(key) ?? [];
 
-    /// <summary>Whether one of the key's values fits, or the key is not given.</summary>
+    /// <summary>Whether one of the key's values matches, or the key is not given.</summary>
     public bool Allows(string key, Func<string, bool> fits) => !_values.TryGetValue(key, out List<string>? values) || values.Exists(v => fits(v));
 
-    /// <summary>Whether one of the key's patterns fits one of the texts, or the key is not given.</summary>
+    /// <summary>Whether one of the key's patterns matches one of the texts, or the key is not given.</summary>
     public bool AllowsPattern(string key, params string[] texts) =>
         !_patterns.TryGetValue(key, out TextPattern[]? patterns) || Array.Exists(patterns, pattern => pattern.Fits(texts).OrFail($"--filter {key}"));
 
-    /// <summary>Values such as <c>name</c> or <c>name=value</c>.</summary>
+    /// <summary>Matches labels against values such as <c>name</c> or <c>name=value</c>.</summary>
     public bool AllowsLabels(string key, Labels labels) =>
         !_values.TryGetValue(key, out List<string>? values) || values.TrueForAll(labels.Match);
 
-    /// <summary>The same for labels that must not be there.</summary>
+    /// <summary>Like <see cref="AllowsLabels"/>, for labels that must be absent.</summary>
     public bool AllowsLabelsWithout(string key, Labels labels) =>
         !_values.TryGetValue(key, out List<string>? values) || !values.Exists(labels.Match);
 
-    /// <summary>Reads the key's values as patterns, and refuses those that are none.</summary>
+    /// <summary>Parses the key's values as patterns, and rejects invalid ones.</summary>
     public ListFilter WithPatterns(string key)
     {
         if (_values.TryGetValue(key, out List<string>? values))
@@ -54,10 +57,10 @@ internal sealed class ListFilter
         return this;
     }
 
-    /// <summary>Refuses values that are none of the allowed ones.</summary>
+    /// <summary>Rejects values other than the allowed ones.</summary>
     public ListFilter Only(string key, params string[] allowed)
     {
         string? wrong = _values.GetValueOrDefault(key)?.Find(value => !allowed.Contains(value, StringComparer.OrdinalIgnoreCase));
-        return wrong is null ? this : throw new CliException($"--filter {key}={wrong}: allowed are {string.Join(", ", allowed)}");
+        return wrong is null ? this : throw new CliException($"--filter {key}={wrong}: you can use {string.Join(", ", allowed)}");
     }
 }

@@ -1,31 +1,46 @@
 using System.Globalization;
+using System.Text;
 using Cluster.Api.V1;
 using Cluster.Model.Time;
 
 namespace Cluster.Cli.Output;
 
 /// <summary>
-/// Lines that containers printed, as <c>logs</c> shows them. A long one comes in parts, and is one line here unless another comes between.
+/// Prints container output for <c>logs</c>. A long line arrives in parts, possibly interleaved with other lines, and is
+/// shown once it is complete.
 /// </summary>
 internal sealed class LogText(CliContext context, bool hasTime, bool hasDetails)
 {
-    private (string TaskId, LogStream Stream)? _begun;
+    /// <summary>Longer lines are split.</summary>
+    private const int MaxCharacters = 16 << 20;
+
+    private readonly Dictionary<(string TaskId, LogStream Stream), StringBuilder> _begun = [];
 
     public async Task WriteAsync(LogLine line, string prefix)
     {
         (string, LogStream) source = (line.TaskId, line.Stream);
-        if (_begun is { } begun && begun != source) await WriterOf(begun.Stream).WriteLineAsync();
-        string time = hasTime ? new ClusterTime(line.AtTicks) + " " : "";
-        string details = hasDetails && line.Details.Length > 0 ? DetailsOf(line) + " " : "";
-        string text = (_begun == source ? "" : time + prefix + details) + line.Data.ToStringUtf8();
-        if (line.GoesOn) await WriterOf(line.Stream).WriteAsync(text);
-        else await WriterOf(line.Stream).WriteLineAsync(text.TrimEnd('\r', '\n'));
-        _begun = line.GoesOn ? source : null;
+        if (!_begun.Remove(source, out StringBuilder? text))
+        {
+            text = new StringBuilder(hasTime ? new ClusterTime(line.AtTicks) + " " : "").Append(prefix);
+            if (hasDetails && line.Details.Length > 0) text.Append(DetailsOf(line)).Append(' ');
+        }
+
+        text.Append(line.Data.ToStringUtf8());
+        if (line.GoesOn && text.Length < MaxCharacters) _begun[source] = text;
+        else await WriterOf(line.Stream).WriteLineAsync(text.ToString().TrimEnd('\r', '\n'));
+    }
+
+    /// <summary>Prints any unfinished lines at the end of the stream.</summary>
+    public async Task EndAsync()
+    {
+        foreach (((_, LogStream stream), StringBuilder text) in _begun) await WriterOf(stream).WriteAsync(text);
+        _begun.Clear();
+        await context.RawOutput.FlushAsync();
     }
 
     private TextWriter WriterOf(LogStream stream) => stream == LogStream.Stderr ? context.RawError : context.RawOutput;
 
-    /// <summary>The value of <c>--tail</c>; negative: all.</summary>
+    /// <summary>Parses the value of <c>--tail</c>. A negative result means all lines.</summary>
     public static long Tail(string? text) => text switch
     {
         null or "all" => -1,

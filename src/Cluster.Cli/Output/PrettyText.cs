@@ -1,11 +1,18 @@
+using System.Globalization;
+
 namespace Cluster.Cli.Output;
 
-/// <summary>Objects for reading: one field a line, nested ones indented, empty ones left out.</summary>
+/// <summary>
+/// Prints objects in human-readable form: one field per line, with nested fields indented and empty ones omitted.
+/// </summary>
 internal static class PrettyText
 {
-    /// <param name="output">Where they go.</param>
-    /// <param name="objects">What is shown.</param>
-    /// <param name="text">The field that keeps its lines, since they are what it is about.</param>
+    /// <summary>The format of times in the JSON.</summary>
+    private const string Times = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'";
+
+    /// <param name="output">The output.</param>
+    /// <param name="objects">The objects to show.</param>
+    /// <param name="text">The field whose line breaks are kept, because it is the main content.</param>
     public static async Task WriteAsync(TextWriter output, IReadOnlyList<JsonObject> objects, string? text = null)
     {
         for (int i = 0; i < objects.Count; i++)
@@ -36,10 +43,20 @@ internal static class PrettyText
                     foreach (JsonNode? item in list) output.WriteLine($"{indent} {JsonText.Compact(item)}");
                     break;
                 default:
-                    string shown = name == text ? value.ToString() : Visible.Value(value.ToString());
+                    (name, string shown) = name == text ? (name, value.ToString()) : Readable(name, value);
                     if (shown.Length > 0) output.WriteLine($"{indent}{name}:\t{shown}");
                     break;
             }
         }
     }
+
+    /// <summary>Docker's API counts CPUs in billionths, and sizes in bytes.</summary>
+    private static (string Name, string Text) Readable(string name, JsonNode value) => value.ToString() switch
+    {
+        var nanos when name == "NanoCPUs" => ("CPUs", CpuCount.Format(long.Parse(nanos, CultureInfo.InvariantCulture))),
+        var bytes when name == "MemoryBytes" => ("Memory", ByteSize.Format(long.Parse(bytes, CultureInfo.InvariantCulture))),
+        var time when DateTimeOffset.TryParseExact(time, Times, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) =>
+            (name, at.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)),
+        var other => (name, Visible.Value(other)),
+    };
 }

@@ -5,8 +5,8 @@ using System.Text;
 namespace Cluster.Cli.Output;
 
 /// <summary>
-/// Shows characters that a terminal would obey, or that change the order of what stands beside them, as <c>\u001b</c>: names, labels and errors come
-/// from machines and containers. That form is right within JSON too.
+/// Escapes terminal control characters and bidirectional overrides in the form <c>\u001b</c>, because names, labels and
+/// errors come from machines and containers. The form is also valid in JSON.
 /// </summary>
 internal static class Visible
 {
@@ -21,10 +21,10 @@ internal static class Visible
     private static readonly SearchValues<char> InValues = SearchValues.Create(Obeyed);
     private static readonly SearchValues<char> InText = SearchValues.Create([.. Obeyed.Except(OfLayout)]);
 
-    /// <summary>For all that is printed: lines and columns stay.</summary>
+    /// <summary>Escapes any output, keeping line breaks and tabs.</summary>
     public static string Text(string text) => Show(text, InText);
 
-    /// <summary>For a value that stands in a line among others: it stays there.</summary>
+    /// <summary>Escapes a value so that it stays in its place within a line.</summary>
     public static string Value(string text) => Show(text, InValues);
 
     private static string Show(string text, SearchValues<char> hidden)
@@ -42,4 +42,27 @@ internal static class Visible
     }
 
     private static IEnumerable<char> Range(char first, char last) => Enumerable.Range(first, last - first + 1).Select(c => (char)c);
+}
+
+/// <summary>Writes text from any source with terminal control characters escaped (<see cref="Visible"/>).</summary>
+/// <param name="raw">The underlying writer.</param>
+internal sealed class VisibleWriter(TextWriter raw) : TextWriter
+{
+    public override Encoding Encoding => raw.Encoding;
+
+    public override void Write(char value) => Write(value.ToString());
+
+    public override void Write(char[] buffer, int index, int count) => Write(new string(buffer, index, count));
+
+    public override void Write(string? value) => raw.Write(Visible.Text(value ?? ""));
+
+    public override void WriteLine(string? value) => raw.WriteLine(Visible.Text(value ?? ""));
+
+    public override Task WriteAsync(string? value) => raw.WriteAsync(Visible.Text(value ?? ""));
+
+    public override Task WriteLineAsync(string? value) => raw.WriteLineAsync(Visible.Text(value ?? ""));
+
+    public override void Flush() => raw.Flush();
+
+    public override Task FlushAsync() => raw.FlushAsync();
 }

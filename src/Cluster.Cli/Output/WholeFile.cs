@@ -1,22 +1,24 @@
 namespace Cluster.Cli.Output;
 
-/// <summary>A file that is whole or not there: until then it has another name, and goes when something is wrong.</summary>
+/// <summary>
+/// Writes a file atomically. It has a temporary name until it is complete, and is deleted on failure.
+/// </summary>
 internal static class WholeFile
 {
-    /// <summary>For keys, and what holds them: readable by their owner only.</summary>
+    /// <summary>The mode for keys and files that contain them: readable by the owner only.</summary>
     public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <param name="path">Where it is to be.</param>
-    /// <param name="replaces">Whether it takes the place of what is there.</param>
-    /// <param name="mode">Who may read it; null: as the user has it.</param>
-    /// <param name="writeAsync">Writes it.</param>
+    /// <param name="path">The final path.</param>
+    /// <param name="replaces">Whether to replace an existing file.</param>
+    /// <param name="mode">The file's mode. Null means the user's default.</param>
+    /// <param name="writeAsync">Writes the content.</param>
     public static async Task WriteAsync(string path, bool replaces, UnixFileMode? mode, Func<FileStream, Task> writeAsync)
     {
         string partial = path + ".partial";
         File.Delete(partial);
         try
         {
-            // What is there may be readable for others.
+            // Always create a new file, because an existing one may be readable by other users.
             FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode };
             await using (FileStream file = new(partial, options))
             {
@@ -26,7 +28,7 @@ internal static class WholeFile
 
             File.Move(partial, path, replaces);
 
-            // Its new name is in the same journal transaction as its change time, which this forces out.
+            // The rename is in the same journal transaction as the file's change time, which this flush commits.
             using FileStream renamed = new(path, FileMode.Open, FileAccess.Write);
             renamed.Flush(flushToDisk: true);
         }

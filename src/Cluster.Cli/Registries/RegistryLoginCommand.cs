@@ -1,11 +1,13 @@
-using System.Text;
 using Cluster.Api.V1;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;
 
 namespace Cluster.Cli.Registries;
 
-/// <summary><c>registry login</c>: once for the whole cluster. The password is no argument, which others could see and a shell remembers.</summary>
+/// <summary>
+/// <c>registry login</c>: logs in once for the whole cluster. The password is never an argument, which other users
+/// could see and the shell history would keep.
+/// </summary>
 internal sealed class RegistryLoginCommand : CliCommand
 {
     private readonly Option<string> _user;
@@ -13,24 +15,30 @@ internal sealed class RegistryLoginCommand : CliCommand
     private readonly Option<string> _roots;
     private readonly Option<string[]> _mirrors;
     private readonly Option<bool> _unchecked;
+    private readonly Option<bool> _insecure;
+    private readonly Option<bool> _isToken;
     private readonly Argument<string> _registry;
 
     public RegistryLoginCommand(CliContext context)
         : base(
             context, "login",
-            "Let nodes get images from a registry that wants a login. The cluster keeps it, and gives it to managers and to nodes that are to run "
-                + "images from there: a login that can only read is enough")
+            "Log in to a registry for the whole cluster. The cluster stores the login, and gives it to managers and to nodes that run images "
+                + "from that registry; read-only credentials are enough")
     {
         _registry = Added(new Argument<string>("REGISTRY")
         {
-            Description = "As in names of images, such as registry.example.org:5000 (default: Docker's)",
+            Description = "Registry as in image names, such as registry.example.org:5000 (default: Docker Hub)",
             DefaultValueFactory = _ => RegistryName.Default,
         });
-        _user = Text("--username", "Who logs in", "-u");
-        _fromInput = Switch("--password-stdin", "The password is all of standard input (default: asks for it)");
-        _roots = Text("--ca-cert", "File with certificates in PEM by which nodes trust the registry, beside those that they trust anyway");
-        _mirrors = Texts("--mirror", "Another registry that is asked first, also what tags stand for: one that you trust; can be repeated");
-        _unchecked = Switch("--no-check", "Do not try it first: for a registry that managers cannot reach");
+        _user = Text("--username", "User name", "-u");
+        _fromInput = Switch("--password-stdin", "Read the password from standard input (default: prompt for it)");
+        _roots = Text("--ca-cert", "PEM file with additional CA certificates that nodes trust for this registry");
+        _mirrors = Texts("--mirror", "Mirror to try first; it also resolves tags, so use one that you trust; can be repeated");
+        _insecure =
+            Switch("--insecure", "Nodes use plain HTTP if the registry has no HTTPS: only in a network that you trust");
+        _isToken =
+            Switch("--identity-token", "Log in with an identity token, which is read like a password, and no user");
+        _unchecked = Switch("--no-check", "Do not test the login: for a registry that managers cannot reach");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -38,18 +46,28 @@ internal sealed class RegistryLoginCommand : CliCommand
         string name = RegistryName.Parse(flags.GetRequiredValue(_registry)).OrFail();
         string user = flags.GetValue(_user) ?? "";
         string roots = flags.GetValue(_roots) is { } file
-            ? Encoding.UTF8.GetString(await InputFile.ReadAsync(Context, file, RegistryValidator.MaxRoots, ct))
+            ? await InputFile.ReadTextAsync(Context, file, RegistryValidator.MaxRoots, ct)
             : "";
+        if (flags.GetValue(_roots) is { } empty && roots.Length == 0)
+            throw new CliException($"--ca-cert: '{empty}' is empty, and must have a certificate in PEM");
+        if (flags.GetValue(_isToken))
+        {
+            if (user.Length > 0) throw new CliException("--identity-token needs no --username: leave one of them out");
+            user = Model.Objects.Registry.IdentityTokenUser;
+        }
+
+        bool isInsecure = flags.GetValue(_insecure);
         ValueList<string> mirrors = (flags.GetValue(_mirrors) ?? []).Select(mirror => RegistryName.Parse(mirror).OrFail()).ToValueList();
-        if (user.Length == 0 && roots.Length == 0 && mirrors.IsEmpty)
+        if (user.Length == 0 && roots.Length == 0 && mirrors.IsEmpty && !isInsecure)
             throw new CliException(
-                "--username is missing; where no login is wanted, --ca-cert alone has nodes trust the registry, and --mirror use others");
+                "--username is missing; where no login is wanted, --ca-cert alone has nodes trust the registry, "
+                    + "--insecure use it without TLS, and --mirror use others");
         Model.Objects.Registry registry = new()
         {
             Name = name, User = user, Password = user.Length == 0 ? "" : await ReadPasswordAsync(flags, user, name, ct), Roots = roots,
-            Mirrors = mirrors,
+            Mirrors = mirrors, IsInsecure = isInsecure,
         };
-        if (RegistryValidator.Validate(registry) is { } refusal) throw new CliException(refusal.Message);
+        if (RegistryValidator.Validate(registry) is { } error) throw new CliException(error.Message);
         SetRegistryRequest request =
             new() { Registry = registry.ToProto(), Unchecked = flags.GetValue(_unchecked) || (user.Length == 0 && roots.Length == 0) };
         await daemon.ChangeAsync(
@@ -57,8 +75,10 @@ internal sealed class RegistryLoginCommand : CliCommand
         await Output.WriteLineAsync(name);
     }
 
-    /// <summary>Some are whole files, with lines.</summary>
+    /// <summary>Some passwords are whole files with several lines.</summary>
     private async Task<string> ReadPasswordAsync(ParseResult flags, string user, string registry, CancellationToken ct) => flags.GetValue(_fromInput)
-        ? Encoding.UTF8.GetString(await InputFile.ReadAsync(Context, "-", RegistryValidator.MaxPassword, ct)).TrimEnd('\r', '\n')
-        : Context.ReadSecret($"Password of {user} at {registry}: ") ?? "";
+        ? (await InputFile.ReadTextAsync(Context, "-", RegistryValidator.MaxPassword, ct)).TrimEnd('\r', '\n')
+        : Context.ReadSecret(
+            flags.GetValue(_isToken) ? $"Identity token for {registry}: " : $"Password of {user} at {registry}: ")
+            ?? "";
 }

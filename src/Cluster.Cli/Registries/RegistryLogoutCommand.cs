@@ -2,14 +2,14 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Registries;
 
-/// <summary><c>registry logout</c>: containers run on, and nodes keep the images that they have.</summary>
+/// <summary><c>registry logout</c>: removes a login. Containers keep running, and nodes keep their images.</summary>
 internal sealed class RegistryLogoutCommand : CliCommand
 {
     private readonly Argument<string[]> _registries;
 
     public RegistryLogoutCommand(CliContext context)
-        : base(context, "logout", "Forget what 'cluster registry login' said of registries") =>
-        _registries = OneOrMore("REGISTRY", "As 'cluster registry ls' names it");
+        : base(context, "logout", "Delete the logins and certificates of registries") =>
+        _registries = OneOrMore("REGISTRY", "Registry, as shown by 'cluster registry ls'");
 
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

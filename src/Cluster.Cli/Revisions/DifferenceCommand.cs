@@ -3,7 +3,7 @@ using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Revisions;
 
-/// <summary><c>service diff</c> and <c>stack diff</c>: in what one revision differs from another, field by field.</summary>
+/// <summary><c>service diff</c> and <c>stack diff</c>: compare two revisions field by field.</summary>
 internal sealed class DifferenceCommand : CliCommand
 {
     private readonly bool _isStack;
@@ -15,17 +15,18 @@ internal sealed class DifferenceCommand : CliCommand
         : base(context, "diff", description)
     {
         _isStack = isStack;
-        _name = One(isStack ? "STACK" : "SERVICE", "Its name, its id or the start of its id");
-        _from = Number("FROM", "A revision of 'history'; without it, the one before the present");
-        _to = Number("TO", "Another one; without it, the present");
+        _name = One(isStack ? "STACK" : "SERVICE", "Name, id or id prefix");
+        _from = Number("FROM", "Revision from 'history' (default: the previous one)");
+        _to = Number("TO", "Revision to compare with (default: the current one)");
     }
 
     public static DifferenceCommand OfServices(CliContext context) =>
-        new(context, isStack: false, "Show what the last change of a service has changed; how many tasks it has is no matter of revisions");
+        new(context, isStack: false, "Show what the last update of a service changed; revisions do not include the number of replicas");
 
     public static DifferenceCommand OfStacks(CliContext context) => new(
         context, isStack: true,
-        "Show what the last deployment of a stack has changed; 'cluster stack deploy --dry-run' shows what the next one would");
+        "Show how a stack differs from its state before the last deployment, including later changes; 'cluster "
+            + "stack deploy --dry-run' shows what the next deployment would change");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -34,7 +35,13 @@ internal sealed class DifferenceCommand : CliCommand
         RevisionList list = await daemon.ListRevisionsAsync(id, ct);
         IReadOnlyList<Revision> revisions = list.Revisions;
         if (revisions.Count == 1 && flags.GetValue(_from) is null)
-            throw new CliException($"{(_isStack ? "stack" : "service")} {name} is as it was created");
+        {
+            throw new CliException(_isStack
+                ? $"stack {name} was deployed once: there is no earlier deployment to compare with; "
+                    + "'cluster service diff SERVICE' shows what was changed in one of its services since"
+                : $"service {name} has not changed since it was created, except possibly for its number of replicas");
+        }
+
         Revision before = flags.GetValue(_from) is { } from ? Find(revisions, name, from) : revisions[^2];
         Revision after = flags.GetValue(_to) is { } to ? Find(revisions, name, to) : revisions[^1];
         foreach (string line in RevisionChanges.Between(list, before, after, _isStack)) await Output.WriteLineAsync(line);

@@ -1,9 +1,14 @@
 using Cluster.Cli.Stacks;
-using Cluster.Model.Objects;
+using Cluster.DockerFormat.Events;
+using Cluster.Model.Scaling;
+using Cluster.Model.Time;
+using Revision = Cluster.Model.Objects.Revision;
 
 namespace Cluster.Cli.Revisions;
 
-/// <summary><c>service history</c> and <c>stack history</c>: what it was, who changed it, and in what.</summary>
+/// <summary>
+/// <c>service history</c> and <c>stack history</c>: list the revisions, with their authors and changes.
+/// </summary>
 internal sealed class HistoryCommand : CliCommand
 {
     private const int ShownChanges = 80;
@@ -22,41 +27,72 @@ internal sealed class HistoryCommand : CliCommand
     {
         _isStack = isStack;
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Revision}} {{.By}}'");
-        _noTrunc = Switch("--no-trunc", "All changes, however long the line gets");
-        _name = One(isStack ? "STACK" : "SERVICE", "Its name, its id or the start of its id");
+        _noTrunc = Switch("--no-trunc", "Do not shorten the list of changes");
+        _name = One(isStack ? "STACK" : "SERVICE", "Name, id or id prefix");
     }
 
     public static HistoryCommand OfServices(CliContext context) =>
-        new(context, isStack: false, "Show what a service was before, who changed it and in what: 'cluster service rollback --to N' goes back");
+        new(context, isStack: false,
+            "Show the revisions of a service, who made them and what changed; 'cluster service rollback --to N' restores one");
 
     public static HistoryCommand OfStacks(CliContext context) =>
         new(
             context, isStack: true,
-            "Show the last deployments of a stack, by whom, and what each changed: 'cluster stack rollback --to N' goes back");
+            "Show the recent deployments of a stack, who made them and what changed; 'cluster stack rollback --to N' restores one");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string name = flags.GetRequiredValue(_name);
-        string id = _isStack ? (await daemon.GetStackAsync(name, ct)).Id : (await daemon.GetServiceAsync(name, ct)).Service.Id;
+        Api.V1.Service? service = _isStack ? null : (await daemon.GetServiceAsync(name, ct)).Service;
+        string id = service?.Id ?? (await daemon.GetStackAsync(name, ct)).Id;
         RevisionList list = await daemon.ListRevisionsAsync(id, ct);
         IReadOnlyList<Revision> revisions = list.Revisions;
         Dictionary<string, string> hosts = (await daemon.ListNodesAsync(ct)).ToDictionary(node => node.Id, node => node.Spec.Name);
-        bool isWhole = flags.GetValue(_noTrunc);
-        IEnumerable<JsonObject> rows = revisions.Select((revision, i) =>
-        {
-            string changes = RevisionChanges.Summarise(list, i == 0 ? null : revisions[i - 1], revision, _isStack);
-            return new JsonObject
-            {
-                ["Revision"] = revision.Key.Number,
-                ["CreatedAt"] = HumanText.Ago(revision.At, Context.Time),
-                ["By"] = NameOf(revision.By, hosts),
-                ["Changes"] = isWhole || changes.Length <= ShownChanges ? changes : changes[..(ShownChanges - 1)] + "…",
-            };
-        }).Reverse();
+        bool isWhole = flags.GetValue(_noTrunc), isTable = ListFormat.IsTable(flags.GetValue(_format));
+        IEnumerable<(ClusterTime At, JsonObject Row)> made = revisions.Select((revision, i) => Row(
+            revision.Key.Number, revision.At, revision.By,
+            RevisionChanges.Summarise(list, i == 0 ? null : revisions[i - 1], revision, _isStack),
+            revision.Outcome.Length > 0 && isTable ? $" ({revision.Outcome.ReplaceLineEndings(" ")})" : ""));
+
+        // The scaler's steps are no revisions, so they have no number.
+        IEnumerable<(ClusterTime At, JsonObject Row)> steps = (service?.ToModel().Scaling.Steps ?? []).Select(step =>
+            Row("-", step.At, ScalingStep.Actor, $"replicas {step.From} -> {step.To}: {step.Reason}", outcome: ""));
+        IEnumerable<JsonObject> rows =
+            made.Concat(steps).OrderBy(static one => one.At).Select(static one => one.Row).Reverse();
         await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, rows);
+
+        (ClusterTime, JsonObject) Row(JsonNode number, ClusterTime at, string by, string changes, string outcome) =>
+            (at, new JsonObject
+            {
+                ["Revision"] = number,
+                ["CreatedAt"] = HumanText.Ago(at, Context.Time),
+                ["By"] = isTable ? ActorText.Of(by, id => hosts.GetValueOrDefault(id, id)) : NameOf(by, hosts),
+                ["Changes"] = isWhole || changes.Length <= ShownChanges
+                    ? changes + outcome
+                    : $"{changes[..(ShownChanges - 1)]}…{outcome}",
+            });
     }
 
-    /// <summary>Who it was is said as <c>local:ID</c> or <c>node:ID</c> where it was no person with a certificate.</summary>
+    /// <summary>
+    /// Formats an actor for scripts. A node or its root user is shown as <c>node:NAME</c> or <c>local:NAME</c>, with
+    /// the id if the name is unknown.
+    /// </summary>
     private static string NameOf(string actor, Dictionary<string, string> hosts) =>
         actor.Split(':', 2) is [var kind, var id] && hosts.TryGetValue(id, out string? host) ? $"{kind}:{host}" : actor;
+}
+
+/// <summary>The flag that selects a rollback's target revision.</summary>
+internal static class RevisionOption
+{
+    /// <summary>0 means the previous revision.</summary>
+    public static Option<int> Create()
+    {
+        Option<int> option = new("--to") { Description = "Revision from 'history' (default: the previous revision)", HelpName = "REVISION" };
+        option.Validators.Add(static result =>
+        {
+            if (result.Tokens.Count == 1 && int.TryParse(result.Tokens[0].Value, out int number) && number < 1)
+                result.AddError("--to: revisions count from 1");
+        });
+        return option;
+    }
 }

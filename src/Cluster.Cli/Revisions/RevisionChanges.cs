@@ -1,16 +1,18 @@
-using Cluster.Cli.Services;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Revisions;
 
-/// <summary>In what two revisions of a service or a stack differ.</summary>
+/// <summary>Describes the differences between two revisions of a service or stack.</summary>
 internal static class RevisionChanges
 {
-    /// <summary>In a few words: the fields of a service, the members of a stack.</summary>
-    /// <param name="list">What the two are of.</param>
-    /// <param name="before">Null: there is none, or nobody knows it any more.</param>
-    /// <param name="after">The one that is told of.</param>
-    /// <param name="isStack">Else it is a service.</param>
+    /// <summary>A stack's revision holds its services as they were last, so a rolled back update leaves no difference.</summary>
+    private const string RolledBack = "none: its changes were rolled back";
+
+    /// <summary>Summarizes which fields of a service, or which members of a stack, have changed.</summary>
+    /// <param name="list">The list that holds both revisions.</param>
+    /// <param name="before">Null if there is none, or if it is no longer stored.</param>
+    /// <param name="after">The revision to describe.</param>
+    /// <param name="isStack">True for a stack, false for a service.</param>
     public static string Summarise(RevisionList list, Revision? before, Revision after, bool isStack)
     {
         if (before is null) return after.Key.Number <= 1 ? "created" : "";
@@ -18,10 +20,10 @@ internal static class RevisionChanges
         return string.Join(
             ", ",
             StackDifference.Between(list, before, after).Select(member => $"{member.Action.ToString().ToLowerInvariant()} {member.Title}")
-                .DefaultIfEmpty("labels of secrets or configs"));
+                .DefaultIfEmpty(after.Secrets.IsEmpty ? RolledBack : $"{RolledBack}, or only labels of secrets or configs"));
     }
 
-    /// <summary>A line for each field; of a stack with its member.</summary>
+    /// <summary>Returns a line for each changed field. For a stack, the line names the member.</summary>
     public static IEnumerable<string> Between(RevisionList list, Revision before, Revision after, bool isStack)
     {
         if (!isStack) return SpecDifference.Of(before.Services[0], after.Services[0]);

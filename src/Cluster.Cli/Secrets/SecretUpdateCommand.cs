@@ -3,40 +3,43 @@ using Cluster.Cli.Services;
 using Cluster.Model.Objects;
 using Cluster.Model.Validation;
 using Google.Protobuf;
-using FileKind = Cluster.Model.States.FileKind;
-using LiveRefresh = Cluster.Model.Specs.LiveRefresh;
+using SecretKind = Cluster.Model.States.SecretKind;
+using HotReload = Cluster.Model.Specs.HotReload;
 
-namespace Cluster.Cli.Files;
+namespace Cluster.Cli.Secrets;
 
-/// <summary><c>secret update</c> and <c>config update</c>: another content under the same name, for all services that use it.</summary>
-internal sealed class FileUpdateCommand : CliCommand
+/// <summary>
+/// <c>secret update</c> and <c>config update</c>: replace the content under the same name, for all services that use
+/// it.
+/// </summary>
+internal sealed class SecretUpdateCommand : CliCommand
 {
     private const string Rolling = "rolling", Live = "live";
 
-    private readonly FileKind _kind;
+    private readonly SecretKind _kind;
     private readonly string _noun;
     private readonly Option<string[]> _addLabels;
     private readonly Option<string[]> _removeLabels;
     private readonly Option<string> _refresh;
     private readonly Option<string> _signal;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _file;
     private readonly Argument<string?> _content;
 
-    public FileUpdateCommand(CliContext context, FileKind kind)
-        : base(context, "update", $"Give a {FileReferenceSyntax.Name(kind)} another content: services that use it get it by a rolling update")
+    public SecretUpdateCommand(CliContext context, SecretKind kind)
+        : base(context, "update", $"Replace the content of a {SecretReferenceSyntax.Name(kind)}; services that use it get a rolling update")
     {
-        (_kind, _noun) = (kind, FileReferenceSyntax.Name(kind));
+        (_kind, _noun) = (kind, SecretReferenceSyntax.Name(kind));
         _addLabels = Texts("--label-add", "Add or change a label, key=value");
         _removeLabels = Texts("--label-rm", "Remove a label by its key");
-        _refresh = Text("--refresh", "rolling (new containers, by each service's update settings), or live: containers see the new file as they run");
-        _signal = Text("--signal", "With --refresh live: what the containers' first processes are sent then, such as SIGHUP");
+        _refresh = Text("--refresh", "rolling (new containers, by each service's update settings), or live: running containers see the new file");
+        _signal = Text("--signal", "With --refresh live: signal to send to the containers afterwards, such as SIGHUP");
         _detach = Switch("--detach", "Do not wait until the services have it", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "No progress", "-q");
-        _file = One(_noun.ToUpperInvariant(), "Its name, its id or the start of its id");
+        _file = One(_noun.ToUpperInvariant(), "Name, id or id prefix");
         _content = Added(new Argument<string?>("FILE")
         {
             Description = "A path, or - for standard input; without it only labels change",
@@ -46,16 +49,16 @@ internal sealed class FileUpdateCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        LiveRefresh? refresh = ReadRefresh(flags);
+        HotReload? refresh = ReadRefresh(flags);
         byte[]? content = flags.GetValue(_content) is { } path
-            ? await InputFile.ReadAsync(Context, path, FileSpecValidator.MaxBytes(_kind), ct)
+            ? await InputFile.ReadAsync(Context, path, SecretSpecValidator.MaxBytes(_kind), ct)
             : null;
         if (content is null && flags.GetResult(_addLabels) is null && flags.GetResult(_removeLabels) is null)
-            throw new CliException($"nothing is to be changed: give FILE, or - for standard input, with the new content of the {_noun}");
+            throw new CliException($"nothing to update: give FILE, or - for standard input, with the new content of the {_noun}");
         string name = flags.GetRequiredValue(_file);
         StoredFile changed = await NewestVersion.ChangeAsync(async () =>
         {
-            FileRecord file = await daemon.GetFileAsync(_kind, name, ct);
+            SecretRecord file = await daemon.GetFileAsync(_kind, name, ct);
             UpdateFileRequest request = new()
             {
                 Kind = _kind.ToProto(),
@@ -80,17 +83,17 @@ internal sealed class FileUpdateCommand : CliCommand
         if (services.Length > 0) await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), services, flags.GetValue(_timeout), ct);
     }
 
-    private LiveRefresh? ReadRefresh(ParseResult flags)
+    private HotReload? ReadRefresh(ParseResult flags)
     {
         string signal = flags.GetValue(_signal) ?? "", way = flags.GetValue(_refresh) ?? Rolling;
         if (way is not (Rolling or Live)) throw new CliException($"--refresh {way}: give {Rolling} or {Live}");
         if (way == Rolling)
-            return signal.Length == 0 ? null : throw new CliException($"--signal goes with --refresh {Live}: a rolling update makes new containers");
-        LiveRefresh refresh = new(signal);
-        return LiveRefreshValidator.Validate(refresh) is { } refusal ? throw new CliException(refusal.Message) : refresh;
+            return signal.Length == 0 ? null : throw new CliException($"--signal requires --refresh {Live}: a rolling update creates new containers");
+        HotReload refresh = new(signal);
+        return HotReloadValidator.Validate(refresh) is { } error ? throw new CliException(error.Message) : refresh;
     }
 
-    private SortedDictionary<string, string> Change(FileRecord file, ParseResult flags)
+    private SortedDictionary<string, string> Change(SecretRecord file, ParseResult flags)
     {
         SortedDictionary<string, string> labels = new(file.Labels.Items.ToDictionary(), StringComparer.Ordinal);
         foreach ((string key, string value) in LabelSyntax.Parse(flags.GetValue(_addLabels) ?? []).OrFail().Items) labels[key] = value;

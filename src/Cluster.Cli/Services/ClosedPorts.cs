@@ -4,23 +4,55 @@ using Cluster.Model.States;
 
 namespace Cluster.Cli.Services;
 
-/// <summary>Where a port that is published on every node is not open, since a program of the node has it.</summary>
+/// <summary>Finds the nodes on which a routing mesh port is unavailable because a local program uses it.</summary>
 internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)
 {
     public static readonly ClosedPorts None = new([]);
 
-    /// <summary>Asks for the nodes only where a service has such ports.</summary>
+    /// <summary>A node reports within this time that a program has exited.</summary>
+    private static readonly TimeSpan ToldWithin = TimeSpan.FromSeconds(6);
+
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    /// <summary>Lists the nodes only if a service has routing mesh ports.</summary>
     public static async Task<ClosedPorts> ReadAsync(DaemonConnection daemon, IEnumerable<ServiceRecord> services, CancellationToken ct) =>
         services.Any(service => ServiceJson.PortsOf(service).Any(IsOnEveryNode))
             ? new([.. (await daemon.ListNodesAsync(ct)).Select(node => node.ToModel())])
             : None;
 
-    /// <summary>The host names of the nodes.</summary>
-    public IEnumerable<string> NodesOf(PortSpec port) => !IsOnEveryNode(port) ? [] : nodes
-        .Where(node => node.Description.ListensOn(port.Protocol, port.PublishedPort)).Select(node => node.Spec.Name)
-        .Order(StringComparer.Ordinal);
+    /// <summary>
+    /// Warns once after the user has published ports. Node reports are a few seconds old, so it waits before warning,
+    /// in case the user has just stopped the program to free its port.
+    /// </summary>
+    public static async Task WarnAsync(DaemonConnection daemon, CliContext context, IReadOnlyList<ServiceRecord> services, CancellationToken ct)
+    {
+        long begun = context.Time.GetTimestamp();
+        string[] found;
+        while (true)
+        {
+            ClosedPorts closed = await ReadAsync(daemon, services, ct);
+            found = [.. services.SelectMany(closed.Describe)];
+            if (found.Length == 0 || context.Time.GetElapsedTime(begun) >= ToldWithin) break;
+            await Task.Delay(LookPeriod, context.Time, ct);
+        }
 
-    /// <summary>The service as <c>inspect</c> shows it, with these at the end of its endpoint.</summary>
+        foreach (string line in found) await context.Error.WriteLineAsync($"warning: {line}");
+    }
+
+    /// <summary>Returns a line, with advice, for each port that does not reach the service on every node.</summary>
+    public IEnumerable<string> Describe(ServiceRecord service) =>
+        from port in ServiceJson.PortsOf(service)
+        from place in NodesWith(port).ToLookup(node => IsOfManager(node, port), static node => node.Spec.Name)
+        let name = port.Protocol == PortProtocol.Tcp ? $"{port.PublishedPort}" : $"{port.PublishedPort}/{PortSyntax.Name(port.Protocol)}"
+        let answer = place.Key ? "clusterd itself: publish another port" : "another program: stop that program, or publish another port"
+        select $"port {name} on {string.Join(", ", place.Order(StringComparer.Ordinal))} answers with {answer}";
+
+    /// <summary>Returns the names of the nodes on which the port is closed.</summary>
+    public IEnumerable<string> NodesOf(PortSpec port) => NodesWith(port).Select(static node => node.Spec.Name).Order(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Returns the service as <c>inspect</c> shows it, with the closed ports appended to its endpoint.
+    /// </summary>
     public JsonObject Show(ServiceRecord service)
     {
         JsonObject json = ServiceJson.Of(service);
@@ -40,6 +72,14 @@ internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)
                ["Nodes"] = new JsonArray([.. closed.Select(node => JsonValue.Create(node))]),
            },
     ];
+
+    /// <summary>Nodes that are down are skipped, because they serve no traffic anyway.</summary>
+    private IEnumerable<NodeRecord> NodesWith(PortSpec port) => !IsOnEveryNode(port) ? [] : nodes.Where(node =>
+        node.Status.State != NodeState.Down && node.Description.ListensOn(port.Protocol, port.PublishedPort));
+
+    /// <summary>A manager may listen on a port other than the reserved one.</summary>
+    private static bool IsOfManager(NodeRecord node, PortSpec port) =>
+        port.Protocol == PortProtocol.Tcp && node.Manager?.Address.EndsWith($":{port.PublishedPort}", StringComparison.Ordinal) == true;
 
     private static bool IsOnEveryNode(PortSpec port) => port.Mode == PublishMode.Ingress;
 }

@@ -3,7 +3,9 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Services;
 
-/// <summary>Who printed a line, as <c>web.1.abc123def456@w1    | </c>; asks for each task and node once.</summary>
+/// <summary>
+/// Builds the prefix of a log line, such as <c>web.1.abc123def456@w1 | </c>. Each task and node is looked up once.
+/// </summary>
 internal sealed class LogPrefixes(DaemonConnection daemon, Service service, bool noTaskIds, bool noResolve, bool noTrunc)
 {
     private readonly Dictionary<string, string> _prefixes = [];

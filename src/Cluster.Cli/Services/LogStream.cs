@@ -4,23 +4,23 @@ using Grpc.Core;
 namespace Cluster.Cli.Services;
 
 /// <summary>
-/// Logs as a manager sends them. When it goes away, who follows them goes on with the next one that answers, where he was: he misses no line, and
-/// sees none twice.
+/// Streams logs from a manager. If the manager goes away while following, the stream resumes on the next one that
+/// responds, without missing or repeating a line.
 /// </summary>
 internal sealed class LogStream(CliContext context, DaemonConnection daemon, SubscribeLogsRequest request)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), Timeout = TimeSpan.FromMinutes(1);
 
     private readonly LogPositions _positions = new();
     private readonly long _beganAt = context.Time.GetUtcNow().UtcTicks;
 
-    /// <summary>When nobody answered for the first time; null: somebody does.</summary>
+    /// <summary>The time since which no manager has responded. Null while one does.</summary>
     private long? _lostAt;
 
-    /// <summary>Before the next attempt.</summary>
+    /// <summary>The delay before the next attempt.</summary>
     private TimeSpan _pause;
 
-    /// <summary>Ends when there is nothing more to come.</summary>
+    /// <summary>Completes at the end of the logs.</summary>
     public async Task ReadAsync(Func<LogBatch, Task> show, CancellationToken ct)
     {
         while (!await TryReadAsync(show, ct))
@@ -30,13 +30,13 @@ internal sealed class LogStream(CliContext context, DaemonConnection daemon, Sub
             request.Positions.Clear();
             request.Positions.Add(_positions.List());
 
-            // Of a task that has printed nothing till now, all is new.
+            // For a task that has printed nothing so far, all output is new.
             if (request.Tail == 0) request.SinceTicks = _beganAt;
             request.Tail = -1;
         }
     }
 
-    /// <summary>False: it broke off, and can go on.</summary>
+    /// <summary>Returns false if the stream broke and can be resumed.</summary>
     private async Task<bool> TryReadAsync(Func<LogBatch, Task> show, CancellationToken ct)
     {
         try
@@ -56,7 +56,7 @@ internal sealed class LogStream(CliContext context, DaemonConnection daemon, Sub
         }
         catch (CliException) when (_lostAt is not null && MayGoOn())
         {
-            // No manager of the context takes a connection.
+            // No manager of the context accepts a connection.
         }
 
         await Task.Delay(_pause, context.Time, ct);
@@ -64,7 +64,7 @@ internal sealed class LogStream(CliContext context, DaemonConnection daemon, Sub
         return false;
     }
 
-    /// <summary>A manager that has just started may not know yet what there is.</summary>
+    /// <summary>A manager that has just started may not have caught up yet.</summary>
     private bool IsPassing(RpcException e) =>
         e.StatusCode == StatusCode.Unavailable || e.StatusCode == StatusCode.NotFound && _lostAt is not null;
 
@@ -72,6 +72,6 @@ internal sealed class LogStream(CliContext context, DaemonConnection daemon, Sub
     {
         if (!request.Follow) return false;
         _lostAt ??= context.Time.GetTimestamp();
-        return context.Time.GetElapsedTime(_lostAt.Value) < Patience;
+        return context.Time.GetElapsedTime(_lostAt.Value) < Timeout;
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Routes;
 using Cluster.Cli.Services.Flags;
 using Cluster.Model.Naming;
 using Cluster.Model.Specs;
@@ -14,7 +15,7 @@ internal sealed class ServiceCreateCommand : CliCommand
     private readonly ServiceFlags _spec;
     private readonly Option<string> _name;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _noResolve;
     private readonly Option<bool> _quiet;
     private readonly Argument<string[]> _command;
@@ -22,18 +23,18 @@ internal sealed class ServiceCreateCommand : CliCommand
     public ServiceCreateCommand(CliContext context)
         : base(context, "create", "Create a service, such as: cluster service create --name web --replicas 3 lab/web:1")
     {
-        _command = OneOrMore("IMAGE [COMMAND] [ARG...]", "The image, then what to run in place of the image's own command");
+        _command = OneOrMore("IMAGE [COMMAND] [ARG...]", "Image, optionally followed by a command that replaces the image's");
         _command.CaptureRemainingTokens = true;
-        _name = Text("--name", "Name of the service (default: made from the image's)");
+        _name = Text("--name", "Name of the service (default: derived from the image name)");
         _spec = new ServiceFlags(isUpdate: false, context.Environment);
         _spec.AddTo(this);
-        _detach = Switch("--detach", "Do not wait until the tasks run or, of a job, have succeeded", "-d");
+        _detach = Switch("--detach", "Do not wait until the tasks are running or, for a job, have succeeded", "-d");
         Add(_timeout);
         _noResolve = Switch(
             "--no-resolve-image",
-            "Do not ask the registry which image the name stands for now, and for which platforms: each node does, when it gets it");
-        _quiet = Switch("--quiet", "No progress, only the id", "-q");
-        RefuseRegistryAuth();
+            "Do not query the registry for the image digest; each node resolves the tag itself");
+        _quiet = Switch("--quiet", "Print only the id, without progress", "-q");
+        NoteRegistryAuth();
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -47,8 +48,11 @@ internal sealed class ServiceCreateCommand : CliCommand
             id => daemon.Control.CreateServiceAsync(new CreateServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
         await Output.WriteLineAsync(response.Service.Id);
         await Output.FlushAsync(ct);
+        await DependencyFlags.NoteMissingChecksAsync(daemon, Context, spec.DependsOn, ct);
+        await TraefikStacks.WarnAsync(daemon, Context, [spec], ct);
         if (flags.GetValue(_detach)) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [response.Service], flags.GetValue(_timeout), ct);
+        await ClosedPorts.WarnAsync(daemon, Context, [response.Service.ToModel()], ct);
     }
 
     private ServiceSpec Read(ParseResult flags)
@@ -59,7 +63,7 @@ internal sealed class ServiceCreateCommand : CliCommand
         string name = flags.GetValue(_name) ?? GeneratedName.Of(command[0], Context.Ids.Next(), "service");
         ServiceSpec spec = _spec.Apply(new ServiceSpec { Name = name, Container = container }, flags);
 
-        // Here too, so that a typing error needs no cluster; the managers check again.
-        return ServiceSpecValidator.Validate(spec) is { } refusal ? throw new CliException(refusal.Message) : spec;
+        // Validate locally, so that catching a typo needs no cluster. The managers validate again.
+        return ServiceSpecValidator.Validate(spec) is { } error ? throw new CliException(error.Message) : spec;
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
@@ -7,8 +8,8 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Cli.Services;
 
 /// <summary>
-/// How far a service is from what its spec wants, kept from a list and the changes after it. What is on a node that is down does not count: nobody
-/// can say when, or whether, it ends. Pure: no clock, no calls.
+/// Tracks how far a service is from its spec, from an initial list and later changes. Tasks on nodes that are down do
+/// not count, because it is unknown when or whether they stop. Pure: no clock, no calls.
 /// </summary>
 internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRecord> tasks, IEnumerable<NodeRecord> nodes)
 {
@@ -17,14 +18,18 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     public ServiceRecord Service { get; private set; } = service;
 
+    public IEnumerable<TaskRecord> Tasks => _tasks.Values;
+
     public bool IsRemoved { get; private set; }
 
     public bool IsGlobal => Service.Spec.Mode.IsGlobal();
 
-    /// <summary>Its tasks are to end.</summary>
+    /// <summary>Whether the service's tasks run to completion.</summary>
     public bool IsJob => Service.Spec.Mode.IsJob();
 
-    /// <summary>Tasks that the service shall have: in a global one, as many as there are nodes that can take one now.</summary>
+    /// <summary>
+    /// The desired number of tasks. For a global service, it is the number of nodes that can take one now.
+    /// </summary>
     public int Wanted => IsGlobal ? _nodes.Values.Count(Fits) : Service.Spec.Replicas;
 
     public void Put(ServiceRecord changed)
@@ -32,7 +37,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
         if (changed.Meta.Version > Service.Meta.Version) Service = changed;
     }
 
-    /// <summary>Changes that are older than what is held already are ignored.</summary>
+    /// <summary>Ignores changes that are older than the stored state.</summary>
     public void Put(TaskRecord changed)
     {
         if (!_tasks.TryGetValue(changed.Id, out TaskRecord? held) || changed.Meta.Version > held.Meta.Version) _tasks[changed.Id] = changed;
@@ -42,7 +47,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     public void Delete(TaskId id) => _tasks.Remove(id);
 
-    /// <summary>What was there will not be heard of again.</summary>
+    /// <summary>Treats a removed node as down, because its tasks will never report again.</summary>
     public void Delete(NodeId id)
     {
         if (_nodes.TryGetValue(id, out NodeRecord? node)) _nodes[id] = node with { Status = node.Status with { State = NodeState.Down } };
@@ -50,7 +55,9 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     public void DeleteService() => IsRemoved = true;
 
-    /// <summary>The task that counts for each slot, in the order of slots: the newest, of those that are meant to run if there are some.</summary>
+    /// <summary>
+    /// Returns each slot's current task, in slot order: the newest one, preferring tasks that should run.
+    /// </summary>
     public IReadOnlyList<TaskRecord> Slots() =>
         [.. _tasks.Values.Where(task => task.DesiredState < TaskState.Remove && IsOfPresentRun(task) && IsWaitedFor(task))
             .GroupBy(task => task.Slot).OrderBy(slot => slot.Key)
@@ -58,7 +65,12 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     public int Done => Slots().Count(IsDone);
 
-    /// <summary>Every slot is as the spec wants it, and nothing that it does not want still runs; an update is watched for a while longer.</summary>
+    /// <summary>The step of a canary or blue-green update, as an addition to a line; otherwise empty.</summary>
+    public string Step => Service.Update?.Trial is { } trial ? $"; {trial.Describe(Service.Spec.Update)}" : "";
+
+    /// <summary>
+    /// Whether every slot matches the spec and no unwanted task still runs. An update is monitored for a while longer.
+    /// </summary>
     public bool IsConverged
     {
         get
@@ -71,12 +83,15 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
         }
     }
 
-    /// <summary>What has converged will stay so: jobs are complete, or each container has passed a health check.</summary>
+    /// <summary>
+    /// Whether convergence is known to last: the job is complete, or each container has passed a health check.
+    /// </summary>
     public bool IsProven => IsJob || Slots().All(task => task.Status is { State: TaskState.Running, Message: TaskStatus.Healthy });
 
     /// <summary>
-    /// A task that has ended otherwise than it should, and that nothing follows; null: there is none. The managers tell a task to stop in the change
-    /// that makes its successor, so one without has had its last attempt. An update may still bring another one.
+    /// A task that terminated abnormally and has no replacement, or null if there is none. The managers shut a task
+    /// down in the same change that creates its replacement, so a task without one was the last attempt. An update may
+    /// still create another.
     /// </summary>
     public TaskRecord? GivenUp => Service.Update is { IsGoingOn: true }
         ? null
@@ -86,7 +101,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     private bool IsDown(NodeId id) => _nodes.GetValueOrDefault(id) is { Status.State: NodeState.Down };
 
-    /// <summary>What a global service has on a node that is down or paused stays as it is until that is back.</summary>
+    /// <summary>A global service's task on a down or paused node stays unchanged until the node is back.</summary>
     private bool IsWaitedFor(TaskRecord task) => !IsGlobal || (_nodes.TryGetValue(task.SlotNode, out NodeRecord? node) && Fits(node));
 
     private bool Fits(NodeRecord node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
@@ -94,12 +109,102 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
         && Service.Spec.Placement.Constraints.All(
             text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));
 
-    /// <summary>Runs from the current template; or has ended by itself, where the restart policy leaves it at that.</summary>
+    /// <summary>
+    /// Whether the task runs the current template, or has exited and the restart policy does not restart it.
+    /// </summary>
     private bool IsDone(TaskRecord task)
     {
         if (IsJob) return task.Status.State == TaskState.Complete;
         if (task.Template != Service.Template) return false;
         if (task.DesiredState == TaskState.Running && task.Status.State == TaskState.Running) return !IsDown(task.NodeId);
         return task.Status.State == TaskState.Complete && Service.Spec.Restart.Condition != RestartCondition.Any;
+    }
+}
+
+/// <summary>Shows a service's progress while a command waits, either alone or among several services.</summary>
+internal interface IProgressDisplay
+{
+    void Show(ServiceProgress progress);
+
+    /// <summary>Prints permanent lines that the user must see even when progress is turned off.</summary>
+    void Say(IReadOnlyList<string> lines);
+
+    /// <summary>Prints the final line about the service.</summary>
+    void Finish(string line);
+}
+
+/// <summary>
+/// Shows progress. A terminal gets a few lines that update in place; other output gets a line for each overall change
+/// and each error.
+/// </summary>
+internal sealed class ProgressDisplay(CliContext context, bool isQuiet) : IProgressDisplay
+{
+    private const int MaxSlotLines = 20;
+    private const int BarLength = 20;
+
+    private readonly TextWriter _writer = isQuiet ? TextWriter.Null : context.Error;
+    private readonly TextWriter _cursor = isQuiet ? TextWriter.Null : context.RawError;
+    private readonly HashSet<string> _shownErrors = [];
+    private int _linesOnScreen;
+    private string _lastSummary = "";
+
+    public void Show(ServiceProgress progress)
+    {
+        string summary = string.Create(
+            CultureInfo.InvariantCulture,
+            $"overall progress: {progress.Done} out of {progress.Wanted} tasks{progress.Step}");
+        IReadOnlyList<TaskRecord> slots = progress.Slots();
+        if (context.IsTerminal) Redraw([summary, .. SlotLines(slots, progress.Wanted)]);
+        else Append(summary, slots, progress.Wanted);
+    }
+
+    public void Say(IReadOnlyList<string> lines)
+    {
+        foreach (string line in lines) context.Error.WriteLine(line);
+        context.Error.Flush();
+        _linesOnScreen = 0;
+    }
+
+    public void Finish(string line)
+    {
+        _writer.WriteLine(line);
+        _writer.Flush();
+        _linesOnScreen = 0;
+    }
+
+    private static IEnumerable<string> SlotLines(IReadOnlyList<TaskRecord> slots, int wanted) =>
+        wanted > MaxSlotLines ? [] : slots.Where(task => task.Slot <= wanted || !task.SlotNode.IsNone).Select(task => Line(task, wanted));
+
+    private static string Line(TaskRecord task, int wanted)
+    {
+        string position = task.SlotNode.IsNone
+            ? string.Create(CultureInfo.InvariantCulture, $"{task.Slot}/{wanted}: ")
+            : $"{HumanText.ShortId(task.SlotNode.ToString())}: ";
+        if (task.Status.Error.Length > 0) return position + task.Status.Error.ReplaceLineEndings(" ");
+        int done = (int)Math.Min(BarLength, (long)task.Status.State * BarLength / (long)TaskState.Running);
+        return $"{position}{task.Status.State.ToString().ToLowerInvariant(),-9} [{new string('=', done)}>{new string(' ', BarLength - done)}]";
+    }
+
+    private void Redraw(IReadOnlyList<string> lines)
+    {
+        if (_linesOnScreen > 0) _cursor.Write($"\e[{_linesOnScreen.ToString(CultureInfo.InvariantCulture)}A");
+        foreach (string line in lines) _cursor.Write($"\e[2K{context.Fit(line)}\n");
+        if (_linesOnScreen > lines.Count) _cursor.Write("\e[J");
+        _linesOnScreen = lines.Count;
+        _writer.Flush();
+    }
+
+    private void Append(string summary, IReadOnlyList<TaskRecord> slots, int wanted)
+    {
+        // The waiter reports terminated tasks itself, with their output.
+        foreach (TaskRecord task in slots.Where(static task => task.Status.Error.Length > 0 && !task.Status.State.IsTerminal()))
+        {
+            string line = Line(task, wanted);
+            if (_shownErrors.Count < MaxSlotLines && _shownErrors.Add(line)) _writer.WriteLine(line);
+        }
+
+        if (summary != _lastSummary) _writer.WriteLine(summary);
+        _lastSummary = summary;
+        _writer.Flush();
     }
 }

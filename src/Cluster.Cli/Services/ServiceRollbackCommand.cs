@@ -3,23 +3,25 @@ using Cluster.Cli.Revisions;
 
 namespace Cluster.Cli.Services;
 
-/// <summary><c>service rollback</c>: back to the spec before the last change; again: forward.</summary>
+/// <summary>
+/// <c>service rollback</c>: restores the spec from before the last change. Running it again undoes the rollback.
+/// </summary>
 internal sealed class ServiceRollbackCommand : CliCommand
 {
     private readonly Option<int> _to = RevisionOption.Create();
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _service;
 
     public ServiceRollbackCommand(CliContext context)
-        : base(context, "rollback", "Go back to what a service was before its last change")
+        : base(context, "rollback", "Roll a service back to its previous revision")
     {
         Add(_to);
         _detach = Switch("--detach", "Do not wait until the tasks are replaced", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "No progress", "-q");
-        _service = One("SERVICE", "The service's name, id or the start of its id");
+        _service = One("SERVICE", "Service name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -7,7 +7,7 @@ using JobStatus = Cluster.Model.Objects.JobStatus;
 
 namespace Cluster.Cli.Services;
 
-/// <summary><c>service runs</c>: what became of a job's last runs, newest first.</summary>
+/// <summary><c>service runs</c>: lists the outcomes of a job's recent runs, newest first.</summary>
 internal sealed class ServiceRunsCommand : CliCommand
 {
     private static readonly ListFormat Format = new(
@@ -21,10 +21,10 @@ internal sealed class ServiceRunsCommand : CliCommand
     private readonly Argument<string> _service;
 
     public ServiceRunsCommand(CliContext context)
-        : base(context, "runs", "Show the last runs of a job: when they were due, began and ended, what came of them, and why some were left out")
+        : base(context, "runs", "Show the recent runs of a job: when they were due, started and ended, their results, and why any were skipped")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.StartedAt}} {{.State}}'");
-        _service = One("SERVICE", "Its name, its id or the start of its id");
+        _service = One("SERVICE", "Name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -33,7 +33,7 @@ internal sealed class ServiceRunsCommand : CliCommand
         if (answer.Service.ToModel().Job is not { } job)
         {
             string name = answer.Service.Spec.Name;
-            throw new CliException($"service {name} is no job, and runs on: 'cluster service ps {name}' lists its tasks");
+            throw new CliException($"service {name} is not a job: 'cluster service ps {name}' lists its tasks");
         }
 
         await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, job.Runs.Reverse().Select(run => Row(run, answer.Counts)));
@@ -56,7 +56,7 @@ internal sealed class ServiceRunsCommand : CliCommand
         };
     }
 
-    /// <summary>Schedules go by the second.</summary>
+    /// <summary>Schedules have a resolution of one second.</summary>
     private static string Text(ClusterTime time) =>
         time.IsNone ? "" : time.ToUtc().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -3,11 +3,11 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Services;
 
-/// <summary><c>service scale</c>: sets the number of replicas, then waits until as many run.</summary>
+/// <summary><c>service scale</c>: sets the number of replicas, then waits until that many run.</summary>
 internal sealed class ServiceScaleCommand : CliCommand
 {
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Argument<string[]> _targets;
 
     public ServiceScaleCommand(CliContext context)
@@ -15,7 +15,7 @@ internal sealed class ServiceScaleCommand : CliCommand
     {
         _detach = Switch("--detach", "Do not wait until the tasks run", "-d");
         Add(_timeout);
-        _targets = OneOrMore("SERVICE=REPLICAS", "A service's name, id or the start of its id, and a number");
+        _targets = OneOrMore("SERVICE=REPLICAS", "Service name, id or id prefix, and a number");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -25,6 +25,9 @@ internal sealed class ServiceScaleCommand : CliCommand
         {
             changed.Add(await ServiceChange.ScaleAsync(daemon, service, replicas, ct));
             await Output.WriteLineAsync($"{service} scaled to {replicas}");
+            if (changed[^1].Spec.Scaling is not null)
+                await Context.Error.WriteLineAsync($"note: {service} has a range of replicas, and scales on from here; "
+                    + $"'cluster service update --replicas {replicas} {service}' fixes the count");
         }
 
         await Output.FlushAsync(ct);

@@ -5,44 +5,52 @@ using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Services;
 
-/// <summary><c>service stats</c>: what containers use, again and again until somebody ends it.</summary>
+/// <summary><c>service stats</c>: shows the containers' resource usage, refreshing until interrupted.</summary>
 internal sealed class ServiceStatsCommand : CliCommand
 {
     private static readonly ListFormat Format = new(
-        [
-            new("ID", "TASK ID"), new("Name", "NAME"), new("Node", "NODE"), new("CPUPerc", "CPU %"), new("MemUsage", "MEM USAGE / LIMIT"),
-            new("MemPerc", "MEM %"), new("NetIO", "NET I/O"), new("BlockIO", "BLOCK I/O"), new("PIDs", "PIDS"),
-        ],
+        [new("ID", "TASK ID"), new("Name", "NAME"), new("Node", "NODE"), .. UsageRow.Columns],
         "{{.Name}}\t{{.Node}}\t{{.CPUPerc}}\t{{.MemUsage}}\t{{.NetIO}}\t{{.BlockIO}}\t{{.PIDs}}");
 
     private readonly Option<bool> _noStream;
-    private readonly Option<string> _format;
+    private readonly Option<string> _format, _since;
     private readonly Argument<string?> _service;
 
     public ServiceStatsCommand(CliContext context)
-        : base(context, "stats", "Show what the containers of a service, or of all, use of their nodes: processors, memory, network and disks")
+        : base(context, "stats", "Show CPU, memory, network and disk use of the tasks of a service, or of all")
     {
         _service = Added(new Argument<string?>("SERVICE") { Description = "A service (default: all)", Arity = ArgumentArity.ZeroOrOne });
-        _noStream = Switch("--no-stream", "Only once");
+        _noStream = Switch("--no-stream", "Print once and exit");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.CPUPerc}}'");
-        NotNeededSince("only containers that run use anything", "--all", "-a");
+        _since = Text("--since", $"Show the use of SERVICE over time, with its requests. {FigureTable.Help}");
+        NotNeededSince("only running containers use resources", "--all", "-a");
         NotNeededSince("nothing is shortened here; --format '{{.ID}}' shows whole ids", "--no-trunc");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string service = flags.GetValue(_service) ?? "";
+        if (flags.GetValue(_since) is { } since)
+        {
+            if (service.Length == 0)
+                throw new CliException("--since needs a SERVICE; 'cluster top --since' shows the whole cluster");
+            await FigureTable.WriteAsync(
+                Context, daemon, new() { Service = service }, since, flags.GetValue(_format), ct);
+            return;
+        }
+
         Dictionary<string, string> names = [];
-        await new UsageView(Context, daemon, new ReadUsageRequest { Service = service }).ShowAsync(flags.GetValue(_noStream), async (look, picture) =>
+        UsageView view = new(Context, ending => UsageView.ReadClusterAsync(daemon, new ReadUsageRequest { Service = service }, ending));
+        await PrintAsync(ending => view.ShowAsync(flags.GetValue(_noStream), async (look, picture) =>
         {
             if (look.Nodes.Any(node => node.Tasks.Any(usage => !names.ContainsKey(usage.TaskId)))) names = await NamesAsync(daemon, service, ct);
             IEnumerable<JsonObject> rows = look.Nodes.SelectMany(node => node.Tasks.Select(usage => Row(usage, node.NodeId, names, look)))
                 .OrderBy(row => (string)row["Name"]!, StringComparer.Ordinal);
             await Format.WriteAsync(picture, flags.GetValue(_format), quiet: false, rows);
-        }, ct);
+        }, ending), isEndless: false, ct);
     }
 
-    /// <summary>Of nodes and tasks, by their ids.</summary>
+    /// <summary>Returns the names of nodes and tasks, keyed by id.</summary>
     private static async Task<Dictionary<string, string>> NamesAsync(DaemonConnection daemon, string service, CancellationToken ct)
     {
         Dictionary<string, string> names = (await daemon.ListNodesAsync(ct)).ToDictionary(node => node.Id, node => node.Spec.Name);
@@ -56,20 +64,10 @@ internal sealed class ServiceStatsCommand : CliCommand
         return names;
     }
 
-    private static JsonObject Row(TaskUsage usage, string node, Dictionary<string, string> names, UsageLook look)
+    private static JsonObject Row(TaskUsage usage, string node, Dictionary<string, string> names, UsageSnapshot look)
     {
-        string limit = usage.MemoryLimitBytes > 0 ? HumanText.DecimalSize(usage.MemoryLimitBytes) : "-";
-        return new JsonObject
-        {
-            ["ID"] = usage.TaskId,
-            ["Name"] = names.GetValueOrDefault(usage.TaskId, usage.TaskId),
-            ["Node"] = names.GetValueOrDefault(node, node),
-            ["CPUPerc"] = HumanText.Percent(look.CpuOf(usage)),
-            ["MemUsage"] = $"{HumanText.DecimalSize(usage.MemoryBytes)} / {limit}",
-            ["MemPerc"] = usage.MemoryLimitBytes > 0 ? HumanText.Percent((double)usage.MemoryBytes / usage.MemoryLimitBytes) : "-",
-            ["NetIO"] = $"{HumanText.DecimalSize(usage.ReceivedBytes)} / {HumanText.DecimalSize(usage.SentBytes)}",
-            ["BlockIO"] = $"{HumanText.DecimalSize(usage.ReadBytes)} / {HumanText.DecimalSize(usage.WrittenBytes)}",
-            ["PIDs"] = usage.Processes,
-        };
+        JsonObject row = UsageRow.Of(usage, names.GetValueOrDefault(usage.TaskId, usage.TaskId), look);
+        row["Node"] = names.GetValueOrDefault(node, node);
+        return row;
     }
 }

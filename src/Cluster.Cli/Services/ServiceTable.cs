@@ -15,7 +15,7 @@ internal static class ServiceTable
     public static ListFilter Filter(IEnumerable<string> filters) =>
         ListFilter.Parse(filters, "id", "label", "mode", "name").Only("mode", "replicated", "global", "replicated-job", "global-job");
 
-    /// <summary>Prints the services that the filter allows, by name.</summary>
+    /// <summary>Prints the services that match the filter, sorted by name.</summary>
     public static async Task WriteAsync(
         TextWriter output, IEnumerable<(Service Service, ServiceCounts Counts)> services, ListFilter filter, string? format, bool isQuiet) =>
         await Format.WriteAsync(
@@ -37,7 +37,7 @@ internal static class ServiceTable
     {
         ServiceMode.ReplicatedJob => $" ({counts.Completed}/{service.Spec.Replicas} completed)",
         ServiceMode.GlobalJob => $" ({counts.Completed}/{counts.Desired} completed)",
-        _ => "",
+        _ => service.Spec.Scaling is { } policy ? $" ({Model.Scaling.ScalingSyntax.FormatRange(policy)})" : "",
     };
 
     private static JsonObject Row(ServiceRecord service, ServiceCounts counts)

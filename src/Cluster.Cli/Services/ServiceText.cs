@@ -1,11 +1,13 @@
 using System.Globalization;
 using Cluster.Model.Objects;
+using Cluster.Model.Routes;
+using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
 namespace Cluster.Cli.Services;
 
-/// <summary>A service for reading, as Docker's <c>service inspect --pretty</c> has it.</summary>
+/// <summary>Prints a service in human-readable form, like Docker's <c>service inspect --pretty</c>.</summary>
 internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPorts closed)
 {
     public void Write(ServiceRecord service)
@@ -17,11 +19,14 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         foreach ((string key, string value) in spec.Labels.Items) output.WriteLine($" {Visible.Value($"{key}={value}")}");
         Line("", "Service Mode", spec.Mode.ToString());
         if (!spec.Mode.IsGlobal()) Line(" ", spec.Mode.IsJob() ? "Total Completions" : "Replicas", Number(spec.Replicas));
+        if (spec.Scaling is { } scaling) Write(scaling);
         if (spec.MaxConcurrent > 0) Line(" ", "Max Concurrent", Number(spec.MaxConcurrent));
         if (spec.Schedule is { } schedule) Line(" ", "Schedule", $"{schedule.Cron} {schedule.TimeZone}".TrimEnd());
         if (service.Job is { } job) Write(job);
         if (!spec.DependsOn.IsEmpty) Line("", "Depends On", string.Join(' ', spec.DependsOn.Select(dependency => dependency.Service)));
+        foreach (RouteSpec route in spec.Routes) Line("", "Route", RouteSyntax.Format(route));
         if (service.Update is { } update) Write(update);
+        Line(" ", "Step", Explanations.TrialText.StepOf(service, time));
         Write(spec.Placement);
         if (!spec.Mode.IsJob())
         {
@@ -36,6 +41,16 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         foreach (PortSpec port in ServiceJson.PortsOf(service)) Write(port);
     }
 
+    private void Write(ScalingPolicy policy)
+    {
+        Line(" ", "Range", ScalingSyntax.FormatRange(policy));
+        if (policy.Targets != default) Line(" ", "Scale On", ScalingSyntax.Format(policy.Targets));
+        foreach (ScheduledReplicas entry in policy.Schedule)
+            Line(" ", "Scale At", $"{ScalingSyntax.Format(entry)} {policy.TimeZone}".TrimEnd());
+        if (policy.Targets != default) Line(" ", "Scale Down Delay", GoDuration.Format(policy.DownDelay));
+        if (policy.Min == 0) Line(" ", "Idle Time", GoDuration.Format(policy.IdleTime));
+    }
+
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     private void Write(JobStatus job)
@@ -43,7 +58,7 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         output.WriteLine("JobStatus:");
         string state = job.Present is { } run ? $", {run.State.ToString().ToLowerInvariant()}" : "";
         Line(" ", "Last Run", HumanText.Ago(job.StartedAt, time) + state);
-        if (!job.NextAt.IsNone) Line(" ", "Next Run", HumanText.Rfc3339(job.NextAt));
+        if (!job.NextAt.IsNone) Line(" ", "Next Run", HumanText.Minute(job.NextAt));
         Line(" ", "Message", job.Message);
     }
 
@@ -69,12 +84,20 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
     private void Write(string title, UpdatePolicy policy)
     {
         output.WriteLine($"{title}:");
+        if (policy.Strategy != UpdateStrategy.Rolling)
+        {
+            Line(" ", "Strategy", PolicyNames.Of(policy.Strategy));
+            if (policy.Strategy == UpdateStrategy.Canary)
+                Line(" ", "Steps", PolicyNames.OfSteps(policy.StepsOrDefault()));
+            Line(" ", "Pause", GoDuration.Format(policy.PauseOrDefault()));
+        }
+
         Line(" ", "Parallelism", Number(policy.Parallelism));
         if (policy.Delay > TimeSpan.Zero) Line(" ", "Delay", GoDuration.Format(policy.Delay));
         Line(" ", "On failure", PolicyNames.Of(policy.FailureAction));
         Line(" ", "Monitoring Period", GoDuration.Format(policy.Monitor));
         Line(" ", "Max failure ratio", policy.MaxFailureRatio.ToString(CultureInfo.InvariantCulture));
-        Line(" ", "Order", PolicyNames.Of(policy.Order));
+        if (policy.Strategy == UpdateStrategy.Rolling) Line(" ", "Order", PolicyNames.Of(policy.Order));
         if (policy.ProgressDeadline is { } deadline) Line(" ", "Progress Deadline", GoDuration.Format(deadline));
     }
 
@@ -96,7 +119,7 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         Line(" ", "AppArmor", privileges.AppArmorProfile);
         foreach (Mount mount in container.Mounts)
             Line(" ", "Mount", $"{mount.Target} {mount.Type.ToString().ToLowerInvariant()} {mount.Source}".TrimEnd());
-        foreach (FileReference file in container.Files) Line(" ", file.Kind.ToString(), $"{file.Name} at {file.Target}");
+        foreach (SecretReference file in container.Secrets) Line(" ", file.Kind.ToString(), $"{file.Name} at {file.Target}");
     }
 
     private void Write(ResourceRequirements resources)
@@ -125,11 +148,12 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         Line(" ", "TargetPort", Number(port.TargetPort));
         Line(" ", "PublishMode", port.Mode == PublishMode.Host ? "host" : "ingress");
         Line(" ", "Affinity", port.KeepsClients ? PortSyntax.ClientAffinity : null);
+        Line(" ", "Address", port.IsLoopbackOnly ? PortSyntax.Loopback : null);
         Line(" ", "Policy", port.IsLocalOnly ? PortSyntax.LocalPolicy : null);
         Line(" ", "Taken by a program on", string.Join(", ", closed.NodesOf(port)));
     }
 
-    /// <summary>What is empty is left out.</summary>
+    /// <summary>Omits empty values.</summary>
     private void Line(string indent, string name, string? value)
     {
         if (!string.IsNullOrEmpty(value)) output.WriteLine($"{indent}{name}:\t{Visible.Value(value)}");

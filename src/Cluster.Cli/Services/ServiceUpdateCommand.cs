@@ -6,15 +6,20 @@ using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 
 namespace Cluster.Cli.Services;
 
-/// <summary><c>service update</c>: changes what the flags say and waits until tasks are exchanged. Without any, a paused update goes on.</summary>
+/// <summary>
+/// <c>service update</c>: applies the flags and waits until the tasks are replaced. Without flags it resumes an update
+/// that a failure has paused.
+/// </summary>
 internal sealed class ServiceUpdateCommand : CliCommand
 {
     private readonly ServiceFlags _spec;
     private readonly Option<string> _image;
     private readonly Option<bool> _force;
+    private readonly Option<bool> _releaseVolumes;
     private readonly Option<bool> _rollback;
+    private readonly Option<bool> _pause, _continue, _abort;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _noResolve;
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _service;
@@ -25,36 +30,54 @@ internal sealed class ServiceUpdateCommand : CliCommand
         _image = Text("--image", "Another image");
         _spec = new ServiceFlags(isUpdate: true, context.Environment);
         _spec.AddTo(this);
-        _force = Switch("--force", "Replace all tasks, also without another change; a job runs now");
-        _rollback = Switch("--rollback", "Go back to what the service was before its last change, as 'cluster service rollback'");
+        _force = Switch("--force", "Replace all tasks even if nothing changed; a job runs now");
+        _releaseVolumes = Switch(
+            "--release-volumes",
+            "Let tasks that wait for the node with their volumes start elsewhere, "
+                + "with the volume of that name there or an empty one. The data stays on its node");
+        _rollback = Switch("--rollback", "Roll back to the previous revision, like 'cluster service rollback'");
+        _pause = Switch("--pause", "Pause the running update; a canary keeps its share");
+        _continue = Switch("--continue", "Resume a paused update, or end the wait of a canary or blue-green update");
+        _abort = Switch("--abort", "Roll back the update that has not completed");
         _detach = Switch("--detach", "Do not wait until the tasks are replaced", "-d");
         Add(_timeout);
         _noResolve = Switch(
             "--no-resolve-image",
-            "Do not ask the registry which image --image stands for now, and for which platforms: each node does, when it gets it");
+            "Do not query the registry for the image digest; each node resolves the tag itself");
         _quiet = Switch("--quiet", "No progress", "-q");
-        RefuseRegistryAuth();
-        _service = One("SERVICE", "The service's name, id or the start of its id");
+        NoteRegistryAuth();
+        _service = One("SERVICE", "Service name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string name = flags.GetRequiredValue(_service);
-        Service changed = flags.GetValue(_rollback)
-            ? await RollBackAsync(flags, daemon, name, ct)
-            : await UpdateAsync(flags, daemon, name, ct);
+        Option<bool>? action = FindAction(flags);
+        Service changed = await (action is null ? UpdateAsync(flags, daemon, name, ct)
+            : action == _rollback ? ServiceChange.RollBackAsync(daemon, name, revision: 0, ct)
+            : action == _pause ? ServiceChange.SteerAsync(daemon, name, UpdateAction.Pause, ct)
+            : action == _abort ? ServiceChange.SteerAsync(daemon, name, UpdateAction.Abort, ct)
+            : ServiceChange.SteerAsync(daemon, name, UpdateAction.Continue, ct));
         await Output.WriteLineAsync(name);
         await Output.FlushAsync(ct);
-        if (!flags.GetValue(_detach)) await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [changed], flags.GetValue(_timeout), ct);
+        if (flags.GetResult("--depends-on-add") is not null)
+            await DependencyFlags.NoteMissingChecksAsync(daemon, Context, changed.ToModel().Spec.DependsOn, ct);
+        if (flags.GetValue(_detach) || action == _pause) return;
+        await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [changed], flags.GetValue(_timeout), ct);
+        if (_spec.PublishesPorts(flags)) await ClosedPorts.WarnAsync(daemon, Context, [changed.ToModel()], ct);
     }
 
-    private Task<Service> RollBackAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct)
+    /// <summary>Returns the given flag that acts on an update instead of changing the spec, or null.</summary>
+    private Option<bool>? FindAction(ParseResult flags)
     {
-        Option? other = new Option[] { _image, _force }.FirstOrDefault(option => SpecFlags.IsGiven(flags, option)) ?? _spec.FirstGiven(flags);
+        Option<bool>[] all = [_rollback, _pause, _continue, _abort], actions = Array.FindAll(all, flags.GetValue);
+        if (actions.Length == 0) return null;
+        Option[] own = [.. actions.Skip(1), _image, _force, _releaseVolumes];
+        Option? other = own.FirstOrDefault(option => SpecFlags.IsGiven(flags, option)) ?? _spec.FirstGiven(flags);
         return other is null
-            ? ServiceChange.RollBackAsync(daemon, name, revision: 0, ct)
+            ? actions[0]
             : throw new CliException(
-                $"--rollback goes back to what the service was and changes nothing else: give {other.Name} in an update of its own");
+                $"{actions[0].Name} cannot be combined with other changes: give {other.Name} in a separate update");
     }
 
     private async Task<Service> UpdateAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct)
@@ -64,7 +87,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
         IReadOnlyDictionary<string, PinnedImage> pins = images.Length == 0 || flags.GetValue(_noResolve)
             ? new Dictionary<string, PinnedImage>()
             : await ImagePins.GetAsync(daemon, Context.Error.WriteLine, images, preferKnown: false, ct);
-        return await ServiceChange.UpdateAsync(daemon, name, spec => Apply(spec, image, flags, pins), ct);
+        return await ServiceChange.UpdateAsync(daemon, name, spec => Apply(spec, image, flags, pins), ct, flags.GetValue(_releaseVolumes));
     }
 
     private ServiceSpec Apply(ServiceSpec spec, string? image, ParseResult flags, IReadOnlyDictionary<string, PinnedImage> pins)
@@ -73,6 +96,6 @@ internal sealed class ServiceUpdateCommand : CliCommand
         if (flags.GetValue(_force)) spec = spec with { ForceUpdate = spec.ForceUpdate + 1 };
         spec = _spec.Apply(spec, flags);
         spec = spec.WithImages(pins);
-        return ServiceSpecValidator.Validate(spec) is { } refusal ? throw new CliException(refusal.Message) : spec;
+        return ServiceSpecValidator.Validate(spec) is { } error ? throw new CliException(error.Message) : spec;
     }
 }

@@ -1,40 +1,57 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Explanations;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Grpc.Core;
+using TaskState = Cluster.Model.States.TaskState;
 
 namespace Cluster.Cli.Services;
 
 /// <summary>
-/// Waits until a service is as its spec wants it, and stays so for a moment where nothing has proved it. Follows the watch service; where
-/// that is not to be had, or breaks, it asks again from time to time.
+/// Waits until a service matches its spec and, unless that is proven, stays so for a moment. It follows the watch
+/// service, and falls back to polling if the watch is unavailable or breaks.
 /// </summary>
 internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context, IProgressDisplay display)
 {
-    /// <summary>A container that ends at once must not count as running, nor a task as the last one whose successor is not listed yet.</summary>
+    /// <summary>
+    /// A container that exits at once must not count as running, and a task whose replacement is not listed yet must
+    /// not count as the last.
+    /// </summary>
     private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A new service, whose port all nodes open a moment after its first task runs.</summary>
+    private const int OftenEnough = 5;
+
+    /// <summary>Set for a new service, whose port all nodes open a moment after its first task runs.</summary>
     private bool _opensPort;
     private long? _settledSince;
-    private UpdateOutcome _outcome = new(isForward: false);
+    private UpdateOutcome _outcome = new(isForward: false, []);
 
-    /// <summary>For all that a command has changed, one after the other.</summary>
-    /// <param name="daemon">Of any manager.</param>
-    /// <param name="context">For progress.</param>
-    /// <param name="isQuiet">No progress.</param>
-    /// <param name="changed">The services as the change left them.</param>
-    /// <param name="timeout">For all together; null: none.</param>
-    /// <param name="ct">Ends the waiting, not what is waited for.</param>
+    private TroubleReport? _report;
+
+    /// <summary>
+    /// The number of consecutive exits at which a crash loop is reported next: at the first, then less and less often.
+    /// </summary>
+    private int _tellAt = 1;
+
+    /// <summary>The task whose last lines have already been shown.</summary>
+    private TaskId _told;
+
+    /// <summary>Waits for each service that a command changed, in turn.</summary>
+    /// <param name="daemon">Any manager.</param>
+    /// <param name="context">Receives the progress.</param>
+    /// <param name="isQuiet">Suppresses the progress.</param>
+    /// <param name="changed">The services after the change.</param>
+    /// <param name="timeout">The timeout for all services together, or null for none.</param>
+    /// <param name="ct">Cancels the wait, but not the change.</param>
     public static Task WaitAsync(
         DaemonConnection daemon, CliContext context, bool isQuiet, IReadOnlyList<Service> changed, TimeSpan? timeout, CancellationToken ct)
     {
         string names = string.Join(' ', changed.Select(service => service.Spec.Name));
-        return Patience.WaitAsync(context, timeout, $"it: 'cluster service ps {names}' shows how far it is", WaitForEachAsync, ct);
+        return WaitTimeout.WaitAsync(context, timeout, $"it: 'cluster service ps {names}' shows how far it is", WaitForEachAsync, ct);
 
         async Task WaitForEachAsync(CancellationToken ending)
         {
@@ -43,13 +60,14 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
                 if (BeginsLater(service))
                 {
                     new ProgressDisplay(context, isQuiet).Finish(service.Job.NextAtTicks > 0
-                        ? $"service {service.Spec.Name} runs next at {HumanText.Rfc3339(new ClusterTime(service.Job.NextAtTicks))}"
+                        ? $"service {service.Spec.Name} runs next at {HumanText.Minute(new ClusterTime(service.Job.NextAtTicks))}"
                         : $"service {service.Spec.Name} runs when it is changed, or updated with --force");
                     continue;
                 }
 
                 ServiceWaiter waiter = new(daemon, context, new ProgressDisplay(context, isQuiet));
-                waiter._outcome = new UpdateOutcome(service.Update is { State: UpdateState.Updating });
+                if (service.Update is { State: UpdateState.Updating or UpdateState.RollbackStarted } update)
+                    waiter._outcome = new(update.State == UpdateState.Updating, (await daemon.ListRevisionsAsync(service.Id, ending)).Revisions);
                 waiter._opensPort =
                     service.Meta.Version == service.Meta.CreatedVersion && service.Spec.Ports.Any(static port => port.Mode == PublishMode.Ingress);
                 await waiter.WaitAsync(service.Id, ending);
@@ -57,7 +75,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         }
     }
 
-    /// <summary>A job with a schedule, unless the change has begun a run.</summary>
+    /// <summary>Whether the service is a scheduled job for which the change has not started a run.</summary>
     private static bool BeginsLater(Service service) =>
         service.Job is { } job && (job.Run == 0 || (job.NextAtTicks > 0 && job.Run != service.Meta.Version));
 
@@ -67,7 +85,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         while (!await (isWatching ? WatchAsync(serviceId, ct) : PollAsync(serviceId, ct))) isWatching = false;
     }
 
-    /// <summary>True when converged; false when the watch is over before.</summary>
+    /// <summary>Returns true once the service has converged, or false if the watch ends first.</summary>
     private async Task<bool> WatchAsync(string serviceId, CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
@@ -75,11 +93,11 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         using AsyncServerStreamingCall<WatchBatch> watch = daemon.Watch.Watch(request, cancellationToken: ending.Token);
         try
         {
-            // The first batch says that the watch has begun; what is listed after that misses nothing.
+            // The first batch confirms that the watch has started, so a list taken after it misses nothing.
             if (!await watch.ResponseStream.MoveNext(ct)) return false;
             ServiceProgress progress = await LoadAsync(serviceId, ct);
             Task<bool> next = watch.ResponseStream.MoveNext(ct);
-            while (!IsStable(progress))
+            while (!await IsStableAsync(progress, ct))
             {
                 await Task.WhenAny(next, Task.Delay(PollPeriod, context.Time, ct));
                 ct.ThrowIfCancellationRequested();
@@ -98,11 +116,11 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         }
     }
 
-    /// <summary>One look; false while not converged.</summary>
+    /// <summary>Polls once. Returns false if the service has not converged.</summary>
     private async Task<bool> PollAsync(string serviceId, CancellationToken ct)
     {
         ServiceProgress progress = await LoadAsync(serviceId, ct);
-        if (IsStable(progress)) return true;
+        if (await IsStableAsync(progress, ct)) return true;
         await Task.Delay(PollPeriod, context.Time, ct);
         return false;
     }
@@ -140,6 +158,51 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
                     break;
             }
         }
+    }
+
+    private async Task<bool> IsStableAsync(ServiceProgress progress, CancellationToken ct)
+    {
+        try
+        {
+            if (IsStable(progress)) return true;
+        }
+        catch (CliException)
+        {
+            await TellEndAsync(progress, ct);
+            throw;
+        }
+
+        await TellLoopAsync(progress, ct);
+        return false;
+    }
+
+    /// <summary>Reports a crash loop. Otherwise the user would wait in silence for a program that never runs.</summary>
+    private async Task TellLoopAsync(ServiceProgress progress, CancellationToken ct)
+    {
+        // The first failure of an update usually ends the wait, and is reported then.
+        int first = progress.Service.Update is { IsGoingOn: true } ? OftenEnough : 1;
+        TaskTrouble? worst = TaskTrouble.Of(progress.Service, progress.Tasks, ClusterTime.FromUtc(context.Time.GetUtcNow()))
+            .Where(trouble => trouble is { IsOver: false, Task.Status.State: not TaskState.Running }
+                && trouble.Ended?.Template == progress.Service.Template)
+            .MaxBy(static trouble => trouble.Ends);
+        if (worst is null || worst.Ends < Math.Max(first, _tellAt)) return;
+        bool isLoop = worst.Ends >= OftenEnough && _tellAt <= OftenEnough;
+        (_tellAt, _told) = (Math.Max(OftenEnough, worst.Ends * 2), worst.Ended!.Id);
+        _report ??= new TroubleReport(daemon, context.Time);
+        List<string> lines = [.. await _report.TellAsync(worst, withOutput: true, ct)];
+        if (isLoop) lines.Add("  the cluster keeps trying: Ctrl-C stops waiting, but does not stop the service");
+        display.Say(lines);
+    }
+
+    /// <summary>Prints the output of the task that ended the wait.</summary>
+    private async Task TellEndAsync(ServiceProgress progress, CancellationToken ct)
+    {
+        ClusterTime since = progress.Service.Update?.StartedAt ?? default;
+        TaskRecord? last = progress.Tasks.Where(task => task.Status.State is TaskState.Failed or TaskState.Complete && task.Status.Since >= since)
+            .MaxBy(static task => task.Status.Since);
+        if (progress.IsRemoved || progress.Service.Removing || last is null || last.Id == _told) return;
+        string name = TaskName.Short(progress.Service.Spec.Name, last.Slot, last.SlotNode);
+        display.Say([$"{name} printed last:", .. (await LastLines.OfAsync(daemon, last, ct)).Select(static line => "    " + line)]);
     }
 
     private bool IsStable(ServiceProgress progress)

@@ -3,17 +3,18 @@ using Cluster.Model.States;
 
 namespace Cluster.Cli.Services;
 
-/// <summary>Whether an update comes to the end that somebody waits for. Pure.</summary>
-/// <param name="isForward">An update was begun, not a rollback.</param>
-internal sealed class UpdateOutcome(bool isForward)
+/// <summary>Decides whether an update is reaching the outcome that the user waits for. Pure.</summary>
+/// <param name="isForward">Whether an update was started rather than a rollback.</param>
+/// <param name="revisions">The service's revisions, oldest first.</param>
+internal sealed class UpdateOutcome(bool isForward, IReadOnlyList<Revision> revisions)
 {
     private bool _isForward = isForward;
     private bool _hasSaid;
 
-    /// <summary>What to say of it; null: nothing new.</summary>
+    /// <summary>The message to show, or null if there is nothing new.</summary>
     public string? Notice { get; private set; }
 
-    /// <exception cref="CliException">It has paused, or ended where it began.</exception>
+    /// <exception cref="CliException">The update has paused, or has ended where it began.</exception>
     public void Look(ServiceRecord service)
     {
         (string name, Notice) = (service.Spec.Name, null);
@@ -21,8 +22,9 @@ internal sealed class UpdateOutcome(bool isForward)
         {
             case { State: UpdateState.Paused or UpdateState.RollbackPaused } update:
                 string what = update.State == UpdateState.Paused ? "update" : "rollback";
-                throw new CliException($"the {what} of service {name} has {update.Message}. 'cluster service update {name}' lets it go on, "
-                    + $"'cluster service rollback {name}' goes back");
+                string resume = update.IsPausedOnRequest ? $"--continue {name}" : name;
+                throw new CliException($"the {what} of service {name} has {update.Message}. "
+                    + $"'cluster service update {resume}' resumes it, {DescribeReturn(service)}");
             case { State: UpdateState.RollbackCompleted } update when _isForward:
                 throw new CliException($"the update of service {name} was {update.Message}");
             case { State: UpdateState.RollbackStarted } update when _isForward && !_hasSaid:
@@ -32,5 +34,13 @@ internal sealed class UpdateOutcome(bool isForward)
                 (_isForward, _hasSaid) = (true, false);
                 break;
         }
+    }
+
+    private string DescribeReturn(ServiceRecord service)
+    {
+        string name = service.Spec.Name;
+        if (service.PreviousSpec is not { } previous) return $"'cluster service history {name}' lists its revisions";
+        Revision? revision = revisions.LastOrDefault(one => one.Services[0] with { Replicas = previous.Replicas } == previous);
+        return $"'cluster service rollback {name}' rolls it back" + (revision is null ? "" : $" to revision {revision.Key.Number}, which ran last");
     }
 }

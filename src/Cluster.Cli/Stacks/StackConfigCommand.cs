@@ -2,7 +2,7 @@ using Cluster.Compose;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack config</c>: what one or several Compose files say together. Asks no cluster.</summary>
+/// <summary><c>stack config</c>: prints the merged result of one or more Compose files. Needs no cluster.</summary>
 internal sealed class StackConfigCommand : CliCommand
 {
     private readonly Option<string[]> _file = StackFile.CreateOption();
@@ -10,11 +10,11 @@ internal sealed class StackConfigCommand : CliCommand
     private readonly Option<bool> _skipInterpolation;
 
     public StackConfigCommand(CliContext context)
-        : base(context, "config", "Check Compose files, and print what they say together, always in the same form")
+        : base(context, "config", "Check Compose files, and print the merged result")
     {
         Add(_file);
-        _profiles = Texts("--profile", "Also services of this profile (also: COMPOSE_PROFILES)");
-        _skipInterpolation = Switch("--skip-interpolation", "Leave variables as they are");
+        _profiles = Texts("--profile", "Include services of this profile (also: COMPOSE_PROFILES)");
+        _skipInterpolation = Switch("--skip-interpolation", "Do not interpolate variables");
     }
 
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -1,70 +1,160 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Revisions;
+using Cluster.Cli.Routes;
 using Cluster.Cli.Services;
+using Cluster.Cli.Services.Flags;
+using Cluster.Compose;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
 using StackSpec = Cluster.Model.Specs.StackSpec;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack deploy</c>: reads the file, has the managers deploy all of it in one step, then waits until all services run.</summary>
+/// <summary>
+/// <c>stack deploy</c>: reads the file, has the managers deploy it in one step, then waits until all services run.
+/// </summary>
 internal sealed class StackDeployCommand : CliCommand
 {
     private readonly Option<string[]> _file = StackFile.CreateOption();
     private readonly Option<string[]> _profiles;
+    private readonly Option<bool> _build;
     private readonly Option<bool> _prune;
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
     private readonly Option<string> _resolveImage;
     private readonly Argument<string?> _stack;
 
     public StackDeployCommand(CliContext context)
-        : base(context, "deploy", "Deploy a Compose file, or what changed in it, such as: cluster stack deploy -c stack.yml app", "up")
+        : base(context, "deploy", "Deploy or update a stack from a Compose file, such as: cluster stack deploy -c stack.yml app", "up")
     {
         Add(_file);
         _profiles = Texts("--profile", "Deploy services of this profile too (also: COMPOSE_PROFILES)");
-        _prune = Switch("--prune", "Remove services, networks, secrets and configs of the stack that the file does not have any more");
-        _dryRun = Switch("--dry-run", "Only say what would change, field by field");
+        _build = Switch("--build", "Build the images of all services with 'build' on this manager first");
+        _prune = Switch("--prune", "Also remove what is no longer in the file");
+        _dryRun = Switch("--dry-run", "Show what would change, and change nothing");
         _detach = Switch("--detach", "Do not wait until the services run", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "No progress", "-q");
         _stack = Added(new Argument<string?>("STACK") { Description = "The stack's name (default: the file's)", Arity = ArgumentArity.ZeroOrOne });
         _resolveImage = Text(
-            "--resolve-image", "When to ask registries what images' names stand for: always (default), changed (only names that are new), never");
+            "--resolve-image", "When to resolve image digests at the registry: always (default), changed (only changed image names), never");
         _resolveImage.AcceptOnlyFromAmong("always", "changed", "never");
-        RefuseRegistryAuth();
+        NoteRegistryAuth();
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        StackSpec spec = StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? []);
-        if (flags.GetValue(_resolveImage) is not "never") spec = await PinAsync(spec, flags.GetValue(_resolveImage) is "changed", daemon, ct);
+        ComposeResult file =
+            StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? []);
+        file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, ct) };
+        (Dictionary<string, string> built, bool hasBuilt) = await BuildAsync(file, flags, daemon, ct);
+        StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = flags.GetValue(_prune), DryRun = flags.GetValue(_dryRun) };
-        DeployStackResponse response = await daemon.ChangeAsync(
-            id => daemon.Control.DeployStackAsync(new DeployStackRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+        DeployStackResponse response = await DeployAsync(request, daemon, ct);
         ILookup<(StackMember, string), string> fields = FieldsOf(response);
         foreach (StackChange change in response.Changes)
         {
-            await Output.WriteLineAsync(request.DryRun ? $"would be {Describe(change)}" : Describe(change));
+            await Output.WriteLineAsync(request.DryRun ? DescribePlan(change) : Describe(change));
             foreach (string field in fields[(change.Member, change.Name)]) await Output.WriteLineAsync("  " + field);
+            if (request.DryRun && change is { Action: StackAction.Updated, Member: StackMember.Service }
+                && !fields.Contains((change.Member, change.Name))
+                && (await daemon.GetServiceAsync(change.Name, ct)).Service.ToModel().Update
+                    is { IsPaused: true, IsPausedOnRequest: false })
+                await Output.WriteLineAsync("  nothing differs, but its paused update would go on");
         }
 
-        if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is as the file has it");
+        if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");
         await Output.FlushAsync(ct);
+        foreach (string warning in response.Warnings) await Context.Error.WriteLineAsync($"warning: {warning}");
+        if (!request.DryRun)
+            await DependencyFlags.NoteMissingChecksAsync(
+                daemon, Context, spec.Services.SelectMany(static service => service.DependsOn).Distinct(), ct);
+        if (!request.DryRun) await TraefikStacks.WarnAsync(daemon, Context, spec.Services, ct);
+        if (hasBuilt) await BuiltImageTags.RemoveUnusedAsync(daemon, response.Stack, ct);
         if (request.DryRun || flags.GetValue(_detach)) return;
         string[] deployed = [.. spec.Services.Select(static service => service.Name)];
-        await new StackWaiter(daemon, Context, flags.GetValue(_quiet)).WaitAsync(response.Stack, deployed, flags.GetValue(_timeout), ct);
+        StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
+        {
+            Advice = response.Stack.Revision is { Number: > 1 } ? $"'cluster stack rollback {spec.Name}' rolls back the whole deployment" : null,
+        };
+        await waiter.WaitAsync(response.Stack, deployed, flags.GetValue(_timeout), ct);
+        IEnumerable<Service> services = (await daemon.ListStackServicesAsync(response.Stack, ct)).Select(static row => row.Service);
+        await ClosedPorts.WarnAsync(
+            daemon, Context, [.. services.Where(service => deployed.Contains(service.Spec.Name)).Select(static service => service.ToModel())], ct);
     }
 
-    private async Task<StackSpec> PinAsync(StackSpec spec, bool preferKnown, DaemonConnection daemon, CancellationToken ct)
+    /// <returns>
+    /// For each image that comes from a build, its name with its digest; and whether any was built now.
+    /// </returns>
+    private async Task<(Dictionary<string, string> Images, bool HasBuilt)> BuildAsync(
+        ComposeResult file, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        IEnumerable<string> images = spec.Services.SelectMany(service => service.Container.Images());
-        IReadOnlyDictionary<string, PinnedImage> pins = await ImagePins.GetAsync(daemon, Context.Error.WriteLine, images, preferKnown, ct);
+        StackBuilder builder = new(Context, daemon, flags.GetValue(_quiet));
+        (List<ComposeBuild> builds, Dictionary<string, string> images) =
+            await builder.PlanAsync(file.Builds, flags.GetValue(_build), ct);
+        if (flags.GetValue(_dryRun))
+        {
+            foreach (ComposeBuild build in builds) await Output.WriteLineAsync($"would build image {build.Image}");
+
+            // The result of a build is unknown, so the comparison assumes the image that the service has.
+            IEnumerable<Service> services =
+                builds.Count == 0 ? [] : (await daemon.ListServicesAsync(ct)).Select(row => row.Service);
+            foreach (Service service in services)
+            {
+                string image = service.Spec.Container.Image;
+                if (builds.Find(build => build.Service == service.Spec.Name) is { } build
+                    && image.StartsWith(FamiliarOf(build) + "@", StringComparison.Ordinal)) images[build.Image] = image;
+            }
+
+            return (images, false);
+        }
+
+        // Builds take minutes: a stack that the managers would refuse is refused before them.
+        DeployStackRequest trial =
+            new() { Spec = file.Stack!.ToProto(), Prune = flags.GetValue(_prune), DryRun = true };
+        if (builds.Count > 0) await DeployAsync(trial, daemon, ct);
+        foreach (ComposeBuild build in builds)
+        {
+            images[build.Image] = $"{FamiliarOf(build)}@{await builder.BuildAsync(build, ct)}";
+            await BuiltImageTags.AddAsync(daemon, file.Stack!.Name, images[build.Image], ct);
+        }
+
+        return (images, builds.Count > 0);
+    }
+
+    private static string FamiliarOf(ComposeBuild build) => ImageReference.Parse(build.Image).Value.Familiar;
+
+    private static Task<DeployStackResponse> DeployAsync(
+        DeployStackRequest request, DaemonConnection daemon, CancellationToken ct) =>
+        daemon.ChangeAsync(
+            id => daemon.Control.DeployStackAsync(new DeployStackRequest(request) { RequestId = id }, daemon.Soon(ct)),
+            ct);
+
+    /// <summary>
+    /// A built image always gets its digest. No registry is asked for a name that only a build gives.
+    /// </summary>
+    private async Task<StackSpec> PinAsync(
+        ComposeResult file, Dictionary<string, string> built, string? resolve, DaemonConnection daemon,
+        CancellationToken ct)
+    {
+        StackSpec spec = file.Stack!;
+        Dictionary<string, string> asked = spec.Services
+            .SelectMany(static service => service.Container.Images()).Distinct()
+            .Where(image => built.ContainsKey(image)
+                || (resolve is not "never" && !file.Builds.Any(build => !build.IsNamed && build.Image == image)))
+            .ToDictionary(
+                static image => image, image => built.GetValueOrDefault(image, image), StringComparer.Ordinal);
+        if (asked.Count == 0) return spec;
+        IReadOnlyDictionary<string, PinnedImage> found =
+            await ImagePins.GetAsync(
+                daemon, Context.Error.WriteLine, asked.Values, preferKnown: resolve is "changed", ct);
+        Dictionary<string, PinnedImage> pins = asked.ToDictionary(static pair => pair.Key, pair => found[pair.Value]);
         return spec with { Services = [.. spec.Services.Select(service => service.WithImages(pins))] };
     }
 
-    /// <summary>What would differ in each member; nothing of a deployment that was carried out.</summary>
+    /// <summary>
+    /// Returns the fields that would change in each member. Empty for a deployment that was carried out.
+    /// </summary>
     private static ILookup<(StackMember, string), string> FieldsOf(DeployStackResponse response)
     {
         RevisionList list = new([], response.Files);
@@ -74,6 +164,13 @@ internal sealed class StackDeployCommand : CliCommand
             .ToLookup(static line => (line.member.Member, line.member.Name), static line => line.field);
     }
 
-    public static string Describe(StackChange change) =>
-        $"{change.Action.ToString().ToLowerInvariant()} {change.Member.ToString().ToLowerInvariant()} {change.Name}";
+    public static string Describe(StackChange change) => $"{change.Action.ToString().ToLowerInvariant()} {NameOf(change)}";
+
+    private static string DescribePlan(StackChange change)
+    {
+        string verb = change.Action switch { StackAction.Created => "create", StackAction.Updated => "update", _ => "remove" };
+        return $"would {verb} {NameOf(change)}";
+    }
+
+    private static string NameOf(StackChange change) => $"{change.Member.ToString().ToLowerInvariant()} {change.Name}";
 }

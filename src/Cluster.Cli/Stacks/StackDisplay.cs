@@ -1,9 +1,13 @@
 using System.Globalization;
 using Cluster.Cli.Services;
+using Cluster.Model.States;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary>A line for each service of a stack: on a terminal it changes in place, elsewhere each change is a line. Safe for any thread.</summary>
+/// <summary>
+/// Shows a line for each service of a stack. A terminal is updated in place; other output gets a line per change.
+/// Thread-safe.
+/// </summary>
 internal sealed class StackDisplay(CliContext context, bool isQuiet)
 {
     private readonly TextWriter _writer = isQuiet ? TextWriter.Null : context.Error;
@@ -12,12 +16,22 @@ internal sealed class StackDisplay(CliContext context, bool isQuiet)
     private readonly List<Line> _services = [];
     private int _linesOnScreen;
 
-    /// <summary>For one service; its line is below those that were added before.</summary>
+    /// <summary>Adds a display for one service, whose line goes below the earlier ones.</summary>
     public IProgressDisplay AddService()
     {
         Line line = new(this);
         lock (_lock) _services.Add(line);
         return line;
+    }
+
+    private void Say(IReadOnlyList<string> lines)
+    {
+        lock (_lock)
+        {
+            foreach (string line in lines) context.Error.WriteLine(line);
+            context.Error.Flush();
+            _linesOnScreen = 0;
+        }
     }
 
     private void Changed(Line line)
@@ -46,11 +60,15 @@ internal sealed class StackDisplay(CliContext context, bool isQuiet)
 
         public void Show(ServiceProgress progress)
         {
-            string error = progress.Slots().Select(task => task.Status.Error).FirstOrDefault(text => text.Length > 0, "").ReplaceLineEndings(" ");
+            string error = progress.Slots().Where(static task => !task.Status.State.IsTerminal()).Select(static task => task.Status.Error)
+                .FirstOrDefault(static text => text.Length > 0, "").ReplaceLineEndings(" ");
+            if (error.Length == 0) error = progress.Step.TrimStart(';', ' ');
             Set(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{progress.Service.Spec.Name}: {progress.Done} out of {progress.Wanted} tasks{(error.Length == 0 ? "" : $", {error}")}"));
         }
+
+        public void Say(IReadOnlyList<string> lines) => display.Say(lines);
 
         public void Finish(string line) => Set(line);
 

@@ -1,10 +1,11 @@
-using System.Text;
 using Cluster.Compose;
-using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary>Reads a Compose file and what it refers to from this machine. All errors and warnings go to stderr, each with its place.</summary>
+/// <summary>
+/// Reads a Compose file, and the local files that it references. All errors and warnings go to stderr with their
+/// positions.
+/// </summary>
 internal static class StackFile
 {
     private const string StandardInput = "-";
@@ -14,18 +15,22 @@ internal static class StackFile
 
     public static Option<string[]> CreateOption() => new("--compose-file", "-c")
     {
-        Description = "The Compose file, or - for standard input; of several, each is put over those before",
+        Description = "The Compose file, or - for standard input; later files override earlier ones",
         Arity = ArgumentArity.OneOrMore,
     };
 
-    /// <param name="context">For standard input, variables and stderr.</param>
-    /// <param name="paths">Each a path or <c>-</c>; the later ones are put over the first.</param>
-    /// <param name="stackName">Null: the one in the file.</param>
-    /// <param name="profiles">Of services that are for some stacks only.</param>
-    public static StackSpec Read(CliContext context, IReadOnlyList<string>? paths, string? stackName, IReadOnlyList<string> profiles) =>
-        Read(context, paths, input => input with { StackName = stackName, Profiles = profiles }).Stack!;
+    /// <param name="context">Provides standard input, variables and stderr.</param>
+    /// <param name="paths">Each is a path or <c>-</c>. Later files override earlier ones.</param>
+    /// <param name="stackName">Null means the name in the file.</param>
+    /// <param name="profiles">The profiles that enable optional services.</param>
+    public static ComposeResult Read(
+        CliContext context, IReadOnlyList<string>? paths, string? stackName, IReadOnlyList<string> profiles) =>
+        Read(context, paths, input => input with { StackName = stackName, Profiles = profiles });
 
-    /// <summary>One document that says the same as all files, for whoever reads it from standard input in the same directory.</summary>
+    /// <summary>
+    /// Returns one document that is equivalent to all the files when it is read from standard input in the same
+    /// directory.
+    /// </summary>
     public static string Print(CliContext context, IReadOnlyList<string>? paths, IReadOnlyList<string> profiles, DocumentForm form) =>
         Read(context, paths, input => input with
         {
@@ -50,7 +55,7 @@ internal static class StackFile
         if (result.Stack is not null) return result;
         if (result.Errors.Count == 1) throw new CliException(result.Errors[0].ToString());
         foreach (ComposeProblem error in result.Errors.Take(ShownErrors)) context.Error.WriteLine(error);
-        throw new CliException($"{string.Join(", ", paths)} has {result.Errors.Count} errors: nothing was asked of the cluster");
+        throw new CliException($"{string.Join(", ", paths)} has {result.Errors.Count} errors: nothing was sent to the cluster");
     }
 
     private static (string FileName, string Text) ReadText(CliContext context, string path)
@@ -58,7 +63,8 @@ internal static class StackFile
         bool isInput = path == StandardInput;
         byte[] content =
             isInput ? ReadAll(context.OpenInput()) : ReadFile(path) ?? throw new CliException($"there is no file '{path}' (--compose-file)");
-        return (isInput ? "stdin" : path, Encoding.UTF8.GetString(content).TrimStart('\uFEFF'));
+        string name = isInput ? "stdin" : path;
+        return (name, TextFileDecoder.Decode(content, name).OrFail());
     }
 
     private static byte[]? ReadFile(string path)
@@ -68,7 +74,7 @@ internal static class StackFile
         return ReadAll(file);
     }
 
-    /// <summary>Pipes and devices have no length that could be asked for.</summary>
+    /// <summary>Pipes and devices have no known length.</summary>
     private static byte[] ReadAll(Stream stream)
     {
         using MemoryStream all = new();

@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack ls</c>.</summary>
+/// <summary><c>stack ls</c>: lists stacks.</summary>
 internal sealed class StackListCommand : CliCommand
 {
     private static readonly ListFormat Format = new([new("Name", "NAME"), new("Services", "SERVICES")], "{{.Name}}\t{{.Services}}");
@@ -10,7 +10,7 @@ internal sealed class StackListCommand : CliCommand
     private readonly Option<string> _format;
 
     public StackListCommand(CliContext context)
-        : base(context, "ls", "List stacks with how many services they have", "list") =>
+        : base(context, "ls", "List stacks and their numbers of services", "list") =>
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Services}}'");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

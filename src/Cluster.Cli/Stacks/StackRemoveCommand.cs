@@ -2,19 +2,22 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack rm</c>: returns when nothing of the stacks is left, so that the next command may use their names, networks and ports.</summary>
+/// <summary>
+/// <c>stack rm</c>: returns once nothing of the stacks is left, so that the next command can reuse their names,
+/// networks and ports.
+/// </summary>
 internal sealed class StackRemoveCommand : CliCommand
 {
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Argument<string[]> _stacks;
 
     public StackRemoveCommand(CliContext context)
         : base(context, "rm", "Remove stacks: their services, networks, secrets and configs; volumes stay", "remove", "down")
     {
-        _detach = Switch("--detach", "Do not wait until all is gone", "-d");
+        _detach = Switch("--detach", "Do not wait until everything is removed", "-d");
         Add(_timeout);
-        _stacks = OneOrMore("STACK", "A stack's name, id or the start of its id");
+        _stacks = OneOrMore("STACK", "Stack name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -22,7 +25,7 @@ internal sealed class StackRemoveCommand : CliCommand
         List<Stack> removed = [];
         await ForEachAsync(flags.GetRequiredValue(_stacks), RemoveAsync, ct);
         string goesOn = $"removing {string.Join(", ", removed.Select(stack => stack.Name))}: 'cluster stack ls' shows what is left";
-        await Patience.WaitAsync(Context, flags.GetValue(_timeout), goesOn, WaitAsync, ct);
+        await WaitTimeout.WaitAsync(Context, flags.GetValue(_timeout), goesOn, WaitAsync, ct);
 
         async Task RemoveAsync(string name)
         {

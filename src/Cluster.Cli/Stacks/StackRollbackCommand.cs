@@ -3,24 +3,26 @@ using Cluster.Cli.Revisions;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack rollback</c>: back to what a stack was before its last deployment, all of it in one step.</summary>
+/// <summary>
+/// <c>stack rollback</c>: restores a whole stack to its state before the last deployment, in one step.
+/// </summary>
 internal sealed class StackRollbackCommand : CliCommand
 {
     private readonly Option<int> _to;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = Patience.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _stack;
 
     public StackRollbackCommand(CliContext context)
-        : base(context, "rollback", "Go back to what a stack was before its last deployment; what came since goes")
+        : base(context, "rollback", "Roll a stack back to its previous deployment; anything added since is removed")
     {
         _to = RevisionOption.Create();
         Add(_to);
         _detach = Switch("--detach", "Do not wait until all services run", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "No progress", "-q");
-        _stack = One("STACK", "The stack's name, id or the start of its id");
+        _stack = One("STACK", "Stack name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -32,7 +34,16 @@ internal sealed class StackRollbackCommand : CliCommand
             ct);
         foreach (StackChange change in changed.Changes) await Output.WriteLineAsync(StackDeployCommand.Describe(change));
         await Output.FlushAsync(ct);
+
+        // The answer to a repeated request lists no changes either, but then the revision is a new one.
+        bool isUnchanged = changed.Changes.Count == 0
+            && (await daemon.GetStackAsync(stack.Id, ct)).Revision?.Number == stack.Revision?.Number;
+        if (isUnchanged)
+            await Context.Error.WriteLineAsync(
+                $"nothing to take back: stack {stack.Name} is already as it was in that revision; "
+                    + $"'cluster stack history {stack.Name}' shows the others");
         if (flags.GetValue(_detach)) return;
-        await new StackWaiter(daemon, Context, flags.GetValue(_quiet)).WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);
+        await new StackWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))
+            .WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);
     }
 }

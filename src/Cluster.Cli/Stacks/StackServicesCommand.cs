@@ -2,7 +2,7 @@ using Cluster.Cli.Services;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack services</c>.</summary>
+/// <summary><c>stack services</c>: lists a stack's services.</summary>
 internal sealed class StackServicesCommand : CliCommand
 {
     private readonly Option<string[]> _filter;
@@ -11,12 +11,12 @@ internal sealed class StackServicesCommand : CliCommand
     private readonly Argument<string> _stack;
 
     public StackServicesCommand(CliContext context)
-        : base(context, "services", "List the services of a stack with how many of their tasks run")
+        : base(context, "services", "List the services of a stack and their numbers of running tasks")
     {
-        _filter = Texts("--filter", "Only services with key=value: id, name, label, mode", "-f");
+        _filter = Texts("--filter", "Show only services with key=value: id, name, label, mode", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Replicas}}'");
-        _quiet = Switch("--quiet", "Only ids", "-q");
-        _stack = One("STACK", "A stack's name, id or the start of its id");
+        _quiet = Switch("--quiet", "Print only ids", "-q");
+        _stack = One("STACK", "Stack name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -1,17 +1,18 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Explanations;
 using Cluster.Cli.Tasks;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary><c>stack ps</c>: the tasks of all services of a stack.</summary>
+/// <summary><c>stack ps</c>: lists the tasks of all services of a stack.</summary>
 internal sealed class StackTasksCommand : TaskListCommand
 {
     private readonly Argument<string> _stack;
 
     public StackTasksCommand(CliContext context)
         : base(context, "List the tasks of a stack, with where they run and why they ended") =>
-        _stack = One("STACK", "A stack's name, id or the start of its id");
+        _stack = One("STACK", "Stack name, id or id prefix");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -21,5 +22,6 @@ internal sealed class StackTasksCommand : TaskListCommand
         foreach ((Service service, _) in await daemon.ListStackServicesAsync(stack, ct))
             tasks.AddRange((await daemon.ListTasksAsync(service.Id, "", ct)).Select(task => (service.ToModel(), task)));
         await new TaskTable(daemon, Context.Time).WriteAsync(Output, tasks, table, ct);
+        if (table.IsForPeople) await TroubleReport.WriteAsync(daemon, Context, tasks, ct);
     }
 }

@@ -3,16 +3,20 @@ using Cluster.Cli.Services;
 
 namespace Cluster.Cli.Stacks;
 
-/// <summary>Waits until all services of a stack are as their specs want them; ends with the first that cannot be.</summary>
+/// <summary>Waits until all services of a stack match their specs. Fails with the first service that cannot.</summary>
 internal sealed class StackWaiter(DaemonConnection daemon, CliContext context, bool isQuiet)
 {
     private readonly StackDisplay _display = new(context, isQuiet);
 
-    /// <summary>Jobs that have a time of their own are not waited for.</summary>
-    /// <param name="stack">Whose services.</param>
-    /// <param name="names">Of those that were deployed; null: all. Others may have stayed from before, whatever they are like.</param>
-    /// <param name="timeout">Null: as long as it takes.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>The advice to show if a service cannot converge. Null if none applies to the whole stack.</summary>
+    public string? Advice { get; init; }
+
+    /// <summary>Does not wait for scheduled jobs.</summary>
+    /// <param name="stack">The stack whose services are awaited.</param>
+    /// <param name="names">The services that were deployed, or null for all. Others may remain from earlier
+    /// deployments, in any state.</param>
+    /// <param name="timeout">Null means no timeout.</param>
+    /// <param name="ct">Cancels the wait.</param>
     public async Task WaitAsync(Stack stack, IReadOnlyCollection<string>? names, TimeSpan? timeout, CancellationToken ct)
     {
         string[] services =
@@ -23,7 +27,7 @@ internal sealed class StackWaiter(DaemonConnection daemon, CliContext context, b
                 .Select(static service => service.Id),
         ];
         string goesOn = $"it: 'cluster stack ps {stack.Name}' shows how far it is";
-        await Patience.WaitAsync(context, timeout, goesOn, ending => WaitAsync(services, ending), ct);
+        await WaitTimeout.WaitAsync(context, timeout, goesOn, ending => WaitAsync(services, ending), ct);
     }
 
     private async Task WaitAsync(IEnumerable<string> serviceIds, CancellationToken ct)
@@ -37,7 +41,14 @@ internal sealed class StackWaiter(DaemonConnection daemon, CliContext context, b
             if (first.IsCompletedSuccessfully) continue;
             await ending.CancelAsync();
             await Task.WhenAll(waits).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await first;
+            try
+            {
+                await first;
+            }
+            catch (CliException e) when (Advice is not null)
+            {
+                throw new CliException($"{e.Message}; {Advice}", e.ExitCode);
+            }
         }
     }
 }

@@ -3,18 +3,18 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Tasks;
 
-/// <summary>Something that is run in the container of a task, from the first message to the exit code.</summary>
+/// <summary>Runs an exec in a task's container, from the first message to the exit code.</summary>
 internal static class ExecCall
 {
-    /// <summary>How people name the task.</summary>
-    public const string TaskForm = "SERVICE.SLOT as in web.1, an id, or the start of one, as 'cluster service ps' shows them";
+    /// <summary>The help text for how to name a task.</summary>
+    public const string TaskForm = "SERVICE.SLOT as in web.1, an id or an id prefix, as 'cluster service ps' shows them";
 
-    /// <param name="context">Gets what it prints.</param>
-    /// <param name="daemon">Of any manager; or of this machine, for its own containers.</param>
-    /// <param name="isLocal">It is one of these.</param>
-    /// <param name="start">What is run, and where.</param>
-    /// <param name="feed">Sends it more as soon as it has been asked for; never throws.</param>
-    /// <param name="ct">Ends it.</param>
+    /// <param name="context">Receives the output.</param>
+    /// <param name="daemon">Any manager, or the local daemon for a standalone container.</param>
+    /// <param name="isLocal">Whether the target is a standalone container.</param>
+    /// <param name="start">The command, and where to run it.</param>
+    /// <param name="feed">Sends input once the request has been sent. Never throws.</param>
+    /// <param name="ct">Cancels the call.</param>
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(
         CliContext context, DaemonConnection daemon, bool isLocal, ExecStart start, Action<IClientStreamWriter<ExecInput>> feed, CancellationToken ct)
@@ -33,7 +33,7 @@ internal static class ExecCall
         }
     }
 
-    /// <summary>In a container of this machine, where it runs on by itself.</summary>
+    /// <summary>Starts a detached command in a standalone container.</summary>
     public static async Task LeaveAsync(DaemonConnection daemon, ExecStart start, CancellationToken ct)
     {
         CommandResponse created = await daemon.CallAsync(
@@ -43,7 +43,7 @@ internal static class ExecCall
         await call.ResponseStream.MoveNext(ct);
     }
 
-    /// <summary>To the exit code.</summary>
+    /// <summary>Prints the output until the exit code arrives.</summary>
     public static async Task<int> PrintAsync(CliContext context, IAsyncStreamReader<ExecOutput> answers, CancellationToken ct)
     {
         await using Stream output = context.OpenOutput(), errors = context.OpenError();
@@ -56,6 +56,6 @@ internal static class ExecCall
             if (answer.HasExitCode) return answer.ExitCode;
         }
 
-        throw new CliException("the daemon broke off in the middle of the command: it may still run");
+        throw new CliException("the connection to the daemon was lost during the command: it may still be running");
     }
 }

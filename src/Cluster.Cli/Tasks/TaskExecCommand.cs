@@ -6,8 +6,8 @@ using Cluster.Cli.Terminals;
 namespace Cluster.Cli.Tasks;
 
 /// <summary>
-/// <c>task exec</c> and <c>exec</c>: run a command in the container of a task, on whichever node that is, or in one of this machine, and end with its
-/// exit code.
+/// <c>task exec</c> and <c>exec</c>: run a command in a task's container on any node, or in a standalone container, and
+/// exit with its exit code.
 /// </summary>
 internal sealed class TaskExecCommand : CliCommand
 {
@@ -26,34 +26,39 @@ internal sealed class TaskExecCommand : CliCommand
         : base(context, "exec", description)
     {
         _isLocal = isLocal;
-        _interactive = Switch("--interactive", "Give it what is typed, or standard input", "-i");
-        _tty = Switch("--tty", "Give it this terminal", "-t");
-        _user = Text("--user", "USER[:GROUP] in place of the container's own", "-u");
-        _directory = Text("--workdir", "The directory that it starts in", "-w");
-        _env = Texts("--env", "NAME=VALUE, beside the container's own; can be repeated", "-e");
-        _envFile = Texts("--env-file", "File of environment variables, one a line");
+        _interactive = Switch("--interactive", "Attach standard input", "-i");
+        _tty = Switch("--tty", "Allocate a TTY and attach this terminal", "-t");
+        _user = Text("--user", "Run as USER[:GROUP] instead of the container's user", "-u");
+        _directory = Text("--workdir", "Working directory for the command", "-w");
+        _env = Texts("--env", "Set an environment variable, NAME=VALUE; can be repeated", "-e");
+        _envFile = Texts("--env-file", "Read environment variables from a file, one per line");
         _task = One(name, form);
-        _command = OneOrMore("COMMAND [ARG...]", "What to run, such as sh");
+        _command = OneOrMore("COMMAND [ARG...]", "Command to run, such as sh");
         _command.CaptureRemainingTokens = true;
         NotBuiltSince("the command has this terminal until it ends", "--detach-keys");
-        if (isLocal) _detach = Switch("--detach", "Leave it running, and do not show what it prints", "-d");
-        else NotBuiltSince("a command ends with who runs it; what is to go on alone is a service of its own, or a job", "--detach", "-d");
-        NotBuiltSince("a command may do what its container may: 'cluster service update --cap-add' gives that more", "--privileged");
+        if (isLocal) _detach = Switch("--detach", "Run the command in the background", "-d");
+        else NotBuiltSince("a command ends when its client exits; use a service or a job for background work", "--detach", "-d");
+        NotBuiltSince("a command has the privileges of its container: 'cluster service update --cap-add' adds more", "--privileged");
     }
 
     public static TaskExecCommand OfTasks(CliContext context) =>
-        new(context, isLocal: false, "Run a command in the container of a task, on whichever node that is", "TASK", ExecCall.TaskForm);
+        new(context, isLocal: false, "Run a command in the container of a task, on any node", "TASK", ExecCall.TaskForm);
 
     public static TaskExecCommand OfContainers(CliContext context) =>
-        new(context, isLocal: true, "Run a command in a container of this machine", ContainerText.Argument, ContainerText.Form);
+        new(
+            context, isLocal: true, "Run a command in a container on this machine, or of a task of the cluster", ContainerText.OrTask,
+            ContainerText.OrTaskForm);
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         bool isDetached = _detach is not null && flags.GetValue(_detach), hasTerminal = flags.GetValue(_tty);
+        string name = flags.GetRequiredValue(_task);
+        ExecTarget place = _isLocal ? await ExecTarget.FindAsync(daemon, name, ct) : new ExecTarget(IsLocal: false, name);
+        if (isDetached && !place.IsLocal) throw new CliException($"--detach is for containers on this machine, and {name} is not one: leave it out");
         using TypedInput typed = new(Context, flags.GetValue(_interactive) && !isDetached, hasTerminal && !isDetached);
         ExecStart start = new()
         {
-            TaskId = flags.GetRequiredValue(_task),
+            TaskId = place.Id,
             Command = { flags.GetRequiredValue(_command) },
             Env = { (flags.GetValue(_envFile) ?? []).SelectMany(ProcessFlags.ReadEnvironment).Concat(flags.GetValue(_env) ?? []).Select(Variable) },
             User = flags.GetValue(_user) ?? "",
@@ -67,7 +72,7 @@ internal sealed class TaskExecCommand : CliCommand
             return;
         }
 
-        ExitCode = await ExecCall.RunAsync(Context, daemon, _isLocal, start, typed.Feed, ct);
+        ExitCode = await ExecCall.RunAsync(Context, daemon, place.IsLocal, start, typed.Feed, ct);
     }
 
     private static string Variable(string text) =>

@@ -9,12 +9,15 @@ using TaskState = Cluster.Model.States.TaskState;
 
 namespace Cluster.Cli.Tasks;
 
-/// <summary>The table of <c>service ps</c> and <c>node ps</c>: tasks with where they run and why they ended, the newest of a slot first.</summary>
+/// <summary>
+/// The table of <c>service ps</c> and <c>node ps</c>: tasks with their nodes and the reasons why they terminated, with
+/// each slot's newest first.
+/// </summary>
 internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
 {
     private const int ErrorLength = 30;
 
-    /// <summary>The state is what the node said last; what has become of the task nobody knows.</summary>
+    /// <summary>The state is the last that the node reported. The task's actual state is unknown.</summary>
     private const string NodeDown = " (node down)";
 
     private static readonly ListFormat Format = new(
@@ -26,7 +29,7 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
 
     private readonly Dictionary<string, string> _images = [];
 
-    /// <summary>Prints the tasks that the filter allows.</summary>
+    /// <summary>Prints the tasks that match the filter.</summary>
     public async Task WriteAsync(
         TextWriter output, IReadOnlyList<(ServiceRecord Service, TaskRecord Task)> tasks, TaskTableFlags flags, CancellationToken ct)
     {
@@ -54,7 +57,8 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         await Format.WriteAsync(output, flags.Format, flags.Quiet, rows);
     }
 
-    private static bool IsWanted(TaskRecord task, ServiceRecord service, Dictionary<string, string> hosts, ListFilter filter) =>
+    public static bool IsWanted(
+        TaskRecord task, ServiceRecord service, Dictionary<string, string> hosts, ListFilter filter) =>
         filter.Allows("id", prefix => task.Id.ToString().StartsWith(prefix, StringComparison.Ordinal))
         && filter.Allows("name", prefix => TaskName.Of(service.Spec.Name, task).StartsWith(prefix, StringComparison.Ordinal))
         && filter.AllowsLabels("label", service.Spec.Labels)
@@ -67,7 +71,9 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
             _ => task.DesiredState is TaskState.Accepted or TaskState.Ready,
         });
 
-    /// <summary>A task of a global service says of its node why it is not there yet.</summary>
+    /// <summary>
+    /// An unscheduled task of a global service is shown with its slot's node, which its error refers to.
+    /// </summary>
     private static NodeId NodeOf(TaskRecord task) => task.NodeId.IsNone ? task.SlotNode : task.NodeId;
 
     private JsonObject Row(
@@ -85,31 +91,37 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
             ["Name"] = isHistory ? $" \\_ {name}" : name,
             ["Image"] = noTrunc ? image : HumanText.ImageName(image),
             ["Node"] = hosts.GetValueOrDefault(node, node),
-            ["DesiredState"] = task.DesiredState.ToString(),
-            ["CurrentState"] = $"{task.Status.State} {since}".TrimEnd() + NextAttempt(task) + Waiting(task, service) + Draining(task),
+            ["DesiredState"] = task.ShownDesiredState.ToString(),
+            ["CurrentState"] = $"{task.Status.State} {since}".TrimEnd() + NextAttempt(task) + Waiting(task, service) + Draining(task)
+                + Explanations.TrialText.Of(service, task),
             ["Error"] = error,
             ["Ports"] = string.Join(
                 ",", task.HostPorts.Select(p => PortSyntax.Format(new(p.Protocol, p.TargetPort, p.PublishedPort, PublishMode.Host)))),
         };
     }
 
-    /// <summary>When a task that follows a failure may start, or one that was rejected ahead of its time gets a successor.</summary>
+    /// <summary>
+    /// Describes when a task that follows a failure may start, or when one that was rejected early gets a replacement.
+    /// </summary>
     private string NextAttempt(TaskRecord task)
     {
         TimeSpan left = task.StartAfter - ClusterTime.FromUtc(time.GetUtcNow());
         return task.DesiredState == TaskState.Ready && left > TimeSpan.Zero ? $", next attempt in {DurationText.Of(left).ToLowerInvariant()}" : "";
     }
 
-    /// <summary>What a task waits for before it gets a place.</summary>
+    /// <summary>Describes the services that a task waits for.</summary>
     private static string Waiting(TaskRecord task, ServiceRecord service) =>
         task is { WaitsForOthers: true, DesiredState: TaskState.Ready }
             ? $", waits for {string.Join(", ", service.Spec.DependsOn.Select(dependency => dependency.Service))}"
             : "";
 
-    /// <summary>That a task which is to stop waits for its connections, and how many there are.</summary>
+    /// <summary>Describes a stopping task that is draining its connections, and how many remain.</summary>
     private static string Draining(TaskRecord task) => task.Status.DrainingSince.IsNone ? "" : $", {task.Status.Message}";
 
-    /// <summary>The image of the task's own template, which may be older than the service's; asked for once for each template.</summary>
+    /// <summary>
+    /// Returns the image of the task's own template, which may be older than the service's. Each template is fetched
+    /// once.
+    /// </summary>
     private async Task<string> ImageAsync(ServiceRecord service, TaskRecord task, CancellationToken ct)
     {
         if (task.Template == service.Template) return service.Spec.Container.Image;
@@ -123,8 +135,15 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
-            // Old tasks go at any time, also after they were listed.
+            // Old tasks can be deleted at any time, even after they were listed.
             return "";
         }
     }
+}
+
+/// <summary>The user's options for a <see cref="TaskTable"/>.</summary>
+internal sealed record TaskTableFlags(ListFilter Filter, string? Format, bool NoResolve, bool NoTrunc, bool Quiet)
+{
+    /// <summary>Whether the default human-readable format applies.</summary>
+    public bool IsForPeople => !Quiet && string.IsNullOrEmpty(Format);
 }

@@ -3,13 +3,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Cli.Terminals;
 
-/// <summary>The one that standard input comes from. The runtime's console is not asked: it edits lines, and has settings of its own.</summary>
+/// <summary>
+/// The terminal on standard input, in raw mode. It avoids the runtime's console, which edits lines and has its own
+/// settings.
+/// </summary>
 internal sealed class RawTerminal : ITerminal
 {
-    /// <summary>Takes back what the runtime asks for at its start: other codes for the arrow keys.</summary>
+    /// <summary>Restores the normal arrow key codes, which the runtime changes at startup.</summary>
     private const string UsualKeys = "\e[?1l\e>";
 
-    private readonly byte[] _before = Interop.ReadTerminal() ?? throw new CliException("standard input is no terminal");
+    private readonly byte[] _before = Interop.ReadTerminal() ?? throw new CliException("standard input is not a terminal");
     private readonly PosixSignalRegistration _resizing;
 
     public RawTerminal(Action resized)
@@ -29,4 +32,13 @@ internal sealed class RawTerminal : ITerminal
         _resizing.Dispose();
         Interop.SetTerminal(_before);
     }
+}
+
+/// <summary>A terminal handed to a remote program, which gets every key unchanged and does its own echoing.</summary>
+internal interface ITerminal : IDisposable
+{
+    (int Columns, int Rows) Size { get; }
+
+    /// <summary>The raw key input.</summary>
+    Stream Input { get; }
 }

@@ -5,12 +5,14 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Terminals;
 
-/// <summary>What is typed here, or comes by standard input, for a program elsewhere; with a terminal also how large that is.</summary>
+/// <summary>
+/// Forwards typed or piped standard input to a remote program, along with the terminal's size if there is one.
+/// </summary>
 internal sealed class TypedInput : IDisposable
 {
     private const int PartBytes = 32 * 1024;
 
-    /// <summary>Of a terminal that nobody looks at.</summary>
+    /// <summary>The size to use when there is no real terminal.</summary>
     public static readonly TerminalSize UsualSize = new() { Columns = 80, Rows = 24 };
 
     private readonly Channel<ExecInput> _typed = Channel.CreateBounded<ExecInput>(16);
@@ -20,10 +22,11 @@ internal sealed class TypedInput : IDisposable
     private readonly ITerminal? _terminal;
     private readonly TerminalSize? _assumed;
 
-    /// <param name="context">Where it comes from.</param>
-    /// <param name="isInteractive">Somebody may type.</param>
-    /// <param name="hasTerminal">The program gets this terminal; from a script, where nobody types, one of the usual size.</param>
-    /// <param name="canLeave">It goes on when they leave it.</param>
+    /// <param name="context">Provides the input.</param>
+    /// <param name="isInteractive">Whether input is forwarded.</param>
+    /// <param name="hasTerminal">Whether the program gets this terminal. From a script it gets one of the default
+    /// size.</param>
+    /// <param name="canLeave">Whether the user can detach and leave the program running.</param>
     public TypedInput(CliContext context, bool isInteractive, bool hasTerminal, bool canLeave = false)
     {
         if (hasTerminal && isInteractive) Check(context);
@@ -32,19 +35,19 @@ internal sealed class TypedInput : IDisposable
         _terminal = hasTerminal && _assumed is null ? context.TakeTerminal(() => _typed.Writer.TryWrite(new ExecInput { Terminal = Size })) : null;
     }
 
-    /// <summary>Cancelled when somebody leaves the terminal to itself, with <see cref="DetachKeys"/>.</summary>
+    /// <summary>Cancelled when the user detaches with <see cref="DetachKeys"/>.</summary>
     public CancellationToken Left => _leaving.Token;
 
-    /// <summary>Null: there is no terminal.</summary>
+    /// <summary>Null if there is no terminal.</summary>
     public TerminalSize? Size => _terminal?.Size is var (columns, rows) ? new TerminalSize { Columns = (uint)columns, Rows = (uint)rows } : _assumed;
 
-    /// <summary>There is a terminal to give.</summary>
+    /// <summary>Checks that a terminal is available.</summary>
     public static void Check(CliContext context)
     {
-        if (!context.IsInputTerminal) throw new CliException("--tty: standard input is no terminal here: leave the flag away");
+        if (!context.IsInputTerminal) throw new CliException("standard input is not a terminal: leave out -t");
     }
 
-    /// <summary>From now on, as long as the call takes it.</summary>
+    /// <summary>Starts forwarding input, for as long as the call accepts it.</summary>
     public void Feed(IClientStreamWriter<ExecInput> call)
     {
         _ = SendAsync(call);
@@ -57,7 +60,7 @@ internal sealed class TypedInput : IDisposable
         _leaving.Dispose();
     }
 
-    /// <summary>Never throws: where the call has ended, its answers say so.</summary>
+    /// <summary>Never throws. If the call has ended, its responses report that.</summary>
     private async Task SendAsync(IClientStreamWriter<ExecInput> call)
     {
         try
@@ -66,11 +69,11 @@ internal sealed class TypedInput : IDisposable
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException or OperationCanceledException)
         {
-            // It has ended.
+            // The call has ended.
         }
     }
 
-    /// <summary>Never throws. Whoever reads a terminal cannot stop: that ends with the process.</summary>
+    /// <summary>Never throws. A terminal read cannot be cancelled, and ends only with the process.</summary>
     private async Task ReadAsync(Stream input)
     {
         try
@@ -88,9 +91,38 @@ internal sealed class TypedInput : IDisposable
         }
         catch (IOException)
         {
-            // As if it had ended.
+            // Treat this as the end of the input.
         }
 
         await _typed.Writer.WriteAsync(new ExecInput { End = true });
+    }
+}
+
+/// <summary>
+/// Detects Ctrl-P Ctrl-Q, which detaches from a program and leaves it running. As in Docker, a Ctrl-P is held back
+/// until the next key.
+/// </summary>
+internal sealed class DetachKeys
+{
+    private const byte First = 0x10, Second = 0x11;
+
+    private bool _isHeld;
+
+    public bool ArePressed { get; private set; }
+
+    /// <summary>Returns the bytes to pass on to the program.</summary>
+    public byte[] Filter(ReadOnlySpan<byte> typed)
+    {
+        List<byte> rest = new(typed.Length + 1);
+        foreach (byte key in typed)
+        {
+            ArePressed = _isHeld && key == Second;
+            if (ArePressed) break;
+            if (_isHeld) rest.Add(First);
+            _isHeld = key == First;
+            if (!_isHeld) rest.Add(key);
+        }
+
+        return [.. rest];
     }
 }

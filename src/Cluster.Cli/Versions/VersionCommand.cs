@@ -3,7 +3,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Versions;
 
-/// <summary><c>version</c>: of this program, and of the daemon where it runs.</summary>
+/// <summary><c>version</c>: shows the version of this program, and of the daemon if it is running.</summary>
 internal sealed class VersionCommand : CliCommand
 {
     private readonly Option<string> _format;

@@ -1,41 +1,61 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Volumes.Csi;
 using Cluster.Model.Validation;
 using Labels = Cluster.Model.Specs.Labels;
 using VolumeStorage = Cluster.Model.Specs.VolumeStorage;
 
 namespace Cluster.Cli.Volumes;
 
-/// <summary><c>volume create</c>: a service's mount makes its volume by itself, so this is for who fills it first.</summary>
+/// <summary>
+/// <c>volume create</c>: creates a volume so that it can be filled in advance. A service's mount otherwise creates its
+/// volume itself.
+/// </summary>
 internal sealed class VolumeCreateCommand : CliCommand
 {
     private const string Local = "local";
 
     private readonly Option<string> _driver;
+    private readonly CsiCreateFlags _csi;
     private readonly Option<string[]> _labels;
     private readonly Option<string[]> _options;
     private readonly Argument<string> _name;
+    private readonly VolumeCopyFlags _copies;
 
     public VolumeCreateCommand(CliContext context)
-        : base(context, "create", "Make a volume on this machine, to fill it first, or to say what it is; services make theirs where they run")
+        : base(context, "create",
+            "Create a volume on this machine, to fill or configure it in advance; services create their own volumes where they run")
     {
-        _name = One("NAME", "Name by which mounts of services refer to it");
-        _driver = Text("--driver", $"{Local}, which is the only one", "-d");
-        _labels = Texts("--label", "key=value, to choose it by");
+        _name = One("NAME", "Name of the volume, as used in mounts");
+        _driver = Text("--driver", $"{Local} (default), or a CSI driver for a volume in other storage, such as nfs.csi.k8s.io", "-d");
+        _labels = Texts("--label", "Label for the volume, key=value");
         _options = Texts(
-            "--opt", "What containers get for it, as mount(8) has it: type=nfs, o=addr=10.0.0.9,rw, device=:/export (default: a directory)", "-o");
-        NotBuiltSince(
-            VolumeListCommand.NoClusterVolumes, "--availability", "--group", "--limit-bytes", "--required-bytes", "--scope", "--secret", "--sharing",
-            "--topology-preferred", "--topology-required", "--type");
+            "--opt", "Mount options, as in mount(8): type=nfs, o=addr=10.0.0.9,rw, device=:/export (default: a directory); or a CSI driver's", "-o");
+        _copies = new VolumeCopyFlags(this, isUpdate: false);
+        _csi = new CsiCreateFlags(this);
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string name = flags.GetRequiredValue(_name);
-        if (flags.GetValue(_driver) is { } driver and not Local) throw new CliException($"--driver {driver} is not known: allowed is {Local}");
         Labels labels = LabelSyntax.Parse(flags.GetValue(_labels) ?? []).OrFail();
+        if (flags.GetValue(_driver) is { } driver and not Local)
+        {
+            if (_copies.AreGiven(flags)) throw new CliException(CsiUpdateFlags.NoCopies);
+            await new CsiVolumeActions(daemon).CreateAsync(_csi.Read(flags, name, driver, labels, flags.GetValue(_options) ?? []), ct);
+            await Output.WriteLineAsync(name);
+            return;
+        }
+
+        _csi.RefuseAll(flags);
         VolumeStorage? storage = VolumeStorage.Parse(flags.GetValue(_options) ?? []).OrFail();
         if (VolumeValidator.Validate(labels, storage) is { } wrong) throw new CliException(wrong.Message);
         CreateVolumeRequest request = new() { Name = name, Labels = { labels.Items }, Storage = storage?.ToProto() };
+        if (_copies.AreGiven(flags))
+        {
+            await _copies.CreateAsync(request, flags, daemon, Context, ct);
+            return;
+        }
+
         await daemon.CallAsync(() => daemon.Volumes.CreateVolumeAsync(request, daemon.Soon(ct)));
         await Output.WriteLineAsync(name);
     }

@@ -3,17 +3,17 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Documents;
 
 /// <summary>
-/// Ends the work on a document: what <c>!reset</c> took away goes, and one that has grown too large is refused. Parts may be in many places, as with
-/// aliases; each is looked at once, and counts everywhere.
+/// Finalizes a document: drops values marked <c>!reset</c>, and rejects a document that has grown too large. A value
+/// may appear in many places, as with aliases; it is visited once but counts at each place.
 /// </summary>
-internal sealed class Finisher
+internal sealed class DocumentFinalizer
 {
     private readonly Dictionary<YamlValue, (YamlValue Value, long Size)> _done = new(ReferenceEqualityComparer.Instance);
 
-    /// <exception cref="YamlFormatException">It is too large.</exception>
+    /// <exception cref="YamlFormatException">The document is too large.</exception>
     public static YamlValue Finish(YamlValue root)
     {
-        (YamlValue value, long size) = new Finisher().Look(root);
+        (YamlValue value, long size) = new DocumentFinalizer().Look(root);
         return size <= YamlReader.MaxValues ? value : throw new YamlFormatException(
             root.Position, $"the stack has more than {YamlReader.MaxValues} values, with what its files and services repeat");
     }

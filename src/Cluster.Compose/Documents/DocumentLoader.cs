@@ -1,4 +1,3 @@
-using System.Text;
 using Cluster.Compose.Sections;
 using Cluster.Compose.Variables;
 using Cluster.Compose.Yaml;
@@ -6,24 +5,24 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Documents;
 
 /// <summary>
-/// Makes one document of all files of a stack: those that the caller names, one over the other, then what they <c>include</c>, and what their
-/// services <c>extends</c>. Each value still knows its own file.
+/// Merges all files of a stack into one document: first the caller's files in order, then their <c>include</c> files
+/// and their services' <c>extends</c>. Each value keeps track of its source file.
 /// </summary>
 internal sealed class DocumentLoader(ComposeInput input, ProblemList problems, Interpolation variables)
 {
     public const string IncludeKey = "include", ServicesKey = "services";
 
-    /// <summary>Deeper ones go in a circle, or nobody follows them.</summary>
+    /// <summary>Deeper nesting is either circular or too deep for a reader to follow.</summary>
     private const int MaxDepth = 16, MaxFiles = 100;
 
     private static readonly string[] Sections = [ServicesKey, "networks", "volumes", "secrets", "configs"];
 
     private readonly SourceFiles _files = new(input);
-    private readonly Overlay _overlay = new(variables);
+    private readonly DocumentMerger _overlay = new(variables);
     private readonly Dictionary<string, YamlMap?> _others = new(StringComparer.Ordinal);
     private readonly HashSet<string> _reading = new(StringComparer.Ordinal);
 
-    /// <exception cref="YamlFormatException">A file that the caller named cannot be read as YAML.</exception>
+    /// <exception cref="YamlFormatException">A file that the caller named is not valid YAML.</exception>
     public Field Load()
     {
         string directory = Path.GetFullPath(input.Directory);
@@ -32,37 +31,40 @@ internal sealed class DocumentLoader(ComposeInput input, ProblemList problems, I
         YamlValue root = Include(Parse(input.Text, first), depth: 0);
         foreach ((string name, string text) in input.Further)
             root = _overlay.Put(root, Include(Parse(text, new SourceFile(name, directory)), depth: 0));
-        return FieldOf(Finisher.Finish(Extend(root, depth: 0)));
+        return FieldOf(DocumentFinalizer.Finish(Extend(root, depth: 0)));
     }
 
-    /// <summary>Whether a file names itself.</summary>
+    /// <summary>Whether a file refers to itself.</summary>
     public bool IsItself(Field field, string path) => _files.Resolve(field, path) == field.Source?.FullPath;
 
-    /// <summary>Another file that a key names; null, with an error there, when it cannot be read.</summary>
-    /// <param name="directory">Where paths in it start; null: where it is.</param>
-    /// <param name="own">Its variables; null: those of the stack.</param>
+    /// <summary>
+    /// Reads another file that a key names. If it cannot be read, reports an error at the key and returns null.
+    /// </summary>
+    /// <param name="directory">The base for its relative paths. Null means its own directory.</param>
+    /// <param name="own">Its variables. Null means the stack's.</param>
     public YamlMap? Read(Field field, string path, int depth, string? directory = null, Interpolation? own = null)
     {
         string resolved = _files.Resolve(field, path);
         if (_others.TryGetValue(resolved, out YamlMap? known)) return known;
         if (depth > MaxDepth || _others.Count >= MaxFiles)
         {
-            field.Error(depth > MaxDepth ? $"files lead to each other more than {MaxDepth} deep" : $"these are more than {MaxFiles} files");
+            field.Error(depth > MaxDepth ? "files include or extend each other more than "
+                + $"{MaxDepth} levels deep" : $"there are more than {MaxFiles} files");
             return null;
         }
 
         if (!_reading.Add(resolved))
         {
-            field.Error($"{resolved} leads back to itself");
+            field.Error($"{resolved} refers back to itself");
             return null;
         }
 
-        if (_files.Read(field, path) is not { } content) return _others[resolved] = null;
+        if (_files.ReadText(field, path) is not { } text) return _others[resolved] = null;
         try
         {
             SourceFile source = new(resolved, directory ?? Path.GetDirectoryName(resolved) ?? "/", own ?? field.Source?.Variables);
-            return _others[resolved] = Extend(Include(Parse(Encoding.UTF8.GetString(content).TrimStart('\uFEFF'), source), depth), depth) as YamlMap
-                ?? throw new YamlFormatException(new Position(1, 1, source), "this is no Compose file: it is no map");
+            return _others[resolved] = Extend(Include(Parse(text, source), depth), depth) as YamlMap
+                ?? throw new YamlFormatException(new Position(1, 1, source), "this is not a Compose file: the top level must be a map");
         }
         catch (YamlFormatException e)
         {
@@ -99,10 +101,10 @@ internal sealed class DocumentLoader(ComposeInput input, ProblemList problems, I
         return result;
     }
 
-    /// <summary>What an included file declares is there as if it stood here. Nothing may be declared by both.</summary>
+    /// <summary>Adds an included file's declarations to the document. Nothing may be declared in both.</summary>
     private static YamlMap Join(YamlMap root, YamlMap included, Field place)
     {
-        // What nobody knows is refused by the reader, with its place.
+        // Unknown keys are rejected by the reader, with their position.
         foreach (YamlEntry other in included.Entries.Where(entry => !Sections.Contains(entry.Key) && entry.Key is not ("version" or "name")))
             if (root[other.Key] is null) root = root.With(other);
         foreach (string section in Sections)

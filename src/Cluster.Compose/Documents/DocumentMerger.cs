@@ -4,19 +4,20 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Documents;
 
 /// <summary>
-/// Puts one document over another by the rules of the Compose specification: maps are joined, lists go on, single values are replaced. What is a map
-/// or a list of the same things is taken for a map. <c>!reset</c> takes a key away, <c>!override</c> replaces all that was there.
+/// Merges one document over another by the rules of the Compose specification: maps are merged, lists are appended, and
+/// scalars are replaced. A value that may be either a map or a list is treated as a map. <c>!reset</c> removes a key,
+/// and <c>!override</c> replaces its whole value.
 /// </summary>
-internal sealed class Overlay(Interpolation variables)
+internal sealed class DocumentMerger(Interpolation variables)
 {
     private const string Service = "services.*";
 
     private const int MaxMade = 2_000_000;
 
-    /// <summary>Lists that are one thing.</summary>
+    /// <summary>Lists that are replaced as a whole.</summary>
     private static readonly HashSet<string> Whole = Paths("command", "entrypoint", "healthcheck.test");
 
-    /// <summary>Lists with one item for each place in the container.</summary>
+    /// <summary>Lists with one item for each target path in the container.</summary>
     private static readonly HashSet<string> Targets = Paths("volumes", "secrets", "configs");
 
     private int _made;
@@ -37,7 +38,7 @@ internal sealed class Overlay(Interpolation variables)
             (YamlMap below, YamlMap above) => Put(below, above, path),
             (YamlList below, YamlList above) => new YamlList(above.Position, Join(below, above, path)),
             (YamlMap or YamlList, YamlMap or YamlList) when ValueForms.IsMap(path) => throw new YamlFormatException(
-                upper.Position, "this cannot be put over what is there: write both as maps, or leave variables out of their names"),
+                upper.Position, "this cannot be merged with the earlier value: write both as maps, or leave variables out of their names"),
             _ => upper,
         };
     }
@@ -50,7 +51,8 @@ internal sealed class Overlay(Interpolation variables)
         {
             string place = ValueForms.Below(path, entry.Key);
 
-            // What is taken away stays as that, for what this is put over later: the Finisher drops it. A variable without a value is the caller's.
+            // A reset stays marked for later merges; the DocumentFinalizer drops it. A variable without a value takes the
+            // caller's.
             bool isJoined = entry.Value.Merge == MergeWord.None && !ValueForms.IsPairs(path)
                 && entries.TryGetValue(entry.Key, out YamlEntry? below) && below.Value.Merge != MergeWord.Reset;
             entries[entry.Key] = isJoined ? entry with { Value = Put(entries[entry.Key].Value, entry.Value, place) } : entry;
@@ -60,7 +62,7 @@ internal sealed class Overlay(Interpolation variables)
         return new YamlMap(upper.Position, [.. entries.Values]);
     }
 
-    /// <summary>Each time that something is put over a large map makes another one.</summary>
+    /// <summary>Limits the total work, because each merge over a large map copies it.</summary>
     private void Count(YamlValue at, int values)
     {
         _made += values;
@@ -75,13 +77,16 @@ internal sealed class Overlay(Interpolation variables)
         return [.. items.Values];
     }
 
-    /// <summary>What is said again with the same key takes its place.</summary>
+    /// <summary>A later item replaces an earlier one with the same key.</summary>
     private object KeyOf(YamlValue item, string path)
     {
         if (item is YamlMap map && Targets.Contains(path))
             return ((map["target"] ?? map["source"])?.Value as YamlText)?.Text ?? (object)item;
+        if (item is YamlMap range && path == "networks.*.ipam.config")
+            return (range["subnet"]?.Value as YamlText)?.Text ?? (object)item;
         if (item is not YamlText text) return item;
         string plain = variables.Apply(text.Text, []) is { IsOk: true, Value: var value } ? value : text.Text;
+        if (path == Service + ".tmpfs") return plain.Split(':')[0];
         string[] parts = Targets.Contains(path) ? plain.Split(':') : [];
         return parts.Length > 1 ? parts[1] : plain;
     }

@@ -4,18 +4,18 @@ using Cluster.Compose.Variables;
 namespace Cluster.Compose.Documents;
 
 /// <summary>
-/// One item of <c>include</c>: files that are one document together. Values for variables that nobody else has set come from its <c>env_file</c>, or
-/// from <c>.env</c> in the directory where its paths start.
+/// One item of <c>include</c>: files that form one document. Variables that are not otherwise set come from its
+/// <c>env_file</c>, or from <c>.env</c> in its base directory.
 /// </summary>
-/// <param name="Paths">The files, each a path.</param>
-/// <param name="Directory">Where the paths in them start; null: where each file is.</param>
-/// <param name="Variables">Those of the including file, and its own.</param>
+/// <param name="Paths">The paths of the files.</param>
+/// <param name="Directory">The base for their relative paths. Null means each file's own directory.</param>
+/// <param name="Variables">The including file's variables, plus the item's own.</param>
 internal sealed record IncludeItem(Field Place, IReadOnlyList<Field> Paths, string? Directory, Interpolation Variables)
 {
-    /// <param name="item">A path, or a map with it.</param>
-    /// <param name="files">Reads files of variables.</param>
+    /// <param name="item">A path, or a map that contains one.</param>
+    /// <param name="files">Reads the env files.</param>
     /// <param name="outer">The variables of the including file.</param>
-    /// <param name="problems">Gets what is wrong in these files.</param>
+    /// <param name="problems">Collects the problems in the env files.</param>
     public static IncludeItem Of(Field item, SourceFiles files, Interpolation outer, ProblemList problems)
     {
         Field place = item, variables = item;
@@ -47,7 +47,9 @@ internal sealed record IncludeItem(Field Place, IReadOnlyList<Field> Paths, stri
         void Add(Field file, string path, bool isRequired)
         {
             if (files.Read(file, path, isRequired) is not { } content) return;
-            foreach ((string name, string value) in DotEnvFile.Read(content, files.Resolve(file, path), all.ValueOf, problems)) own[name] = value;
+            foreach ((string name, string value) in
+                DotEnvFile.Read(content, files.Resolve(file, path), outer.ValueOf, problems, own.GetValueOrDefault))
+                own[name] = value;
         }
     }
 }

@@ -5,32 +5,32 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Documents;
 
 /// <summary>
-/// Brings a document without errors to one form, the long one, so that files that say the same in different ways are alike then. What a variable
-/// decides stays as it is written.
+/// Normalizes a valid document to the long syntax, so that equivalent files become identical. Values that depend on a
+/// variable stay as written.
 /// </summary>
-/// <param name="replace">Gives a text with what its variables stand for, where that is wanted.</param>
+/// <param name="replace">Substitutes the variables in a text, if that is requested.</param>
 internal sealed class LongForms(Func<YamlText, YamlText> replace)
 {
     private const string Service = "services.*", RestartPath = Service + ".restart";
 
-    /// <summary>Of a map in a list whose order means nothing.</summary>
+    /// <summary>The keys by which the maps in an unordered list are sorted.</summary>
     private static readonly string[] OrderingKeys = ["target", "protocol", "published", "source"];
 
-    /// <summary>Lists whose order means nothing.</summary>
+    /// <summary>Lists whose order is irrelevant.</summary>
     private static readonly HashSet<string> Unordered = new(StringComparer.Ordinal)
     {
         "services.*.cap_add", "services.*.cap_drop", "services.*.group_add", "services.*.extra_hosts", "services.*.ports", "services.*.volumes",
         "services.*.secrets", "services.*.configs",
     };
 
-    /// <summary>Keys that have a truth value: other programs take no text there.</summary>
+    /// <summary>Keys with a boolean value, for which other tools accept no string.</summary>
     private static readonly HashSet<string> Flags = new(StringComparer.Ordinal)
     {
         "attachable", "create_host_path", "disable", "enable_ipv4", "enable_ipv6", "external", "init", "internal", "nocopy", "privileged",
         "read_only", "required", "restart", "stdin_open", "tty",
     };
 
-    /// <summary>The same for numbers.</summary>
+    /// <summary>Keys with a numeric value, for which other tools accept no string.</summary>
     private static readonly HashSet<string> Numbers = new(StringComparer.Ordinal)
     {
         "hard", "max_attempts", "max_failure_ratio", "max_replicas_per_node", "mode", "oom_score_adj", "parallelism", "pids", "pids_limit",
@@ -48,7 +48,9 @@ internal sealed class LongForms(Func<YamlText, YamlText> replace)
         YamlValue none => none,
     };
 
-    /// <summary>They may be as large as they like, and have forms of their own.</summary>
+    /// <summary>
+    /// Whether the key is for other tools. Such values may be of any size, and have their own syntax.
+    /// </summary>
     private static bool IsForOthers(string path, string key) =>
         path is "" or Service && (key is "build" or "develop" || (key.StartsWith("x-", StringComparison.Ordinal) && path.Length == 0));
 
@@ -83,7 +85,7 @@ internal sealed class LongForms(Func<YamlText, YamlText> replace)
         _ => ValueForms.Unify(value, path),
     };
 
-    /// <summary>With <c>external: {name: NAME}</c> as it is written today.</summary>
+    /// <summary>Rewrites <c>external: {name: NAME}</c> in the current syntax.</summary>
     private static YamlValue DeclarationOf(YamlValue value) =>
         OrEmpty(value) is YamlMap map && map["external"]?.Value is YamlMap former
             ? With(former.Entries.Aggregate(map.Without("external"), static (all, entry) => all.With(entry)), ("external", "true"))
@@ -91,15 +93,24 @@ internal sealed class LongForms(Func<YamlText, YamlText> replace)
 
     private static IEnumerable<YamlValue> PortsOf(YamlValue item) =>
         item is YamlText text
-            ? !ValueForms.HasVariable(text.Text) && PortSyntax.Parse(PortSection.WithoutAddress(text.Text)) is { IsOk: true, Value: var ports }
+            ? !ValueForms.HasVariable(text.Text)
+                && PortSection.ParseShort(text.Text) is { IsOk: true, Value: var ports }
                 ? ports.Select(static port => ServiceWriter.PortOf(port).Build())
                 : [item]
-            : [With(item is YamlMap map ? map.Without("host_ip") : item, ("mode", "ingress"), ("protocol", "tcp"))];
+            : [With(WithoutAnyAddress(item), ("mode", "ingress"), ("protocol", "tcp"))];
+
+    private static YamlValue WithoutAnyAddress(YamlValue port) =>
+        port is YamlMap map && TextOf(map["host_ip"]?.Value).Trim('[', ']') is "" or "0.0.0.0" or "::"
+            ? map.Without("host_ip")
+            : port;
 
     private static YamlValue VolumeOf(YamlValue item) =>
         item is YamlText text && !ValueForms.HasVariable(text.Text) && VolumeSyntax.Parse(text.Text) is { IsOk: true, Value: var mount }
             ? ServiceWriter.MountOf(mount).Build()
-            : item;
+            : item is YamlMap map && TextOf(map["type"]?.Value) == "bind"
+                ? map.With(Entry("bind", With(
+                    OrEmpty(map["bind"]?.Value ?? new YamlMap(map.Position, [])), ("create_host_path", "true"))))
+                : item;
 
     private static YamlValue FileOf(YamlValue item) =>
         AsMap(item, "source") is YamlMap map && map["source"] is { } source && map["target"] is null
@@ -147,7 +158,7 @@ internal sealed class LongForms(Func<YamlText, YamlText> replace)
     private static YamlValue AsMap(YamlValue value, string key) =>
         value is YamlText { IsNull: false } ? new YamlMap(value.Position, [Entry(key, value)]) : value;
 
-    /// <summary>With what counts where the map does not say it.</summary>
+    /// <summary>Adds the defaults for keys that the map lacks.</summary>
     private static YamlValue With(YamlValue value, params (string Key, string Text)[] absent) => value is not YamlMap map ? value
         : absent.Aggregate(map, static (all, one) => all[one.Key] is { Value: not YamlText { IsNull: true } }
             ? all

@@ -2,12 +2,14 @@ using Cluster.Compose.Yaml;
 
 namespace Cluster.Compose.Documents;
 
-/// <summary><c>extends</c> of services: what a service says itself is put over what another one says, here or in another file.</summary>
+/// <summary>
+/// Resolves <c>extends</c>: a service's own settings are merged over those of another service, in this or another file.
+/// </summary>
 /// <param name="documents">Reads the other file.</param>
-/// <param name="overlay">Puts one over the other.</param>
-/// <param name="fieldOf">A document as it is read.</param>
-/// <param name="depth">Of this document.</param>
-internal sealed class ServiceExtender(DocumentLoader documents, Overlay overlay, Func<YamlValue, Field> fieldOf, int depth)
+/// <param name="overlay">Merges the two services.</param>
+/// <param name="fieldOf">Wraps a document for reading.</param>
+/// <param name="depth">The nesting depth of this document.</param>
+internal sealed class ServiceExtender(DocumentLoader documents, DocumentMerger overlay, Func<YamlValue, Field> fieldOf, int depth)
 {
     private const string ExtendsKey = "extends";
     private const int LongestChain = 32;
@@ -31,7 +33,7 @@ internal sealed class ServiceExtender(DocumentLoader documents, Overlay overlay,
         if (_done.TryGetValue(service.Key, out YamlValue? done)) return done;
         Field extends = fields[service.Key].Map()[ExtendsKey];
         YamlValue result = own.Without(ExtendsKey);
-        if (!_active.Add(service.Key)) extends.Error("it extends itself, by way of others");
+        if (!_active.Add(service.Key)) extends.Error("it extends itself, through other services");
         else if (length > LongestChain) extends.Error($"services extend each other more than {LongestChain} deep");
         else if (BaseOf(services, fields, extends, length) is { } lower) result = overlay.PutService(lower, result);
         _active.Remove(service.Key);

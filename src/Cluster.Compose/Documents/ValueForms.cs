@@ -3,11 +3,13 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Documents;
 
 /// <summary>
-/// Values that a file may have as a map, as a list or alone, by the way to them. Each has one form that says what the others do: files in different
-/// forms can be put together in that, and compared.
+/// Lists, by path, the values that may be written as a map, a list or a scalar. Each has one canonical form, in which
+/// files that use different forms can be merged and compared.
 /// </summary>
 internal static class ValueForms
 {
+    public const string Build = "services.*.build", BuildContexts = Build + ".additional_contexts";
+
     private const string Hosts = "services.*.extra_hosts";
 
     /// <summary>Maps that may be written as lists of <c>key=value</c>.</summary>
@@ -15,6 +17,7 @@ internal static class ValueForms
     {
         "services.*.environment", "services.*.labels", "services.*.deploy.labels", "services.*.sysctls", "services.*.annotations",
         "services.*.volumes[].volume.labels", "networks.*.labels", "volumes.*.labels", "secrets.*.labels", "configs.*.labels",
+        "services.*.build.args", "services.*.build.labels", BuildContexts,
     };
 
     /// <summary>Maps that may be written as lists of their keys.</summary>
@@ -26,7 +29,7 @@ internal static class ValueForms
         "services.*.env_file", "services.*.label_file", "services.*.dns", "services.*.dns_search", "services.*.tmpfs",
     };
 
-    /// <summary>The way to a key, with a star for the name that a file has for a service, a network and so on.</summary>
+    /// <summary>Returns a key's path, with a star in place of the name of a service, a network and so on.</summary>
     public static string Below(string path, string key) =>
         path.Length == 0 ? key : $"{path}.{(path.Contains('.', StringComparison.Ordinal) ? key : "*")}";
 
@@ -34,15 +37,19 @@ internal static class ValueForms
 
     public static bool IsMap(string path) => Pairs.Contains(path) || Names.Contains(path);
 
-    /// <summary>Whether a text means something else for each caller.</summary>
+    /// <summary>Whether a text depends on the caller's variables.</summary>
     public static bool HasVariable(string text) =>
         text.Replace("$$", "", StringComparison.Ordinal).Contains('$', StringComparison.Ordinal);
 
-    /// <summary>In the one form; as it is where there is only that, or where it is wrong.</summary>
+    /// <summary>
+    /// Returns the canonical form. A value that is invalid or has only one form is returned unchanged.
+    /// </summary>
     public static YamlValue Unify(YamlValue value, string path) =>
         Pairs.Contains(path) ? AsMap(value, isPairs: true)
         : Names.Contains(path) ? AsMap(value, isPairs: false)
         : OneOrMore.Contains(path) && value is YamlText { IsNull: false } ? new YamlList(value.Position, [value])
+        : path == Build && value is YamlText { IsNull: false }
+            ? new YamlMap(value.Position, [new YamlEntry("context", value.Position, value)])
         : path == Hosts ? AsHosts(value)
         : value;
 
@@ -57,7 +64,7 @@ internal static class ValueForms
             int equals = isPairs ? text.IndexOf('=', StringComparison.Ordinal) : -1;
             string key = equals < 0 ? text : text[..equals];
 
-            // In keys of maps a dollar sign is one. A name alone may leave what was said before it.
+            // In map keys a dollar sign is literal. A name without a value may leave an earlier value in effect.
             if (HasVariable(key) || (isPairs && equals < 0 && entries.ContainsKey(key))) return value;
             key = key.Replace("$$", "$", StringComparison.Ordinal);
             entries[key] = new YamlEntry(key, item.Position, new YamlText(item.Position, equals < 0 ? "" : text[(equals + 1)..], equals >= 0));
@@ -66,7 +73,7 @@ internal static class ValueForms
         return new YamlMap(list.Position, [.. entries.Values]);
     }
 
-    /// <summary>A list of <c>name=address</c>, since a name can have several.</summary>
+    /// <summary>Converts to a list of <c>name=address</c>, because a name can have several addresses.</summary>
     private static YamlValue AsHosts(YamlValue value)
     {
         IEnumerable<(string Name, YamlValue Address)> hosts = value switch

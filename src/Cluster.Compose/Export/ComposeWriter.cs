@@ -7,7 +7,7 @@ using Cluster.Model.Objects;
 namespace Cluster.Compose.Export;
 
 /// <summary>
-/// A stack as a Compose file that gives the same stack again. Contents of secrets are in no file: they are named as what is there already.
+/// Writes a Compose file that reproduces a stack. Secret contents are never written; secrets are declared as external.
 /// </summary>
 public static class ComposeWriter
 {
@@ -22,19 +22,19 @@ public static class ComposeWriter
         foreach (string network in Foreign(joined, stack.Networks.Select(static network => network.Name)))
             networks.Declare(names.KeyOf(network), External(network));
         foreach (Mount volume in stack.Services.SelectMany(static service => service.Container.Mounts)
-            .Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 })
+            .Where(static mount => ServiceWriter.IsDeclared(mount))
             .DistinctBy(static mount => mount.Source).OrderBy(static mount => mount.Source, StringComparer.Ordinal))
             volumes.Declare(names.KeyOf(volume.Source), VolumeOf(volume, names));
-        foreach (FileSpec config in stack.Files.Where(static file => file.Kind == FileKind.Config && IsText(file)))
+        foreach (SecretSpec config in stack.Secrets.Where(static file => file.Kind == SecretKind.Config && IsText(file)))
             configs.Declare(
                 names.KeyOf(config.Name),
                 names.Declare(config.Name, new())
                     .Text("content", Encoding.UTF8.GetString(config.Content.AsSpan()))
-                    .Text("template_driver", config.IsTemplate ? FileSpec.TemplateDriver : null).Pairs("labels", ExportedNames.Own(config.Labels)));
-        foreach (FileReference file in stack.Services
-            .SelectMany(static service => service.Container.Files).DistinctBy(static file => (file.Kind, file.Name))
-            .Where(file => !stack.Files.Any(own => own.Kind == file.Kind && own.Name == file.Name && own.Kind == FileKind.Config && IsText(own))))
-            (file.Kind == FileKind.Secret ? secrets : configs).Declare(names.KeyOf(file.Name), External(file.Name));
+                    .Text("template_driver", config.IsTemplate ? SecretSpec.TemplateDriver : null).Pairs("labels", ExportedNames.Own(config.Labels)));
+        foreach (SecretReference file in stack.Services
+            .SelectMany(static service => service.Container.Secrets).DistinctBy(static file => (file.Kind, file.Name))
+            .Where(file => !stack.Secrets.Any(own => own.Kind == file.Kind && own.Name == file.Name && own.Kind == SecretKind.Config && IsText(own))))
+            (file.Kind == SecretKind.Secret ? secrets : configs).Declare(names.KeyOf(file.Name), External(file.Name));
         YamlMap document = new MapWriter().Declare("services", services).Map("networks", networks).Map("volumes", volumes).Map("secrets", secrets)
             .Map("configs", configs).Build();
         return new YamlWriter(static text => text.Text.Contains('$', StringComparison.Ordinal)
@@ -51,7 +51,7 @@ public static class ComposeWriter
         volume.Storage is null && volume.VolumeLabels.Get(StackRecord.Label) is null ? External(volume.Source)
         : names.Declare(volume.Source, new()).Pairs("driver_opts", volume.Storage?.Pairs() ?? []);
 
-    private static bool IsText(FileSpec file) =>
+    private static bool IsText(SecretSpec file) =>
         !file.Content.IsDefault && Utf8.IsValid(file.Content.AsSpan());
 
     private static MapWriter NetworkOf(NetworkSpec network, ExportedNames names)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Compose.Export;
 
-/// <summary>The key <c>deploy</c> of a service. What is as it would be without a word is left out.</summary>
+/// <summary>Writes a service's <c>deploy</c> key, omitting default values.</summary>
 internal static class DeployWriter
 {
     public static MapWriter Write(ServiceSpec service)
@@ -18,6 +18,8 @@ internal static class DeployWriter
             .Map("update_config", Policy(service.Update))
             .Map("rollback_config", Policy(service.Rollback));
         if (!service.Mode.IsGlobal()) map.Number("replicas", service.Replicas, absent: 1);
+        if (service.Scaling is { } scaling)
+            map.Map(Sections.ScalingSection.Key, Sections.ScalingSection.Write(scaling));
         if (service.Schedule is { } schedule) map.Map("x-cluster-schedule", Schedule(schedule));
         return map;
     }
@@ -60,7 +62,10 @@ internal static class DeployWriter
                 ? null
                 : policy.MaxFailureRatio.ToString("0.#################", CultureInfo.InvariantCulture))
             .Text("order", policy.Order == absent.Order ? null : PolicyNames.Of(policy.Order))
-            .Span("x-cluster-progress-deadline", policy.ProgressDeadline);
+            .Span("x-cluster-progress-deadline", policy.ProgressDeadline)
+            .Text("x-cluster-strategy", policy.Strategy == absent.Strategy ? null : PolicyNames.Of(policy.Strategy))
+            .Texts("x-cluster-steps", policy.Steps.Select(static step => $"{step}%"))
+            .Span("x-cluster-pause", policy.Pause);
     }
 
     private static MapWriter Schedule(JobSchedule schedule) => new MapWriter()

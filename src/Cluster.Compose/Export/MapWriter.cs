@@ -3,7 +3,7 @@ using Cluster.Compose.Yaml;
 
 namespace Cluster.Compose.Export;
 
-/// <summary>A map of a document that is being made. What says nothing is left out: an absent text, an empty list or map.</summary>
+/// <summary>Builds a map of a document. Absent strings and empty lists and maps are omitted.</summary>
 internal sealed class MapWriter
 {
     private readonly List<YamlEntry> _entries = [];
@@ -12,7 +12,7 @@ internal sealed class MapWriter
 
     public MapWriter Text(string key, string? text) => text is null ? this : Add(key, YamlText.Of(text));
 
-    /// <summary>Written without quotes, as numbers and truth values are.</summary>
+    /// <summary>Adds an unquoted value, such as a number or a boolean.</summary>
     public MapWriter Plain(string key, string? text) => text is null ? this : Add(key, new YamlText(default, text, isQuoted: false));
 
     public MapWriter Flag(string key, bool isSet) => isSet ? Plain(key, "true") : this;
@@ -35,7 +35,7 @@ internal sealed class MapWriter
 
     public MapWriter Map(string key, MapWriter map) => map.IsEmpty ? this : Add(key, map.Build());
 
-    /// <summary>Also where there is nothing to say.</summary>
+    /// <summary>Adds the map even if it is empty.</summary>
     public MapWriter Declare(string key, MapWriter map) => Add(key, map.Build());
 
     public YamlMap Build() => new(default, _entries);

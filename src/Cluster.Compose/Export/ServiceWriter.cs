@@ -1,9 +1,10 @@
 using System.Globalization;
+using Cluster.Model.Routes;
 
 namespace Cluster.Compose.Export;
 
-/// <summary>A service as a file has it: the other way round of what <c>Sections/</c> read.</summary>
-/// <param name="services">Of the stack, by their whole names.</param>
+/// <summary>Writes a service in Compose syntax, the inverse of the readers in <c>Sections/</c>.</summary>
+/// <param name="services">The full names of the stack's services.</param>
 internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> services)
 {
     public MapWriter Write(ServiceSpec service)
@@ -20,8 +21,10 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
             .Text("user", container.User)
             .Texts("group_add", container.Groups)
             .Pairs("labels", ExportedNames.Own(container.Labels))
-            .Maps("volumes", container.Mounts.Select(mount => MountOf(
-                mount.Type == MountType.Volume && mount.Source.Length > 0 ? mount with { Source = names.KeyOf(mount.Source) } : mount)))
+            .Texts("tmpfs", container.Mounts.Where(static mount => !mount.TmpfsOptions.IsEmpty)
+                .Select(static mount => $"{mount.Target}:{string.Join(',', TmpfsSyntax.OptionsOf(mount))}"))
+            .Maps("volumes", container.Mounts.Where(static mount => mount.TmpfsOptions.IsEmpty).Select(mount => MountOf(
+                IsDeclared(mount) ? mount with { Source = names.KeyOf(mount.Source) } : mount)))
             .Flag("read_only", container.ReadOnlyRoot)
             .Plain("init", container.Init is { } init ? init ? "true" : "false" : null)
             .Flag("tty", container.Tty)
@@ -29,6 +32,7 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
             .Text("stop_signal", container.StopSignal)
             .Span("stop_grace_period", container.StopGracePeriod)
             .Span("x-cluster-drain", container.DrainPeriod)
+            .Texts("x-cluster-routes", service.Routes.Select(RouteSyntax.Format))
             .Texts("cap_add", container.CapabilityAdd)
             .Texts("cap_drop", container.CapabilityDrop)
             .Texts("extra_hosts", container.Hosts)
@@ -37,8 +41,8 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
             .Texts("dns_opt", container.Dns.Options)
             .Pairs("sysctls", container.Sysctls.Items)
             .Number("oom_score_adj", container.OomScoreAdj)
-            .Maps("secrets", container.Files.Where(static file => file.Kind == FileKind.Secret).Select(FileOf))
-            .Maps("configs", container.Files.Where(static file => file.Kind == FileKind.Config).Select(FileOf))
+            .Maps("secrets", container.Secrets.Where(static file => file.Kind == SecretKind.Secret).Select(FileOf))
+            .Maps("configs", container.Secrets.Where(static file => file.Kind == SecretKind.Config).Select(FileOf))
             .Maps("ports", service.Ports.Select(PortOf))
             .Map("deploy", DeployWriter.Write(service));
         MapWriter limits = new();
@@ -67,27 +71,33 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         return map.Map("networks", networks);
     }
 
+    /// <summary>Whether the mount's source stands under <c>volumes</c> at the top of the file.</summary>
+    public static bool IsDeclared(Mount mount) => mount is { Type: MountType.Volume or MountType.Cluster, Source.Length: > 0 }
+        && Model.Csi.CsiVolumeSpecValidator.GroupOf(mount.Source) is null;
+
     public static MapWriter MountOf(Mount mount) => new MapWriter()
         .Text("type", mount.Type.ToString().ToLowerInvariant())
         .Text("source", mount.Source.Length == 0 ? null : mount.Source)
         .Text("target", mount.Target)
         .Flag("read_only", mount.ReadOnly)
-        .Map("bind", new MapWriter().Text("propagation", mount.Propagation).Flag("create_host_path", mount.CreatesSource))
+        .Map("bind", new MapWriter().Text("propagation", mount.Propagation)
+            .Plain("create_host_path", mount.Type != MountType.Bind ? null : mount.CreatesSource ? "true" : "false"))
         .Map("volume", new MapWriter().Flag("nocopy", mount.NoCopy).Pairs("labels", ExportedNames.Own(mount.VolumeLabels))
             .Text("subpath", mount.Type == MountType.Volume && mount.Subpath.Length > 0 ? mount.Subpath : null))
         .Map("image", new MapWriter().Text("subpath", mount.Type == MountType.Image && mount.Subpath.Length > 0 ? mount.Subpath : null))
         .Map("tmpfs", new MapWriter().Number("size", mount.TmpfsSizeBytes).Plain("mode", mount.TmpfsMode is { } mode ? Octal(mode) : null));
 
-    private MapWriter FileOf(FileReference file) => new MapWriter()
+    private MapWriter FileOf(SecretReference file) => new MapWriter()
         .Text("source", names.KeyOf(file.Name))
         .Text("target", file.Target)
         .Number("uid", file.Uid)
         .Number("gid", file.Gid)
-        .Plain("mode", file.Mode == FileReference.DefaultMode ? null : Octal(file.Mode));
+        .Plain("mode", file.Mode == SecretReference.DefaultMode ? null : Octal(file.Mode));
 
     public static MapWriter PortOf(PortSpec port) => new MapWriter()
         .Number("target", port.TargetPort)
         .Number("published", port.PublishedPort)
+        .Text("host_ip", port.IsLoopbackOnly ? PortSyntax.Loopback : null)
         .Text("protocol", port.Protocol.ToString().ToLowerInvariant())
         .Text("mode", port.Mode.ToString().ToLowerInvariant())
         .Text("x-cluster-" + PortSyntax.Affinity, port.KeepsClients ? PortSyntax.ClientAffinity : null)

@@ -5,54 +5,61 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Reading;
 
 /// <summary>
-/// A value of the file, or its absence, with the way to it. What is wrong is noted with its place, and reading goes on as if the value were absent.
-/// Variables are replaced when a value is read.
+/// A value in the file, or its absence, with its path. An error is recorded with its position, and reading continues as
+/// if the value were absent. Variables are substituted when a value is read.
 /// </summary>
 internal sealed class Field(YamlValue? value, string path, Position position, ProblemList problems, Interpolation variables)
 {
-    /// <summary>False where there is no such key, and for a key without a value.</summary>
+    /// <summary>False if the key is missing or has no value.</summary>
     public bool IsPresent => value is not null and not YamlText { IsNull: true };
 
     public bool IsMap => value is YamlMap;
 
-    /// <summary>As the file has it; null when it is absent.</summary>
+    /// <summary>The value as written, or null if it is absent.</summary>
     public YamlValue? Value => value;
 
-    /// <summary>Null where the only file is meant.</summary>
+    /// <summary>The source file. Null if there is only one file.</summary>
     public SourceFile? Source => position.Source;
 
     public bool IsList => value is YamlList;
 
-    /// <summary>What a variable is to the field's file; null: it is not set.</summary>
+    /// <summary>Returns a variable's value in the field's file, or null if it is not set.</summary>
     public string? Variable(string name) => (position.Source?.Variables ?? variables).ValueOf(name);
 
     public void Error(string message) => problems.Error(position, path, message);
 
     public void Warn(string message) => problems.Warn(position, path, message);
 
-    /// <summary>An error at one of the field's keys.</summary>
+    /// <summary>Reports an error at one of the field's keys.</summary>
     public void ErrorAt(YamlEntry entry, string message) => problems.Error(entry.Position, PathOf(entry.Key), message);
 
-    /// <summary>With its variables replaced. Null when it is absent or wrong.</summary>
+    /// <summary>Returns the text with its variables substituted, or null if it is absent or invalid.</summary>
     public string? Text()
     {
         if (!IsPresent) return null;
         if (value is not YamlText text) return Wrong<string>("a single value");
         SortedSet<string> unset = new(StringComparer.Ordinal);
         Result<string> result = (text.Position.Source?.Variables ?? variables).Apply(text.Text, unset);
-        foreach (string name in unset) Warn($"the variable {name} is not set: an empty text takes its place");
+        foreach (string name in unset) Warn($"the variable {name} is not set: using an empty string");
         if (result.IsOk) return result.Value;
-        Error(result.Refusal!.Message);
+        Error(result.Error!.Message);
         return null;
     }
 
-    /// <summary>Null when it is absent or wrong.</summary>
+    /// <summary>The field, or its absence where it is an empty text: <c>${NAME:-}</c> makes a key optional.</summary>
+    public Field UnlessEmpty() =>
+        value is YamlText && Text() is "" ? new(null, path, position, problems, variables) : this;
+
+    /// <summary>The same field, whose errors and warnings go to another list.</summary>
+    public Field ReportingTo(ProblemList others) => new(value, path, position, others, variables);
+
+    /// <summary>Returns null if the value is absent or invalid.</summary>
     public T? Parse<T>(Func<string, Result<T>> parse) where T : struct
     {
         if (Text() is not { } text) return null;
         Result<T> result = parse(text);
         if (result.IsOk) return result.Value;
-        Error(result.Refusal!.Message);
+        Error(result.Error!.Message);
         return null;
     }
 
@@ -70,13 +77,13 @@ internal sealed class Field(YamlValue? value, string path, Position position, Pr
 
     public ValueList<string> Texts() => Items().Select(item => item.Text()).OfType<string>().ToValueList();
 
-    /// <summary>Of a list whose order means nothing.</summary>
+    /// <summary>Returns the strings of an unordered list, sorted.</summary>
     public ValueList<string> SortedTexts() => Texts().Order(StringComparer.Ordinal).ToValueList();
 
-    /// <summary>The keys of a map, where they are names that the user chose.</summary>
+    /// <summary>Returns the entries of a map whose keys are user-defined names.</summary>
     public IReadOnlyList<(string Name, Field Value)> Named() => [.. Entries().Select(entry => (entry.Key, Of(entry)))];
 
-    /// <summary>A map whose keys have a meaning.</summary>
+    /// <summary>Reads the value as a map with predefined keys.</summary>
     public FieldMap Map() => new(this, Entries());
 
     internal Field Of(YamlEntry entry) => new(entry.Value, PathOf(entry.Key), entry.Position, problems, variables);

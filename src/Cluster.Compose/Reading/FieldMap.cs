@@ -3,15 +3,15 @@ using Cluster.Compose.Yaml;
 namespace Cluster.Compose.Reading;
 
 /// <summary>
-/// A map whose keys have a meaning. Each key that is asked for is one that is allowed; <see cref="Done"/> refuses all others, so
-/// that nothing in a file can be passed over.
+/// A map with predefined keys. Reading a key marks it as allowed, and <see cref="Done"/> rejects all others, so that
+/// nothing in a file is silently ignored.
 /// </summary>
 internal sealed class FieldMap(Field owner, IReadOnlyList<YamlEntry> entries)
 {
-    /// <summary>Begins the keys that are for other programs.</summary>
+    /// <summary>The prefix of extension keys for other tools.</summary>
     private const string Extension = "x-";
 
-    /// <summary>Begins those that are for this one.</summary>
+    /// <summary>The prefix of Cluster's own extension keys.</summary>
     private const string OwnExtension = "x-cluster-";
 
     private readonly SortedSet<string> _known = new(StringComparer.Ordinal);
@@ -29,8 +29,8 @@ internal sealed class FieldMap(Field owner, IReadOnlyList<YamlEntry> entries)
         }
     }
 
-    /// <param name="refused">Keys of Compose that a stack would miss, with what to do instead.</param>
-    /// <param name="idle">Keys of Compose that it does well without, with the reason.</param>
+    /// <param name="refused">Compose keys that the stack would depend on, each with an alternative.</param>
+    /// <param name="idle">Compose keys that can safely be ignored, each with the reason.</param>
     public void Done(IReadOnlyDictionary<string, string>? refused = null, IReadOnlyDictionary<string, string>? idle = null)
     {
         foreach (YamlEntry entry in entries.Where(e => !_known.Contains(e.Key) && !IsForOthers(e.Key)))
@@ -49,7 +49,7 @@ internal sealed class FieldMap(Field owner, IReadOnlyList<YamlEntry> entries)
 
             string? nearest = NearestName.Of(entry.Key, _known);
             owner.ErrorAt(entry, $"the key '{entry.Key}' is not known here{(nearest is null ? "" : $": do you mean {nearest}?")}; "
-                + $"allowed are {string.Join(", ", _known)}");
+                + $"you can use {string.Join(", ", _known)}");
         }
     }
 

@@ -2,10 +2,12 @@ using Cluster.Compose.Yaml;
 
 namespace Cluster.Compose.Reading;
 
-/// <summary>Collects what is wrong, so that a person sees all of it at once. Reading ends with the last error that anybody would read.</summary>
+/// <summary>
+/// Collects errors and warnings, so that the user sees them all at once. Reading stops at the error limit.
+/// </summary>
 internal sealed class ProblemList(string file)
 {
-    /// <summary>Nobody reads more.</summary>
+    /// <summary>No user reads more problems than this.</summary>
     private const int MaxProblems = 100;
 
     private readonly HashSet<ComposeProblem> _errors = [];
@@ -20,10 +22,10 @@ internal sealed class ProblemList(string file)
     public void Error(Position position, string key, string message) =>
         AddError(new ComposeProblem(position.Source?.Name ?? file, position.Line, position.Column, key, message));
 
-    /// <summary>In a file that the Compose file refers to.</summary>
+    /// <summary>Reports a problem in a file that the Compose file refers to.</summary>
     public void ErrorIn(string otherFile, int line, string message) => AddError(new ComposeProblem(otherFile, line, 1, "", message));
 
-    /// <summary>In a file that the Compose file refers to.</summary>
+    /// <summary>Reports a problem in a file that the Compose file refers to.</summary>
     public void WarnIn(string otherFile, int line, string message) => AddWarning(new ComposeProblem(otherFile, line, 1, "", message));
 
     public void Warn(Position position, string key, string message) =>

@@ -1,6 +1,8 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary>Which services of a file are wanted: those without <c>profiles</c>, and those with one that the caller names.</summary>
+/// <summary>
+/// Selects a file's active services: those without <c>profiles</c>, and those with a profile that the caller names.
+/// </summary>
 internal sealed class ActiveProfiles(ComposeInput input, Func<string, string?> variables)
 {
     private const string Variable = "COMPOSE_PROFILES", All = "*";
@@ -9,7 +11,7 @@ internal sealed class ActiveProfiles(ComposeInput input, Func<string, string?> v
         input.Profiles.Concat((variables(Variable) ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
             .ToHashSet(StringComparer.Ordinal);
 
-    /// <summary>Those of a file that are wanted.</summary>
+    /// <summary>Returns a file's active services.</summary>
     public (string Name, Field Value)[] Of(Field services) => [.. services.Named().Where(service => Allow(service.Value))];
 
     private bool Allow(Field service)

@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace Cluster.Compose.Sections;
 
-/// <summary>The keys of a service that say how its containers are.</summary>
+/// <summary>Reads the keys of a service that configure its containers.</summary>
 internal sealed class ContainerSection(
-    EnvironmentSection environment, ServiceMounts volumes, PrivilegeSection privileges, FileSection files, StackNames names)
+    EnvironmentSection environment, ServiceMounts volumes, PrivilegeSection privileges, SecretSection files, StackNames names)
 {
     public ContainerSpec Read(FieldMap service)
     {
@@ -14,11 +14,11 @@ internal sealed class ContainerSection(
 
     private ContainerSpec ReadRest(FieldMap service) => new()
     {
-        Image = service["image"].Text() ?? "",
+        Image = "", // BuildSection reads it
         Env = environment.Read(service["env_file"], service["environment"]),
         Hostname = Hostname(service["hostname"], service["domainname"], service["uts"]),
         WorkingDirectory = NotEmpty(service["working_dir"]),
-        User = NotEmpty(service["user"]),
+        User = User(service["user"]),
         Groups = service["group_add"].SortedTexts(),
         Labels = names.Mark(environment.Labels(service["label_file"], service["labels"])),
         Mounts = volumes.Read(service["volumes"], service["tmpfs"], service["shm_size"]),
@@ -38,35 +38,52 @@ internal sealed class ContainerSection(
         Ulimits = service["ulimits"].Named().Select(limit => Limit(limit.Name, limit.Value))
             .OrderBy(limit => limit.Name, StringComparer.Ordinal).ToValueList(),
         OomScoreAdj = service["oom_score_adj"].Number(least: -1000, most: 1000) ?? 0,
-        Files = ServiceFiles.Read(service["secrets"], service["configs"], files),
+        Secrets = ServiceSecrets.Read(service["secrets"], service["configs"], files),
         HealthCheck = HealthCheckSection.Read(service["healthcheck"]),
     };
 
-    /// <summary>An empty entrypoint takes the image's away, with its command: then the command here is the program.</summary>
+    /// <summary>
+    /// An empty entrypoint clears the image's entrypoint and command, so the service's command becomes the program.
+    /// </summary>
     private static (ValueList<string> Program, ValueList<string> Args) Program(Field entrypoint, Field command)
     {
         ValueList<string>? program = Words(entrypoint), args = Words(command);
         if (program is { IsEmpty: true })
         {
-            if (args is not { IsEmpty: false }) entrypoint.Error("an empty one takes the image's away: name a program here, or under command");
+            if (args is not { IsEmpty: false }) entrypoint.Error("an empty entrypoint clears the image's: name a program here, or under command");
             return (args ?? [], []);
         }
 
-        if (args is { IsEmpty: true } && program is null)
-            command.Error("an empty one cannot take the place of the image's: leave the key out, or name a program under entrypoint");
+        if (args is { IsEmpty: true } && program is null && command.IsList)
+            command.Warn(
+                "this has no effect: as with Docker, the image's command runs unless entrypoint names a program");
         return (program ?? [], args ?? []);
     }
 
-    /// <summary>A line is taken apart as a shell does, a list is as it is. Null when it is absent or wrong.</summary>
+    /// <summary>
+    /// Splits a string as a shell does, and takes a list as it is. Returns null if the value is absent or invalid.
+    /// </summary>
     private static ValueList<string>? Words(Field field) =>
         !field.IsPresent ? null : field.IsList ? field.Texts() : field.Parse(ShellWords.Split);
 
     private static ValueList<string> Texts(Field field) => field.OneOrMore().Select(item => item.Text()).OfType<string>().ToValueList();
 
-    /// <summary>An empty text is what a variable leaves that is not set; it means the image's own.</summary>
+    /// <summary>An unset variable leaves an empty string, which means the image's value.</summary>
     private static string? NotEmpty(Field field) => field.Text() is { Length: > 0 } text ? text : null;
 
-    /// <param name="names">With <c>host</c> a container has its node's name.</param>
+    /// <summary>
+    /// <c>${UID}:${GID}</c> gives a colon alone, since shells do not export these. Docker then runs as root.
+    /// </summary>
+    private static string? User(Field field)
+    {
+        string? user = NotEmpty(field);
+        if (user is not [':', .. var group]) return user;
+        field.Warn($"'{user}' names no user, so the containers run as root; for ${{UID}}:${{GID}}, type this first: "
+            + "export UID GID=$(id -g)");
+        return group.Length == 0 ? "0" : "0" + user;
+    }
+
+    /// <param name="names">With the value <c>host</c>, a container gets its node's name.</param>
     private static string? Hostname(Field host, Field domain, Field names)
     {
         string? name = names.Choice(("host", true)) == true && !host.IsPresent ? "{{.Node.Hostname}}" : NotEmpty(host);
@@ -75,8 +92,8 @@ internal sealed class ContainerSection(
         return $"{name}.{rest}";
     }
 
-    /// <summary><c>name:address</c> or <c>name=address</c> in a list, or a map.</summary>
-    private static ValueList<string> Hosts(Field field)
+    /// <summary>Reads a map, or a list of <c>name:address</c> or <c>name=address</c>.</summary>
+    public static ValueList<string> Hosts(Field field)
     {
         if (!field.IsList)
             return field.Named().SelectMany(host => Texts(host.Value).Select(address => $"{host.Name}:{Bare(address)}")).ToValueList();
@@ -105,11 +122,11 @@ internal sealed class ContainerSection(
         FieldMap map = field.Map();
         Field soft = map["soft"], hard = map["hard"];
         map.Done();
-        if (!soft.IsPresent || !hard.IsPresent) field.Error("a map has soft and hard, both");
+        if (!soft.IsPresent || !hard.IsPresent) field.Error("a map needs both soft and hard");
         return new Ulimit(name, Limit(soft), Limit(hard));
     }
 
     private static long Limit(Field field) => field.Parse<long>(text => text == "unlimited" ? -1
         : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long limit) && limit >= -1 ? limit
-        : Refusal.Invalid($"'{text}' is not a limit: a whole number, or -1 for none")) ?? 0;
+        : ClusterError.Invalid($"'{text}' is not a limit: a whole number, or -1 for none")) ?? 0;
 }

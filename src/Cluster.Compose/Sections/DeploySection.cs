@@ -1,7 +1,10 @@
+using Cluster.Model.Placement;
+
 namespace Cluster.Compose.Sections;
 
 /// <summary>
-/// <c>deploy</c> of a service: all that is not its container. <c>restart</c>, <c>scale</c> and their kind count where it says nothing.
+/// Reads a service's <c>deploy</c> key: everything that is not about its container. <c>restart</c>, <c>scale</c> and
+/// similar keys apply where it is silent.
 /// </summary>
 internal static class DeploySection
 {
@@ -9,9 +12,9 @@ internal static class DeploySection
     {
         FieldMap map = keys["deploy"].Map();
         Field replicas = map["replicas"], scale = keys["scale"];
-        if (replicas.IsPresent && scale.IsPresent) scale.Warn("this has no effect: deploy.replicas counts");
+        if (replicas.IsPresent && scale.IsPresent) scale.Warn("this has no effect: deploy.replicas takes precedence");
         else if (scale.IsPresent) replicas = scale;
-        ServiceMode mode = map["mode"].Parse(PolicyNames.ParseMode) ?? ServiceMode.Replicated;
+        ServiceMode mode = map["mode"].UnlessEmpty().Parse(PolicyNames.ParseMode) ?? ServiceMode.Replicated;
         if (mode.IsGlobal() && replicas.IsPresent) replicas.Error("a global service runs one task on each node: leave replicas out");
         ServiceSpec result = service with
         {
@@ -20,18 +23,22 @@ internal static class DeploySection
             Replicas = replicas.Number() ?? 1,
             MaxConcurrent = map["x-cluster-max-concurrent"].Number() ?? 0,
             Schedule = Schedule(map["x-cluster-schedule"]),
-            EndpointMode = map["endpoint_mode"].Parse(PolicyNames.ParseEndpointMode) ?? EndpointMode.Vip,
+            EndpointMode = map["endpoint_mode"].UnlessEmpty().Parse(PolicyNames.ParseEndpointMode) ?? EndpointMode.Vip,
             Resources = ResourceSection.Read(map["resources"], keys),
-            Restart = Restart(map["restart_policy"], keys["restart"]),
-            Placement = Placement(map["placement"], keys["platform"]),
-            Update = UpdateSection.Read(map["update_config"]),
+            Restart = Restart(map["restart_policy"], keys["restart"].UnlessEmpty()),
+            Placement = Placement(map["placement"], keys["platform"].UnlessEmpty()),
+            Update = UpdateSection.Read(map["update_config"], hasStrategy: true),
             Rollback = UpdateSection.Read(map["rollback_config"]),
         };
+        result = ScalingSection.Read(map[ScalingSection.Key], replicas, result);
         map.Done();
         return result;
     }
 
-    /// <summary>With the image as the file has it; an exported file says what it was called before it got its digest.</summary>
+    /// <summary>
+    /// Adds a label with the image as written in the file. An exported file already gives the name from before the
+    /// image was pinned.
+    /// </summary>
     private static Labels Mark(Labels labels, string image)
     {
         bool isSaid = labels.Get(StackNames.ImageLabel) is { } said && ImageReference.Parse(said) is { IsOk: true, Value: { Digest: null } former }
@@ -49,7 +56,10 @@ internal static class DeploySection
         return [];
     }
 
-    /// <summary>Compose has no word for it, so it is an extension: an expression alone, or with what else there is to say.</summary>
+    /// <summary>
+    /// Compose has no key for schedules, so this is an extension: a cron expression alone, or together with its
+    /// options.
+    /// </summary>
     private static JobSchedule? Schedule(Field field)
     {
         if (!field.IsPresent) return null;
@@ -70,11 +80,11 @@ internal static class DeploySection
     private static RestartPolicy Restart(Field policy, Field restart)
     {
         if (!policy.IsPresent) return restart.Text() is { } text ? FromRestart(restart, text) : new RestartPolicy();
-        if (restart.IsPresent) restart.Warn("this has no effect: deploy.restart_policy counts");
+        if (restart.IsPresent) restart.Warn("this has no effect: deploy.restart_policy takes precedence");
         FieldMap map = policy.Map();
         RestartPolicy result = new()
         {
-            Condition = map["condition"].Parse(PolicyNames.ParseRestartCondition) ?? RestartCondition.Any,
+            Condition = map["condition"].UnlessEmpty().Parse(ConditionOf) ?? RestartCondition.Any,
             Delay = map["delay"].Duration() ?? RestartPolicy.DefaultDelay,
             MaxAttempts = map["max_attempts"].Number() ?? 0,
             Window = map["window"].Duration() ?? TimeSpan.Zero,
@@ -82,6 +92,14 @@ internal static class DeploySection
         map.Done();
         return result;
     }
+
+    /// <summary>Compose also takes the words of <c>restart</c> here.</summary>
+    private static Result<RestartCondition> ConditionOf(string text) => text switch
+    {
+        "always" or "unless-stopped" => RestartCondition.Any,
+        "no" => RestartCondition.None,
+        _ => PolicyNames.ParseRestartCondition(text),
+    };
 
     private static RestartPolicy FromRestart(Field field, string text)
     {
@@ -111,7 +129,14 @@ internal static class DeploySection
         foreach (Field item in map["preferences"].Items())
         {
             FieldMap preference = item.Map();
-            if (preference["spread"].Text() is { } key) spread.Add(key);
+            if (preference["spread"].Text() is { } key)
+            {
+                if (IsLabel(key)) spread.Add(key);
+                else preference["spread"].Warn(
+                    "this has no effect: tasks are always spread over nodes, and beyond that only over "
+                        + "node.labels.NAME and engine.labels.NAME");
+            }
+
             preference.Done();
         }
 
@@ -124,4 +149,8 @@ internal static class DeploySection
         map.Done();
         return result;
     }
+
+    private static bool IsLabel(string key) =>
+        key.StartsWith(ConstraintExpression.NodeLabelPrefix, StringComparison.OrdinalIgnoreCase)
+        || key.StartsWith(ConstraintExpression.EngineLabelPrefix, StringComparison.OrdinalIgnoreCase);
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>healthcheck</c> of a service.</summary>
+/// <summary>Reads a service's <c>healthcheck</c>.</summary>
 internal static class HealthCheckSection
 {
     private const string None = "NONE";
@@ -34,11 +34,13 @@ internal static class HealthCheckSection
         bool isKnown = words[0] switch
         {
             None => words.Count == 1,
-            "CMD" => words.Count > 1,
-            "CMD-SHELL" => words.Count == 2,
+            "CMD" or "CMD-SHELL" => words.Count > 1,
             _ => false,
         };
         if (!isKnown) field.Error("a list begins with CMD and a program, with CMD-SHELL and one line for the shell, or is [NONE]");
+        else if (words[0] == "CMD-SHELL" && words.Count > 2 && !words[1].Contains('$', StringComparison.Ordinal))
+            field.Warn(
+                $"as with Docker, the shell runs only '{words[1]}': write all words in one text, or begin with CMD");
         return words;
     }
 }

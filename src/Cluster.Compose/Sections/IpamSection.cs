@@ -2,7 +2,7 @@ using Cluster.Model.Addresses;
 
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>ipam</c> of a network: which addresses it has, and who gets which.</summary>
+/// <summary>Reads a network's <c>ipam</c>: its addresses and how they are allocated.</summary>
 internal static class IpamSection
 {
     private const string Follows = "IPv6 addresses follow from those of IPv4";
@@ -12,13 +12,13 @@ internal static class IpamSection
         ["gateway"] = Follows, ["ip_range"] = Follows, ["aux_addresses"] = Follows,
     };
 
-    /// <returns>The spec with them.</returns>
+    /// <returns>The spec with the IPAM settings applied.</returns>
     public static NetworkSpec Read(Field ipam, NetworkSpec spec)
     {
         FieldMap map = ipam.Map();
         map["driver"].Choice(("default", true));
         foreach (Field config in map["config"].Items()) spec = Read(config.Map(), spec);
-        map.Done(idle: new Dictionary<string, string>(StringComparer.Ordinal) { ["options"] = "the cluster gives addresses by itself" });
+        map.Done(idle: new Dictionary<string, string>(StringComparer.Ordinal) { ["options"] = "the cluster assigns addresses itself" });
         return spec;
     }
 
@@ -26,7 +26,12 @@ internal static class IpamSection
     {
         Field subnet = config["subnet"];
         Result<NetworkSpec> added = SubnetSyntax.Add(spec, subnet.Text() ?? "");
-        if (added.Refusal is { } wrong) subnet.Error(wrong.Message);
+        if (added.Error is { } wrong)
+        {
+            bool isSecond = AddressSyntax.Range(subnet.Text() ?? "").IsOk;
+            subnet.Error(
+                wrong.Message + (isSecond ? "; config: !override replaces the subnets of an earlier file" : ""));
+        }
         else if (added.Value.Ipv6Subnet == spec.Ipv6Subnet) spec = ReadAddresses(config, added.Value);
         else spec = added.Value;
         config.Done(idle: IdleForIpv6);

@@ -1,19 +1,21 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>logging</c> of a service. What containers say is kept on their nodes, whatever driver a file names.</summary>
+/// <summary>
+/// Reads a service's <c>logging</c>. Container output is kept on the node, whichever driver the file names.
+/// </summary>
 internal static class LoggingSection
 {
     public static LogDriver? Read(Field field)
     {
         if (!field.IsPresent) return null;
         FieldMap map = field.Map();
-        Field driver = map["driver"], options = map["options"];
+        Field driver = map["driver"].UnlessEmpty(), options = map["options"];
         map.Done();
         string name = driver.Text() ?? LogDriver.JsonFile;
         if (LogDriver.OptionsOf(name) is { } known) return new LogDriver(name, Known(options, known));
         driver.Warn(
-            $"nothing is sent there: what containers say stays on their nodes, for cluster service logs; {LogDriver.Syslog} and {LogDriver.Journald} "
-                + "send it on");
+            $"logs are not sent there: they stay on the nodes, for cluster service logs; {LogDriver.Syslog} and {LogDriver.Journald} "
+                + "forward them");
         return null;
     }
 

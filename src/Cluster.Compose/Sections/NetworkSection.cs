@@ -2,7 +2,10 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>networks</c> at the top of a file. Only those that a service uses are made, and one for services that name none.</summary>
+/// <summary>
+/// Reads the top-level <c>networks</c>. Only networks that a service uses are created, plus a default one for services
+/// that name none.
+/// </summary>
 internal sealed class NetworkSection(StackNames names)
 {
     private const string BridgeOption = "com.docker.network.bridge.";
@@ -11,7 +14,7 @@ internal sealed class NetworkSection(StackNames names)
 
     public Declarations Declared { get; } = new("network", "networks");
 
-    /// <summary>Those that the stack itself needs; complete when all services have been read.</summary>
+    /// <summary>The networks that the stack itself needs. Complete once all services have been read.</summary>
     public IEnumerable<NetworkSpec> Specs => _specs.Where(spec => Declared.IsUsed(spec.Name));
 
     public void Read(Field section)
@@ -37,18 +40,24 @@ internal sealed class NetworkSection(StackNames names)
                 IsAttachable = map["attachable"].Flag() == true,
             };
             spec = IpamSection.Read(map["ipam"], ReadOptions(map["driver_opts"], spec));
-            if (NetworkSpecValidator.Validate(spec) is { } refusal) field.Error(refusal.Message);
+            if (!spec.IsDualStack && !spec.Ipv6Subnet.IsNone)
+            {
+                map["ipam"].Warn($"the subnet {spec.Ipv6Subnet} has no effect without enable_ipv6: true");
+                spec = spec with { Ipv6Subnet = default };
+            }
+
+            if (NetworkSpecValidator.Validate(spec) is { } error) field.Error(error.Message);
             _specs.Add(spec);
         }
 
         map.Done();
     }
 
-    /// <summary>Files that were written for one machine name its driver.</summary>
+    /// <summary>Files written for a single machine name the bridge driver.</summary>
     private static void ReadDriver(Field driver)
     {
         if (driver.Text() is not { Length: > 0 } name || name is "overlay" or "default") return;
-        if (name == "bridge") driver.Warn("this has no effect: networks reach over all nodes");
+        if (name == "bridge") driver.Warn("this has no effect: networks span all nodes");
         else driver.Error($"'{name}' is not allowed: overlay; network_mode: host gives a service the networks of its node");
     }
 
@@ -56,15 +65,21 @@ internal sealed class NetworkSection(StackNames names)
     {
         foreach ((string name, Field option) in options.Named())
         {
+            if (name == "com.docker.network.enable_ipv6")
+            {
+                option.Warn("this has no effect: enable_ipv6 of the network decides");
+                continue;
+            }
+
             if (name.StartsWith(BridgeOption, StringComparison.Ordinal) && (name == BridgeOption + "name" || option.Flag() == true))
             {
-                option.Warn("this has no effect: networks reach over all nodes");
+                option.Warn("this has no effect: networks span all nodes");
                 continue;
             }
 
             Result<NetworkSpec> result = NetworkOptionSyntax.Apply(spec, name, option.Text() ?? "");
             if (result.IsOk) spec = result.Value;
-            else option.Error(result.Refusal!.Message);
+            else option.Error(result.Error!.Message);
         }
 
         return spec;

@@ -1,9 +1,12 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>service:NAME</c> and <c>container:NAME</c>, where Compose lets a container share what another one has.</summary>
+/// <summary>
+/// Handles <c>service:NAME</c> and <c>container:NAME</c>, with which Compose lets a container share another's
+/// resources.
+/// </summary>
 internal static class OtherContainer
 {
-    /// <returns>Whether it was that, and is refused.</returns>
+    /// <returns>Whether the value has this form, and was rejected.</returns>
     public static bool Refuse(Field field, string shared, string advice)
     {
         if (field.Text() is not { } text || text.Split(':')[0] is not ("service" or "container")) return false;

@@ -1,8 +1,6 @@
-using System.Text;
-
 namespace Cluster.Compose.Sections;
 
-/// <summary>What containers may do of what their node can: it has to allow most of this (<c>clusterd --allow</c>).</summary>
+/// <summary>Reads a container's access to its node. The node must allow most of it (<c>clusterd --allow</c>).</summary>
 internal sealed class PrivilegeSection(SourceFiles files)
 {
     public Privileges Read(FieldMap service)
@@ -23,14 +21,20 @@ internal sealed class PrivilegeSection(SourceFiles files)
     private Privileges Secure(Privileges present, Field option)
     {
         if (option.Text() is not { } text) return present;
+        if (text.Split('=', ':') is ["label", not "disable", ..])
+        {
+            option.Warn("this has no effect: containers have no label of SELinux");
+            return present;
+        }
+
         Result<Privileges> next = SecurityOptionSyntax.Apply(
-            present, text, path => files.Read(option, path) is { } content ? Encoding.UTF8.GetString(content) : null);
+            present, text, path => files.ReadText(option, path));
         if (next.IsOk) return next.Value;
-        option.Error(next.Refusal!.Message);
+        option.Error(next.Error!.Message);
         return present;
     }
 
-    /// <summary>A path, or a map with source, target and permissions.</summary>
+    /// <summary>Each device is a path, or a map with source, target and permissions.</summary>
     private static IEnumerable<string> Devices(Field devices)
     {
         foreach (Field item in devices.Items())
@@ -57,7 +61,10 @@ internal sealed class PrivilegeSection(SourceFiles files)
         return gpus.Items().SelectMany(Request);
     }
 
-    /// <summary><c>deploy.resources.reservations.devices</c>. Nothing is reserved: whoever asks for a device gets it.</summary>
+    /// <summary>
+    /// Reads <c>deploy.resources.reservations.devices</c>. Nothing is actually reserved: every container that asks for
+    /// a device gets it.
+    /// </summary>
     private static IEnumerable<string> Reserved(Field deploy) =>
         deploy.IsMap ? deploy.Map()["resources"].Map()["reservations"].Map()["devices"].Items().SelectMany(Request) : [];
 

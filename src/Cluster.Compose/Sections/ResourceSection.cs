@@ -1,6 +1,8 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>deploy.resources</c> of a service. Where it says nothing, older keys count that say the same of containers.</summary>
+/// <summary>
+/// Reads a service's <c>deploy.resources</c>. Where it is silent, the equivalent older container keys apply.
+/// </summary>
 internal static class ResourceSection
 {
     public static ResourceRequirements Read(Field field, FieldMap service)
@@ -25,8 +27,10 @@ internal static class ResourceSection
         return result;
     }
 
-    /// <summary>Microseconds of a processor in each period: how processors were counted before there was <c>cpus</c>.</summary>
-    /// <param name="isOther">Whether <c>cpus</c> counts instead.</param>
+    /// <summary>
+    /// Converts a CPU quota in microseconds per period, the way to set limits before <c>cpus</c> existed.
+    /// </summary>
+    /// <param name="isOther">Whether <c>cpus</c> applies instead.</param>
     private static long Quota(Field quota, Field period, bool isOther)
     {
         const int LongestMicroseconds = 1_000_000, UsualMicroseconds = 100_000, LeastMicroseconds = 1_000;
@@ -36,7 +40,7 @@ internal static class ResourceSection
         return Math.Max(0, quota.Number(least: -1) ?? 0) * CpuCount.NanosPerCpu / length;
     }
 
-    /// <summary><c>discrete_resource_spec: {kind: gpu, value: 2}</c>.</summary>
+    /// <summary>Reads <c>discrete_resource_spec: {kind: gpu, value: 2}</c>.</summary>
     private static GenericResource? Generic(Field item)
     {
         FieldMap map = item.Map(), amount = map["discrete_resource_spec"].Map();
@@ -48,7 +52,7 @@ internal static class ResourceSection
         return null;
     }
 
-    /// <summary>There it counts together with the memory.</summary>
+    /// <summary>In Compose the value is memory and swap together.</summary>
     private static long? Swap(Field field, long memory)
     {
         if (!field.IsPresent || field.Text() == "-1") return field.IsPresent ? -1 : null;
@@ -59,7 +63,7 @@ internal static class ResourceSection
 
     private static Field First(Field counting, Field older)
     {
-        if (counting.IsPresent && older.IsPresent) older.Warn("this has no effect: another key says the same, and counts");
+        if (counting.IsPresent && older.IsPresent) older.Warn("this has no effect: another key sets the same value and takes precedence");
         return counting.IsPresent ? counting : older;
     }
 }

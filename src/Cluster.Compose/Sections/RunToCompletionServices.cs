@@ -1,13 +1,13 @@
 namespace Cluster.Compose.Sections;
 
 /// <summary>
-/// Services that others wait for until they have ended. In Compose nothing is started again that does not say so, in stacks all is: these have to be
-/// as in Compose, or nobody could wait for them.
+/// Adjusts the restart policy of services whose completion other services wait for. Compose restarts nothing by
+/// default, whereas stacks restart everything. These services must behave as in Compose, or they would never complete.
 /// </summary>
-internal static class EndingServices
+internal static class RunToCompletionServices
 {
-    /// <param name="services">All of the stack.</param>
-    /// <param name="sayRestart">The names of those that say themselves whether they are started again.</param>
+    /// <param name="services">All services of the stack.</param>
+    /// <param name="sayRestart">The names of the services that set their own restart policy.</param>
     public static IEnumerable<ServiceSpec> Apply(IReadOnlyList<ServiceSpec> services, IReadOnlySet<string> sayRestart)
     {
         HashSet<string> ending = services.SelectMany(service => service.DependsOn)

@@ -4,8 +4,10 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>secrets</c> and <c>configs</c> at the top of a file: the content comes from a file, a variable or the text itself.</summary>
-internal sealed class FileSection(StackNames names, SourceFiles files)
+/// <summary>
+/// Reads the top-level <c>secrets</c> and <c>configs</c>. The content comes from a file, a variable or inline text.
+/// </summary>
+internal sealed class SecretSection(StackNames names, SourceFiles files)
 {
     private const string Advice = "the cluster keeps the content itself; give it with file, environment or content";
 
@@ -14,18 +16,18 @@ internal sealed class FileSection(StackNames names, SourceFiles files)
         ["driver"] = Advice, ["driver_opts"] = Advice,
     };
 
-    private readonly List<FileSpec> _specs = [];
+    private readonly List<SecretSpec> _specs = [];
 
     public Declarations Secrets { get; } = new("secret", "secrets");
 
     public Declarations Configs { get; } = new("config", "configs");
 
-    /// <summary>Those that the stack itself has.</summary>
-    public IReadOnlyList<FileSpec> Specs => _specs;
+    /// <summary>The secrets and configs that the stack itself defines.</summary>
+    public IReadOnlyList<SecretSpec> Specs => _specs;
 
-    public Declarations Of(FileKind kind) => kind == FileKind.Secret ? Secrets : Configs;
+    public Declarations Of(SecretKind kind) => kind == SecretKind.Secret ? Secrets : Configs;
 
-    public void Read(Field section, FileKind kind)
+    public void Read(Field section, SecretKind kind)
     {
         foreach ((string key, Field field) in section.Named())
         {
@@ -33,15 +35,15 @@ internal sealed class FileSection(StackNames names, SourceFiles files)
             Declaration declaration = Of(kind).Declare(key, map, names);
             if (!declaration.IsExternal)
             {
-                FileSpec spec = new()
+                SecretSpec spec = new()
                 {
                     Kind = kind,
                     Name = declaration.Name,
                     Labels = names.Mark(map["labels"].Pairs()),
                     Content = Content(map),
-                    IsTemplate = map["template_driver"].Choice((FileSpec.TemplateDriver, true)) ?? false,
+                    IsTemplate = map["template_driver"].Choice((SecretSpec.TemplateDriver, true)) ?? false,
                 };
-                if (!spec.Content.IsDefault && FileSpecValidator.Validate(spec) is { } refusal) field.Error(refusal.Message);
+                if (!spec.Content.IsDefault && SecretSpecValidator.Validate(spec) is { } error) field.Error(error.Message);
                 _specs.Add(spec);
             }
 
@@ -49,13 +51,13 @@ internal sealed class FileSection(StackNames names, SourceFiles files)
         }
     }
 
-    /// <summary>Default when there is none; the reason is noted.</summary>
+    /// <summary>Returns the default value if there is no content, after reporting the reason.</summary>
     private ImmutableArray<byte> Content(FieldMap map)
     {
         Field file = map["file"], environment = map["environment"], content = map["content"];
         if (new[] { file, environment, content }.Count(source => source.IsPresent) != 1)
         {
-            map.Field.Error("one of file, environment and content must say what it holds, or external: true that it is there already");
+            map.Field.Error("give its content with file, environment or content, or set external: true if it already exists");
             return default;
         }
 

@@ -1,11 +1,15 @@
+using Cluster.Model.Csi;
+
 namespace Cluster.Compose.Sections;
 
-/// <summary><c>volumes</c> and <c>tmpfs</c> of a service. Paths of the file's own machine are taken for paths of the container's node.</summary>
+/// <summary>
+/// Reads a service's <c>volumes</c> and <c>tmpfs</c>. Host paths are treated as paths on the container's node.
+/// </summary>
 internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, StackNames names)
 {
     private const string SharedMemory = "/dev/shm", DockersFiles = "/var/lib/docker/";
 
-    private const string NoSelinux = "this has no effect: containers have no label of SELinux";
+    private const string NoSelinux = "this has no effect: containers have no SELinux labels";
 
     public ValueList<Mount> Read(Field volumes, Field tmpfs, Field sharedMemory)
     {
@@ -14,6 +18,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         if (sharedMemory.Bytes() is { } bytes)
             mounts = mounts.Append(new Mount { Type = MountType.Tmpfs, Target = SharedMemory, TmpfsSizeBytes = bytes });
         return mounts.OfType<Mount>()
+            .Select(mount => mount.Type == MountType.Volume && declared.Csi.Has(mount.Source) ? mount with { Type = MountType.Cluster } : mount)
             .Select(mount => mount.Type == MountType.Volume ? Declared(mount) : mount)
             .OrderBy(mount => mount.Target, StringComparer.Ordinal).ToValueList();
     }
@@ -44,16 +49,16 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
     }
 
     /// <summary>
-    /// Docker Compose makes a directory that is missing, and people's files count on it; Swarm's tasks fail. Nodes make it too, but not in the place
-    /// of a file: that would only be in its way.
+    /// Docker Compose creates a missing source directory, and existing files rely on that; in Swarm the task fails.
+    /// Nodes create it too, unless the source is a file, which the directory would only block.
     /// </summary>
     private Mount WithDirectory(Field field, Mount mount, string source)
     {
         bool isFile = files.IsFile(mount.Source) || VolumeSyntax.IsSocket(mount.Source);
         if (isFile && source[0] != '/')
-            field.Warn($"{mount.Source} must be there on the nodes, which get no files from here: write it under 'configs', and it comes along");
+            field.Warn($"{mount.Source} must exist on the nodes, because local files are not copied: declare it under 'configs' to send it along");
         else if (!isFile && source[0] != '/')
-            field.Warn($"{mount.Source} is each node's own, and made where it is missing: what is in it here does not come along");
+            field.Warn($"{mount.Source} is a separate path on each node, created if missing: its local content is not copied");
         return mount with { CreatesSource = !isFile };
     }
 
@@ -62,7 +67,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         if (option is "z" or "Z") item.Warn($"{option}: {NoSelinux}");
         Result<Mount> next = VolumeSyntax.WithOption(mount, option);
         if (next.IsOk) return next.Value;
-        item.Error(next.Refusal!.Message);
+        item.Error(next.Error!.Message);
         return mount;
     }
 
@@ -71,7 +76,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         if (item.Text() is not { } text) return null;
         Result<Mount> mount = TmpfsSyntax.Parse(text);
         if (mount.IsOk) return mount.Value;
-        item.Error(mount.Refusal!.Message);
+        item.Error(mount.Error!.Message);
         return null;
     }
 
@@ -86,7 +91,8 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         {
             Type = type ?? MountType.Volume,
             Source = type is not null && source.Text() is { } text
-                ? type == MountType.Image ? text : SourceOf(source, type == MountType.Bind, text)
+                ? type == MountType.Image || (type == MountType.Cluster && CsiVolumeSpecValidator.GroupOf(text) is not null) ? text
+                    : SourceOf(source, type == MountType.Bind, text)
                 : "",
             Target = target.Text() ?? "",
             ReadOnly = map["read_only"].Flag() ?? false,
@@ -97,7 +103,8 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
             TmpfsSizeBytes = tmpfs["size"].Bytes() ?? 0,
             TmpfsMode = tmpfs["mode"].FileMode(),
         };
-        if (bind["create_host_path"].Flag() == true) mount = WithDirectory(source, mount, source.Text() is { Length: > 0 } path ? path : "/");
+        if (bind["create_host_path"].Flag() ?? type == MountType.Bind)
+            mount = WithDirectory(source, mount, source.Text() is { Length: > 0 } path ? path : "/");
         if (bind["selinux"].IsPresent) bind["selinux"].Warn(NoSelinux);
         bind["recursive"].Parse(CheckRecursive);
         map["consistency"].Choice(("consistent", true), ("cached", true), ("delegated", true));
@@ -117,20 +124,19 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         "bind" => MountType.Bind,
         "tmpfs" => MountType.Tmpfs,
         "image" => MountType.Image,
-        "npipe" => Refusal.Invalid("npipe is for containers of Windows: write type: bind for a socket of the node"),
-        "cluster" => Refusal.Invalid(
-            "cluster is for volumes of storage plug-ins, which are not made: write type: volume, and driver_opts under 'volumes' at the top"),
-        _ => Refusal.Invalid($"'{text}' is not allowed: volume, bind, tmpfs, image"),
+        "npipe" => ClusterError.Invalid("npipe is for Windows containers: write type: bind for a socket of the node"),
+        "cluster" => MountType.Cluster,
+        _ => ClusterError.Invalid($"'{text}' is not allowed: volume, bind, tmpfs, image, cluster"),
     };
 
-    /// <summary>What is mounted below the path comes along, and can be written to if it can be there.</summary>
+    /// <summary>Submounts are always included, and are writable if they are writable on the node.</summary>
     private static Result<bool> CheckRecursive(string text) => text switch
     {
         "enabled" or "writable" => true,
-        "disabled" => Refusal.Invalid("what is mounted below the path always comes along: bind directories that have nothing mounted in them"),
-        "readonly" => Refusal.Invalid(
-            "what is mounted below the path is as writable as on the node: bind that by itself, too, with read_only: true, and leave this out"),
-        _ => Refusal.Invalid($"'{text}' is not allowed: enabled, writable"),
+        "disabled" => ClusterError.Invalid("submounts are always included: bind directories that have no submounts"),
+        "readonly" => ClusterError.Invalid(
+            "submounts stay as writable as on the node: bind them separately with read_only: true, and leave this out"),
+        _ => ClusterError.Invalid($"'{text}' is not allowed: enabled, writable"),
     };
 
     private string SourceOf(Field field, bool isPath, string source)

@@ -1,41 +1,42 @@
 namespace Cluster.Compose.Sections;
 
 /// <summary>
-/// <c>networks</c> and <c>network_mode</c> of a service: a list of names, or a map with aliases. On each of its networks a service is also
-/// found by the name that the file has for it.
+/// Reads a service's <c>network_mode</c> and <c>networks</c>, which is a list of names or a map with aliases. On each
+/// of its networks a service also resolves by its name in the file.
 /// </summary>
 internal static class ServiceNetworks
 {
-    private const string Addresses = "the cluster gives addresses; services find each other by name";
+    private const string Addresses = "the cluster assigns addresses; services find each other by name";
 
     private static readonly Dictionary<string, string> Refused = new(StringComparer.Ordinal)
     {
-        ["interface_name"] = "interfaces are named eth0, eth1 and so on; let the program go by the name of its host",
+        ["interface_name"] = "interfaces are named eth0, eth1 and so on; let the program use its host name",
     };
 
     private static readonly Dictionary<string, string> Idle = new(StringComparer.Ordinal)
     {
         ["driver_opts"] = "options are given to the network, at the top of the file",
-        ["gw_priority"] = "what leaves the cluster goes by way of the node",
+        ["gw_priority"] = "outgoing traffic is routed through the node",
         ["ipv4_address"] = Addresses,
         ["ipv6_address"] = Addresses,
         ["link_local_ips"] = Addresses,
         ["mac_address"] = Addresses,
-        ["priority"] = "the order of a service's networks means nothing",
+        ["priority"] = "the order of a service's networks has no effect",
     };
 
     public static (NetworkMode Mode, ValueList<NetworkAttachment> Networks) Read(string service, FieldMap map, Declarations declared)
     {
-        Field networks = map["networks"], networkMode = map["network_mode"];
+        Field networks = map["networks"], networkMode = map["network_mode"].UnlessEmpty();
         if (networkMode.IsPresent)
         {
-            if (OtherContainer.Refuse(networkMode, "network", "let both be on a network, where they find each other by name"))
+            if (OtherContainer.Refuse(networkMode, "network", "put both on one network, where they find each other by name"))
                 return (NetworkMode.Bridge, []);
             NetworkMode mode = networkMode.Choice(("bridge", NetworkMode.Bridge), ("host", NetworkMode.Host), ("none", NetworkMode.None))
                 ?? NetworkMode.Bridge;
             if (networks.IsPresent) networks.Error("a service has either networks or a network_mode");
 
-            // On Docker's own network containers find each other by links only. Here that is the stack's, as for services that name none.
+            // On Docker's default bridge, containers find each other only by links. Here the stack's default network is
+            // used, as for services that name none.
             if (networks.IsPresent || mode != NetworkMode.Bridge) return (mode, []);
         }
 
@@ -45,22 +46,27 @@ internal static class ServiceNetworks
         foreach ((Field field, string key, ValueList<string> aliases) in references)
         {
             if (declared.Use(field, key) is not { } network) continue;
-            if (!keys.Add(key)) field.Error($"network {key} is there twice");
+            if (!keys.Add(key)) field.Error($"network {key} is given twice");
             if (network is { IsExternal: true, Name: "host" or "none" })
             {
-                // How stack files for Swarm say it.
+                // Swarm stack files select these modes this way.
                 if (references.Count > 1) field.Error($"with the network {network.Name} a service can have no others");
                 return (network.Name == "host" ? NetworkMode.Host : NetworkMode.None, []);
             }
 
-            attachments.Add((network.Name, aliases));
+            // Docker's bridge is the way out, which every container has. Alone it means network_mode: bridge.
+            if (IsDockersBridge(network) && references.Count == 1)
+                network = declared.Use(field, StackNames.DefaultNetwork)!;
+            if (!IsDockersBridge(network)) attachments.Add((network.Name, aliases));
         }
 
-        // Two keys may stand for one network that is there already.
+        // Two keys may refer to the same external network.
         return (NetworkMode.Bridge, attachments.GroupBy(static one => one.Network).OrderBy(static one => one.Key, StringComparer.Ordinal)
             .Select(one => new NetworkAttachment(one.Key, default, one.SelectMany(static part => part.Aliases)
                 .Append(service).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToValueList())).ToValueList());
     }
+
+    private static bool IsDockersBridge(Declaration network) => network is { IsExternal: true, Name: "bridge" };
 
     private static List<(Field Field, string Key, ValueList<string> Aliases)> References(Field networks)
     {

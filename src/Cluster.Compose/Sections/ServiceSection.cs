@@ -3,16 +3,17 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Compose.Sections;
 
-/// <summary>One of <c>services</c>.</summary>
+/// <summary>Reads one entry of <c>services</c>.</summary>
 /// <param name="wanted">The services that the stack will have, as the file names them.</param>
 internal sealed class ServiceSection(
-    ContainerSection containers, NetworkSection networks, OtherNames others, IReadOnlySet<string> wanted, StackNames names, ProblemList problems)
+    ContainerSection containers, BuildSection builds, NetworkSection networks, ServiceAliases others,
+    IReadOnlySet<string> wanted, StackNames names, ProblemList problems)
 {
     public ServiceSpec Read(string name, Field field)
     {
         int before = problems.ErrorCount;
         FieldMap map = field.Map();
-        ContainerSpec container = containers.Read(map);
+        ContainerSpec container = containers.Read(map) with { Image = builds.Read(name, map) };
         (NetworkMode mode, ValueList<NetworkAttachment> attachments) = ServiceNetworks.Read(name, map, networks.Declared);
         ServiceSpec service = new()
         {
@@ -22,6 +23,7 @@ internal sealed class ServiceSection(
             Network = mode,
             Networks = attachments,
             Ports = Ports(map["ports"], mode),
+            Routes = RouteSection.Read(map[RouteSection.Key]),
             LogDriver = LoggingSection.Read(map["logging"]),
         };
         service = DeploySection.Read(map, service, names);
@@ -30,8 +32,8 @@ internal sealed class ServiceSection(
         ServiceKeys.ReadWithoutEffect(map);
         map.Done(ServiceKeys.Refused, ServiceKeys.Idle);
 
-        // What no single key is to blame for. The managers check again.
-        if (problems.ErrorCount == before && ServiceSpecValidator.Validate(service) is { } refusal) field.Error(refusal.Message);
+        // Catch errors that no single key causes. The managers validate again.
+        if (problems.ErrorCount == before && ServiceSpecValidator.Validate(service) is { } error) field.Error(error.Message);
         return service;
     }
 
@@ -39,17 +41,17 @@ internal sealed class ServiceSection(
     {
         ValueList<PortSpec> ports = PortSection.Read(field);
         if (ports.IsEmpty || mode != NetworkMode.Host) return ports;
-        field.Warn("this has no effect: on the network of its node a program's ports are open as they are");
+        field.Warn("this has no effect: on the host network a program's ports are reachable directly");
         return [];
     }
 
-    /// <summary>A constraint on where other services run means those of the file by the names that it has for them.</summary>
+    /// <summary>A constraint on other services refers to the file's services by their names in the file.</summary>
     private string Scoped(string constraint) =>
         ConstraintExpression.TryParse(constraint, out ConstraintExpression? expression) && expression.IsAboutService
             ? expression.WithValues(service => wanted.Contains(service) ? names.Scoped(service) : service)
             : constraint;
 
-    /// <summary>A list of names, or a map with conditions.</summary>
+    /// <summary>Reads a list of names, or a map with conditions.</summary>
     private ValueList<ServiceDependency> DependsOn(Field field)
     {
         List<ServiceDependency> dependencies = [];
@@ -77,12 +79,12 @@ internal sealed class ServiceSection(
             }
 
             if (name is null) continue;
-            if (!known.Add(name)) value.Error($"service {name} is there twice");
+            if (!known.Add(name)) value.Error($"service {name} is given twice");
             if (wanted.Contains(name)) dependencies.Add(new ServiceDependency(names.Scoped(name), condition));
             else if (isRequired)
             {
                 string? nearest = NearestName.Of(name, wanted);
-                value.Error($"there is no service {name}, or its profile is not asked for{(nearest is null ? "" : $": do you mean {nearest}?")}");
+                value.Error($"there is no service {name}, or its profile is not enabled{(nearest is null ? "" : $": do you mean {nearest}?")}");
             }
         }
 

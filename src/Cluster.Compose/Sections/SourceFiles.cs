@@ -1,14 +1,14 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary>Files that a Compose file names, relative to the directory of the file that names them.</summary>
+/// <summary>Reads the files that a Compose file names, relative to the directory of the file that names them.</summary>
 internal sealed class SourceFiles(ComposeInput input)
 {
-    /// <summary>A small file can name a large one often.</summary>
+    /// <summary>A small file can reference a large one many times.</summary>
     private const int MaxBytes = 32 << 20;
 
     private long _bytes;
 
-    /// <summary>The absolute path that is meant.</summary>
+    /// <summary>Returns the absolute path.</summary>
     public string Resolve(Field field, string path)
     {
         if (path.Contains('\0', StringComparison.Ordinal))
@@ -20,8 +20,8 @@ internal sealed class SourceFiles(ComposeInput input)
         return Resolve(field.Source?.Directory ?? input.Directory, path);
     }
 
-    /// <param name="directory">Where a relative path begins.</param>
-    /// <param name="path">Without the character \0.</param>
+    /// <param name="directory">The base for a relative path.</param>
+    /// <param name="path">Must not contain the character \0.</param>
     public string Resolve(string directory, string path)
     {
         bool isHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
@@ -32,7 +32,19 @@ internal sealed class SourceFiles(ComposeInput input)
 
     public bool IsFile(string path) => input.HasFile(path);
 
-    /// <summary>Null, with an error at the field, when it cannot be read, or is not there and has to be.</summary>
+    /// <summary>Like <see cref="Read"/>, for text files.</summary>
+    public string? ReadText(Field field, string path)
+    {
+        if (Read(field, path) is not { } content) return null;
+        Result<string> text = TextFileDecoder.Decode(content, Resolve(field, path));
+        if (text.IsOk) return text.Value;
+        field.Error(text.Error!.Message);
+        return null;
+    }
+
+    /// <summary>
+    /// Reports an error at the field and returns null if the file cannot be read, or is required and missing.
+    /// </summary>
     public byte[]? Read(Field field, string path, bool isRequired = true)
     {
         string resolved = Resolve(field, path);
@@ -42,7 +54,7 @@ internal sealed class SourceFiles(ComposeInput input)
             _bytes += content?.Length ?? 0;
             if (content is not null && _bytes <= MaxBytes) return content;
             if (content is not null)
-                field.Error($"with {resolved} all that files hold, each time that they are named, is more than {MaxBytes} bytes");
+                field.Error($"with {resolved} the referenced files exceed {MaxBytes} bytes, counting every reference");
             else if (isRequired) field.Error($"there is no file {resolved}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

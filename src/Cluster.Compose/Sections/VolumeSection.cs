@@ -1,27 +1,29 @@
 using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Compose.Sections;
 
 /// <summary>
-/// <c>volumes</c> at the top of a file. A node makes a volume when the first container needs it: services say what they need for that.
+/// Reads the top-level <c>volumes</c>. A node creates a volume when the first container needs it, so the services carry
+/// its settings.
 /// </summary>
 internal sealed class VolumeSection(StackNames names)
 {
-    private static readonly Dictionary<string, string> Refused = new(StringComparer.Ordinal)
-    {
-        ["x-cluster-spec"] = "volumes of storage plug-ins are not made; driver_opts type, o and device mount what other machines have",
-    };
-
     private readonly Dictionary<string, VolumeStorage> _storages = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Labels> _labels = new(StringComparer.Ordinal);
     private readonly HashSet<string> _external = new(StringComparer.Ordinal);
 
     public Declarations Declared { get; } = new("volume", "volumes");
 
-    /// <summary>Null: a directory of each node.</summary>
+    public CsiVolumeSection Csi { get; } = new(names);
+
+    /// <summary>Null means a directory on each node.</summary>
     public VolumeStorage? StorageOf(string name) => _storages.GetValueOrDefault(name);
 
-    /// <summary>It must be on a node already. A name with placeholders is another one for each task, which managers cannot look for.</summary>
+    /// <summary>
+    /// Whether the volume must already exist on a node. A name with placeholders differs for each task, so the managers
+    /// cannot look for it.
+    /// </summary>
     public bool IsExternal(string name) => _external.Contains(name) && !name.Contains(TextRules.Placeholder, StringComparison.Ordinal);
 
     public Labels LabelsOf(string name) => _labels.GetValueOrDefault(name, Labels.Empty);
@@ -32,16 +34,35 @@ internal sealed class VolumeSection(StackNames names)
         {
             FieldMap map = field.Map();
             Declaration declaration = Declared.Declare(key, map, names);
+            if (Csi.TryRead(declaration, map)) continue;
             if (declaration.IsExternal) _external.Add(declaration.Name);
             else
             {
                 if (map["driver"] is { } driver && driver.Text() is { Length: > 0 } other and not ("local" or "default"))
-                    driver.Error($"'{other}' is not allowed: local; its driver_opts type, o and device mount what other machines have");
+                    driver.Error($"'{other}' is not allowed: local; its driver_opts type, o and device can mount remote storage, "
+                        + "and a volume of a CSI driver needs x-cluster-spec");
                 if (ReadStorage(map["driver_opts"]) is { } storage) _storages[declaration.Name] = storage;
                 _labels[declaration.Name] = names.Mark(map["labels"].Pairs());
             }
 
-            map.Done(Refused);
+            ReadCopies(declaration.Name, map["x-cluster-copies"], map["x-cluster-copies-every"]);
+            map.Done();
+        }
+    }
+
+    /// <summary>The mounts carry the settings to the managers as labels of the volume.</summary>
+    private void ReadCopies(string name, Field copies, Field every)
+    {
+        Add(CopyPolicy.CopiesLabel, copies, static text => CopyPolicy.Parse(text, null));
+        Add(CopyPolicy.EveryLabel, every, static text => CopyPolicy.Parse(null, text));
+
+        void Add(string label, Field field, Func<string, Result<CopyPolicy>> parse)
+        {
+            if (field.Text() is not { } text) return;
+            if (parse(text).Error is { } error) field.Error(error.Message);
+            else if (_storages.ContainsKey(name))
+                field.Error("a volume with driver_opts mounts other storage, which the cluster does not copy");
+            else _labels[name] = LabelsOf(name).With(label, text);
         }
     }
 
@@ -51,7 +72,7 @@ internal sealed class VolumeSection(StackNames names)
         foreach ((string key, Field field) in options.Named())
         {
             Result<VolumeStorage> next = (storage ?? new VolumeStorage()).With(key, field.Text() ?? "");
-            if (next.Refusal is { } refusal) field.Error(refusal.Message);
+            if (next.Error is { } error) field.Error(error.Message);
             else storage = next.Value;
         }
 

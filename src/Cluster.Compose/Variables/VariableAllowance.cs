@@ -2,19 +2,22 @@ using Cluster.Compose.Yaml;
 
 namespace Cluster.Compose.Variables;
 
-/// <summary>Gives the values of variables, up to a limit for all together: a short file can name a long value often.</summary>
+/// <summary>
+/// Looks up variables, with a limit on the total size of their values, because a short file can reference a long value
+/// many times.
+/// </summary>
 internal sealed class VariableAllowance(Func<string, string?> variables)
 {
     private const int MaxCharacters = 16 << 20;
 
     private long _given;
 
-    /// <exception cref="YamlFormatException">It has been too much.</exception>
+    /// <exception cref="YamlFormatException">The limit is exceeded.</exception>
     public string? Find(string name)
     {
         string? value = variables(name);
         _given += value?.Length ?? 0;
         return _given <= MaxCharacters ? value : throw new YamlFormatException(
-            new Position(1, 1), $"the values of variables, each time that they are named, have more than {MaxCharacters} characters together");
+            new Position(1, 1), $"the values of variables exceed {MaxCharacters} characters, counting every use");
     }
 }

@@ -1,6 +1,9 @@
 namespace Cluster.Compose.Yaml;
 
-/// <summary>Puts a map together. Its own entries count before those of the merge key <c>&lt;&lt;</c>, and of several maps there the first.</summary>
+/// <summary>
+/// Builds a YAML map. Its own entries take precedence over those of the merge key <c>&lt;&lt;</c>, and among several
+/// merged maps the first wins.
+/// </summary>
 internal sealed class MapBuilder(Position position)
 {
     public const string MergeKey = "<<";
@@ -12,7 +15,7 @@ internal sealed class MapBuilder(Position position)
     public void Add(YamlEntry entry)
     {
         if (!_own.TryAdd(entry.Key, entry))
-            throw new YamlFormatException(entry.Position, $"the key '{entry.Key}' is there twice, first in line {_own[entry.Key].Position.Line}");
+            throw new YamlFormatException(entry.Position, $"the key '{entry.Key}' is given twice, first in line {_own[entry.Key].Position.Line}");
         _entries.Add(entry);
     }
 

@@ -1,6 +1,6 @@
 namespace Cluster.Compose.Yaml;
 
-/// <summary>The text cannot be read as YAML; there is nothing to go on with.</summary>
+/// <summary>The text is not valid YAML, so reading cannot continue.</summary>
 internal sealed class YamlFormatException(Position position, string message) : Exception(message)
 {
     public Position Position { get; } = position;

@@ -5,8 +5,8 @@ using YamlDotNet.Core.Events;
 namespace Cluster.Compose.Yaml;
 
 /// <summary>
-/// Reads one document into values that know their places. Aliases share what they repeat, and everything that they repeat counts again, so that a
-/// small file cannot stand for a large one.
+/// Parses one YAML document into values with positions. Aliases share the values that they repeat, but each repetition
+/// counts towards the size limit, so that a small file cannot expand into a huge one.
 /// </summary>
 internal sealed class YamlReader
 {
@@ -26,8 +26,8 @@ internal sealed class YamlReader
 
     private YamlReader(string text, SourceFile? source) => (_parser, _source) = (new Parser(new StringReader(text)), source);
 
-    /// <returns>Null when there is nothing in the text.</returns>
-    /// <exception cref="YamlFormatException">It is not YAML, or too large.</exception>
+    /// <returns>Null if the text is empty.</returns>
+    /// <exception cref="YamlFormatException">The text is not YAML, or is too large.</exception>
     public static YamlValue? Read(string text, SourceFile? source = null)
     {
         if (text.Length > MaxCharacters)
@@ -47,14 +47,14 @@ internal sealed class YamlReader
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
-            // So the scanner ends at some texts, such as a line that begins a key while a bracket above is open.
+            // The scanner throws these for some input, such as a line that begins a key while a bracket above is open.
             throw new YamlFormatException(
                 reader.PositionOf(reader._parser.Current?.End ?? Mark.Empty),
                 "this is not YAML from here on: is a bracket, a brace or a quote not closed?");
         }
     }
 
-    /// <summary>The first tab before anything else in its line.</summary>
+    /// <summary>Returns the position of the first tab in a line's indentation.</summary>
     private static Position? FirstTab(string text)
     {
         string[] lines = text.Split('\n');
@@ -78,7 +78,7 @@ internal sealed class YamlReader
 
     private void Next() => _parser.MoveNext();
 
-    /// <summary>Reads the value that begins with the current event; the last event of it is current afterwards.</summary>
+    /// <summary>Reads the value that begins at the current event, and leaves its last event current.</summary>
     private YamlValue ReadValue(int depth)
     {
         ParsingEvent start = _parser.Current!;
@@ -91,7 +91,9 @@ internal sealed class YamlReader
         MergeWord merge = ReadTag(node);
         YamlValue value = node switch
         {
-            Scalar scalar => new YamlText(PositionOf(scalar.Start), scalar.Value, scalar.Style != ScalarStyle.Plain) { Merge = merge },
+            Scalar scalar =>
+                new YamlText(
+                    PositionOf(scalar.Start), TextOf(scalar), scalar.Style != ScalarStyle.Plain) { Merge = merge },
             SequenceStart => ReadList(start, depth, merge),
             _ => ReadMap(start, depth, merge),
         };
@@ -99,6 +101,11 @@ internal sealed class YamlReader
         _deepest = Math.Max(_deepest, deepest);
         return value;
     }
+
+    private static string TextOf(Scalar scalar) =>
+        scalar.Style == ScalarStyle.Plain && (scalar.Tag.IsEmpty || scalar.Tag != "tag:yaml.org,2002:str")
+            ? PlainText.AsDecimal(scalar.Value)
+            : scalar.Value;
 
     private YamlList ReadList(ParsingEvent start, int depth, MergeWord merge)
     {
@@ -127,7 +134,7 @@ internal sealed class YamlReader
     private YamlValue Repeat(AnchorAlias alias, int depth)
     {
         if (!_anchors.TryGetValue(alias.Value.Value, out Anchor anchor))
-            throw Error(alias, $"*{alias.Value} repeats what has not been named: no &{alias.Value} is complete above");
+            throw Error(alias, $"*{alias.Value} refers to an unknown anchor: no &{alias.Value} is complete above");
         _deepest = Math.Max(_deepest, depth + anchor.Height);
         CheckDepth(alias);
         Count(alias, anchor.Values, anchor.Characters);
@@ -141,14 +148,17 @@ internal sealed class YamlReader
 
     private void Count(ParsingEvent at, int values, int characters)
     {
-        if (at is Scalar { Value: var text } && HasHalfCharacter(text)) throw Error(at, "half of a character (a lone surrogate) is no text");
+        if (at is Scalar { Value: var text } && HasHalfCharacter(text)) throw Error(at, "half of a character (a lone surrogate) is not valid text");
         _values += values;
         _characters += characters;
         if (_values > MaxValues) throw Error(at, $"the file has more than {MaxValues} values, with those that aliases repeat");
         if (_characters > MaxCharacters) throw Error(at, $"the file has more than {MaxCharacters} characters, with those that aliases repeat");
     }
 
-    /// <summary>Only escapes such as <c>\uD800</c> can say it, and nothing can write it down again.</summary>
+    /// <summary>
+    /// Detects an unpaired surrogate. Only escapes such as <c>\uD800</c> can produce one, and it cannot be written out
+    /// again.
+    /// </summary>
     private static bool HasHalfCharacter(string text)
     {
         for (int i = 0; i < text.Length; i++)
@@ -172,6 +182,6 @@ internal sealed class YamlReader
 
     private YamlFormatException Error(ParsingEvent at, string message) => new(PositionOf(at.Start), message);
 
-    /// <summary>What an alias repeats, and how much that is.</summary>
+    /// <summary>The value that an alias repeats, and its size.</summary>
     private readonly record struct Anchor(YamlValue Value, int Values, int Characters, int Height);
 }

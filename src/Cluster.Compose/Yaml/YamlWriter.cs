@@ -4,9 +4,9 @@ using YamlDotNet.Core.Events;
 namespace Cluster.Compose.Yaml;
 
 /// <summary>
-/// Writes a document the same way whatever way it was written: keys in alphabetical order, a line for each value, what was repeated in full.
+/// Writes a document in canonical form: keys in alphabetical order, one value per line, and aliases expanded.
 /// </summary>
-/// <param name="replace">Gives what is written for a text.</param>
+/// <param name="replace">Maps each text to the one that is written.</param>
 internal sealed class YamlWriter(Func<YamlText, YamlText> replace)
 {
     public string Write(YamlValue document)
@@ -51,7 +51,10 @@ internal sealed class YamlWriter(Func<YamlText, YamlText> replace)
     private static ScalarStyle StyleOf(YamlText text) =>
         !text.IsQuoted ? ScalarStyle.Plain : IsBlock(text.Text) ? ScalarStyle.Literal : ScalarStyle.DoubleQuoted;
 
-    /// <summary>Whether lines say all of it: a blank at a line's end, a carriage return and their kind need quotes to be seen or kept.</summary>
+    /// <summary>
+    /// Whether the text can be a block scalar. Trailing spaces, carriage returns and the like need quotes to be visible
+    /// or preserved.
+    /// </summary>
     private static bool IsBlock(string text) =>
         text.Contains('\n', StringComparison.Ordinal) && !text.TrimStart('\n').StartsWith('\t')
             && text.Split('\n').All(static line => line is not [.., ' ' or '\t'] && line.All(IsVisible));

@@ -4,12 +4,14 @@ using Cluster.Containers.Images;
 namespace Cluster.Containers.Archives;
 
 /// <summary>
-/// The entries of a tar archive that somebody has sent. All such archives are read by this one: <see cref="TarReader"/> alone takes whatever stands
-/// in them about an entry into memory.
+/// Reads the entries of an untrusted tar archive. All such archives go through this class, because
+/// <see cref="TarReader"/> alone loads an entry's extended headers into memory whatever their size.
 /// </summary>
 internal sealed class ArchiveReader : IDisposable, IAsyncDisposable
 {
-    /// <summary>About all entries of an archive together, for who keeps them.</summary>
+    /// <summary>
+    /// The limit for the extended headers of all entries together, for callers that keep the entries.
+    /// </summary>
     private const long MaxBytesAboutAll = 128 << 20;
 
     private readonly Stream _archive;
@@ -17,7 +19,7 @@ internal sealed class ArchiveReader : IDisposable, IAsyncDisposable
     private readonly TarReader _reader;
     private long _bytesAboutAll;
 
-    /// <param name="archive">Stays open.</param>
+    /// <param name="archive">The archive, which is left open.</param>
     public ArchiveReader(Stream archive)
     {
         _archive = archive;
@@ -25,7 +27,10 @@ internal sealed class ArchiveReader : IDisposable, IAsyncDisposable
         _reader = new TarReader(_limited ?? archive, leaveOpen: true);
     }
 
-    /// <summary>Of an archive in which one can go back: the contents stay readable as long as it is open. Null: that was all.</summary>
+    /// <summary>
+    /// Returns the next entry of a seekable archive, or null at the end. Entry contents stay readable while the archive
+    /// is open.
+    /// </summary>
     public TarEntry? Next()
     {
         _bytesAboutAll += TarHeaderLimit.Check(_archive);
@@ -34,7 +39,9 @@ internal sealed class ArchiveReader : IDisposable, IAsyncDisposable
             : throw new ImageFormatException($"the archive has headers of more than {MaxBytesAboutAll >> 20} MiB about its entries");
     }
 
-    /// <summary>The content is to be read before the next one is asked for. Null: that was all.</summary>
+    /// <summary>
+    /// Returns the next entry, or null at the end. Read an entry's content before requesting the next entry.
+    /// </summary>
     public async ValueTask<TarEntry?> NextAsync(CancellationToken ct)
     {
         if (_limited is null) return Next();

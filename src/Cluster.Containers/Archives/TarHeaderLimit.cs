@@ -3,13 +3,13 @@ using Cluster.Containers.Images;
 namespace Cluster.Containers.Archives;
 
 /// <summary>
-/// A tar archive whose headers about the next entry (long names, attributes) are small: <see cref="System.Formats.Tar.TarReader"/> reads
-/// each into memory, whatever its size. Reads no more than it is asked for, so that it knows where headers are. Read-only, closes the
-/// stream below.
+/// A stream over a tar archive that limits the size of extended headers (long names, attributes), because
+/// <see cref="System.Formats.Tar.TarReader"/> reads each into memory whatever its size. It never reads ahead, so that
+/// it knows where the headers are. Read-only; closes the underlying stream.
 /// </summary>
 internal sealed class TarHeaderLimit(Stream archive) : ForwardStream
 {
-    /// <summary>Go's limit too, so that containerd refuses larger ones in a layer.</summary>
+    /// <summary>Go has the same limit, so containerd rejects larger headers in a layer.</summary>
     private const int MaxBytes = 1 << 20;
 
     private const int BlockBytes = 512;
@@ -20,7 +20,10 @@ internal sealed class TarHeaderLimit(Stream archive) : ForwardStream
     private long _position;
     private long _nextHeaderAt;
 
-    /// <summary>To be called when the reader has returned an entry: what the header says of its size can be overruled by its attributes.</summary>
+    /// <summary>
+    /// Must be called after the reader has returned an entry, because extended attributes can override the size in the
+    /// header.
+    /// </summary>
     public void FollowedBy(long contentBytes) => _nextHeaderAt = _position + Padded(contentBytes);
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -50,8 +53,8 @@ internal sealed class TarHeaderLimit(Stream archive) : ForwardStream
 
     public override ValueTask DisposeAsync() => archive.DisposeAsync();
 
-    /// <summary>The same for an archive in which one can go back: to be called before the reader is asked for an entry.</summary>
-    /// <returns>How many bytes there are about it.</returns>
+    /// <summary>Applies the same limit to a seekable archive. Must be called before each entry is read.</summary>
+    /// <returns>The size of the entry's extended headers, in bytes.</returns>
     public static long Check(Stream archive)
     {
         (long start, long all) = (archive.Position, 0);
@@ -66,7 +69,9 @@ internal sealed class TarHeaderLimit(Stream archive) : ForwardStream
         return all;
     }
 
-    /// <summary>Null: it is the header of an entry itself, or the archive's end.</summary>
+    /// <summary>
+    /// Returns the size of an extended header's data. Null for an entry's own header and at the end of the archive.
+    /// </summary>
     private static long? BytesAbout(ReadOnlySpan<byte> header)
     {
         if (header.Length < BlockBytes || header[TypeAt] is not ((byte)'x' or (byte)'g' or (byte)'L' or (byte)'K')) return null;

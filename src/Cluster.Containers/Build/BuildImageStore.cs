@@ -5,26 +5,27 @@ using Cluster.Containers.Wire.Leases;
 
 namespace Cluster.Containers.Build;
 
-/// <summary>Takes images apart for who builds on them, and stores what comes of it. All of it hangs on a lease.</summary>
-internal sealed class ImageWorkshop(ContainerdClient client, BlobStore blobs, ImageStore images, ImageInstaller installer, Architecture architecture)
+/// <summary>Opens base images for a build, and stores the resulting images. A lease holds all content.</summary>
+internal sealed class BuildImageStore(
+    ContainerdClient client, BlobStore blobs, ImageStore images, ImageInstaller installer, Architecture architecture)
 {
-    /// <summary>As programs are called for this machine.</summary>
+    /// <summary>This machine's architecture, as named in images.</summary>
     public string Architecture { get; } = Platform.ArchitectureName(architecture);
 
-    /// <param name="reference">One that is here; with a digest it needs no name.</param>
-    /// <param name="lease">Keeps it, whatever becomes of its name.</param>
-    /// <param name="ct">Gives up.</param>
-    public async Task<ImageDraft> OpenAsync(string reference, string lease, CancellationToken ct)
+    /// <param name="reference">An image on this node. With a digest, it need not have a name.</param>
+    /// <param name="lease">Keeps the image even if its name is removed.</param>
+    /// <param name="ct">Cancels the operation.</param>
+    public async Task<StagedImage> OpenAsync(string reference, string lease, CancellationToken ct)
     {
         ImageLayers image = await images.FindAsync(reference, ct);
         Resource held = new() { Id = image.ManifestDigest, Type = "content" };
         await client.Leases.AddResourceAsync(new AddResourceRequest { Id = lease, Resource = held }, cancellationToken: ct);
         byte[] config = await blobs.ReadAsync(image.ConfigDescriptor.Digest!, ImageReader.MaxDocumentBytes, ct);
-        return ImageDraft.On(image, config);
+        return StagedImage.On(image, config);
     }
 
-    /// <summary>Whole and unpacked, without a name.</summary>
-    public async Task<DescriptorDocument> StoreAsync(ImageDraft image, string lease, CancellationToken ct)
+    /// <summary>Stores and unpacks the complete image, without naming it.</summary>
+    public async Task<DescriptorDocument> StoreAsync(StagedImage image, string lease, CancellationToken ct)
     {
         DescriptorDocument config = await WriteAsync(image.ToBytes(), lease, ct);
         DescriptorDocument manifest = await WriteAsync(ManifestWriter.Write(config, image.Layers), lease, ct);

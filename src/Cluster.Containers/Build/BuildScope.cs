@@ -1,13 +1,18 @@
-using System.Text;
 using Cluster.Containers.Build.Files;
 
 namespace Cluster.Containers.Build;
 
-/// <summary>What all steps of a build have.</summary>
-/// <param name="Context">The files that somebody sent for it.</param>
-/// <param name="Lease">On which hangs what is made.</param>
+/// <summary>The parts that all steps of a build share.</summary>
+/// <param name="Contexts">The client's files.</param>
+/// <param name="Lease">Holds everything that the build makes.</param>
 internal sealed record BuildScope(
-    BuildRequest Request, ArchiveTree Context, string Lease, IStepRunner Runner, Func<ReadOnlyMemory<byte>, Task> PrintAsync)
+    BuildRequest Request, BuildContexts Contexts, string Lease, IStepRunner Runner, IBuildClient Client);
+
+/// <summary>Files that a step copies or mounts.</summary>
+/// <param name="Path">A path or a pattern in the tree, without the first slash.</param>
+/// <param name="IsSent">The files come from the client, so their owners mean nothing.</param>
+internal sealed record CopySource(ArchiveTree Files, string Path, bool IsSent)
 {
-    public Task SayAsync(string line) => PrintAsync(Encoding.UTF8.GetBytes(line + "\n"));
+    /// <summary>Tar archives are unpacked, as ADD does.</summary>
+    public bool Unpacks { get; init; }
 }

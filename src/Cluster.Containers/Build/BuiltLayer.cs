@@ -3,16 +3,17 @@ using Cluster.Containers.Images;
 
 namespace Cluster.Containers.Build;
 
-/// <summary>A layer that was made here. It is not compressed, so that it has one digest.</summary>
-/// <param name="ChainId">Of the files with it.</param>
-/// <param name="CreatedAt">Its images say so, whenever they are built again with it: the same files and settings are the same image.</param>
+/// <summary>A layer built on this node. It is uncompressed, so it has only one digest.</summary>
+/// <param name="ChainId">The chain id up to and including this layer.</param>
+/// <param name="CreatedAt">The creation time of every image rebuilt with this layer, so that the same files and
+/// settings give the same image.</param>
 internal sealed record BuiltLayer(string Digest, long Size, string ChainId, DateTimeOffset CreatedAt)
 {
     public const string MediaType = "application/vnd.oci.image.layer.v1.tar";
 
     public DescriptorDocument Descriptor => new() { MediaType = MediaType, Digest = Digest, Size = Size };
 
-    /// <param name="chainId">Of the files below it; empty: there are none.</param>
+    /// <param name="chainId">The chain id of the layers below. Empty if there are none.</param>
     public static BuiltLayer On(string chainId, string digest, long size, DateTimeOffset createdAt) =>
         new(digest, size, chainId.Length == 0 ? digest : BlobDigest.Of(Encoding.UTF8.GetBytes($"{chainId} {digest}")), createdAt);
 }

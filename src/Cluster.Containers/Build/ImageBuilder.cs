@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
-using System.Text;
 using Cluster.Containers.Build.Dockerfiles;
-using Cluster.Containers.Build.Files;
+using Cluster.Containers.Build.Mounts;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Images;
 using Cluster.Model.Parsing;
@@ -10,34 +9,40 @@ using Grpc.Core;
 namespace Cluster.Containers.Build;
 
 /// <summary>
-/// Makes images on this node. What is made hangs on a lease of the build until the image has its name: a build that fails, or that nobody wants any
-/// more, leaves only the layers that the next one can take (<see cref="StepCache"/>).
+/// Builds images on this node. A lease of the build holds all content until the image is named, so a failed or
+/// cancelled build leaves only the cached layers that the next build can reuse (<see cref="StepCache"/>).
 /// </summary>
-/// <param name="directory">For what is on the disk only while it is worked on.</param>
+/// <param name="directory">The directory for temporary files.</param>
 internal sealed class ImageBuilder(
-    BlobStore blobs, ImageStore images, ImageWorkshop workshop, ImageLeases leases, RunStep runStep, LayerMaker layers, StepCache cache,
-    string directory, TimeProvider timeProvider) : IImageBuilder
+    BlobStore blobs, ImageStore images, BuildImageStore workshop, ImageLeases leases, RunStep runStep, LayerMaker layers, StepCache cache,
+    CacheDirectories caches, string directory, TimeProvider timeProvider) : IImageBuilder
 {
-    private const string IgnoreFile = ".dockerignore";
-    private const int MostTextBytes = 1 << 20;
-
     public Task<string> BuildAsync(
-        BuildRequest request, Stream context, IStepRunner runner, Func<ReadOnlyMemory<byte>, Task> printAsync,
+        BuildRequest request, IBuildClient client, IStepRunner runner,
         CancellationToken ct) => UnderLeaseAsync("build an image", async lease =>
     {
         ImageReference[] names = [.. request.Names.Select(ImageStore.NewName)];
-        using ArchiveTree files = await ReceiveAsync(context, ct);
-        Dockerfile dockerfile = Dockerfile.Parse(ReadText(files, request.Dockerfile)
-            ?? throw new RuntimeException($"Cannot locate specified Dockerfile: {request.Dockerfile}", IsTemporary: false));
-        if (ReadText(files, IgnoreFile) is { } ignored) files.Remove(PathPattern.IgnoredBy(ignored));
-        BuildScope scope = new(request, files, lease, runner, printAsync);
+        using BuildContexts contexts = new(request, client, directory);
+        Dockerfile dockerfile = await contexts.ReadDockerfileAsync(ct);
+        await Task.Run(() => caches.Prune(timeProvider.GetUtcNow() - StepCache.Duration), ct);
+        BuildScope scope = new(request, contexts, lease, runner, client);
         ImageBuild build = new(scope, dockerfile, images, workshop, runStep, layers, cache, directory, timeProvider);
-        return await NameAsync(await build.DoAsync(ct), names, lease, ct);
+        StagedImage image = await build.DoAsync(ct);
+        if (request.ExportsFiles)
+        {
+            await workshop.StoreAsync(image, lease, ct);
+            await layers.ExportAsync(image.ChainId, archive => client.ExportAsync(archive, ct), lease, ct);
+        }
+
+        if (!request.IsCacheOnly) return await NameAsync(image, names, lease, ct);
+        DescriptorDocument manifest = await workshop.StoreAsync(image, lease, ct);
+        await cache.KeepResultAsync(manifest, ct);
+        return manifest.Digest!;
     }, ct);
 
     public Task<string> CommitAsync(CommitRequest request, CancellationToken ct) => UnderLeaseAsync("make an image of a container", async lease =>
     {
-        ImageDraft draft = await workshop.OpenAsync($"build@{request.ImageDigest}", lease, ct);
+        StagedImage draft = await workshop.OpenAsync($"build@{request.ImageDigest}", lease, ct);
         draft.Settings.Take(request.Container);
         Words words = new('\\', draft.Settings.VariableOf);
         foreach (string change in request.Changes) draft.Settings.Apply(Instruction.Parse(new LogicalLine(1, change)), words);
@@ -67,7 +72,7 @@ internal sealed class ImageBuilder(
     {
         try
         {
-            return await cache.ForgetAsync(until, ct);
+            return [.. await cache.ForgetAsync(until, ct), .. await Task.Run(() => caches.Prune(until), ct)];
         }
         catch (RpcException e)
         {
@@ -76,36 +81,12 @@ internal sealed class ImageBuilder(
         }
     }
 
-    /// <summary>Without a name it is called by its id.</summary>
-    private async Task<string> NameAsync(ImageDraft draft, IReadOnlyList<ImageReference> names, string lease, CancellationToken ct)
+    /// <summary>An image without a name is named by its id.</summary>
+    private async Task<string> NameAsync(StagedImage draft, IReadOnlyList<ImageReference> names, string lease, CancellationToken ct)
     {
         DescriptorDocument target = await workshop.StoreAsync(draft, lease, ct);
         await images.NameAsync(target, names.Count > 0 ? names : [ImageStore.NewName(target.Digest!)], ct);
         return target.Digest!;
-    }
-
-    private async Task<ArchiveTree> ReceiveAsync(Stream context, CancellationToken ct)
-    {
-        FileStream archive = TemporaryFile.Open(directory);
-        try
-        {
-            await context.CopyToAsync(archive, ct);
-            return await Task.Run(() => ArchiveTree.TryRead(archive, directory, isOwned: true), ct)
-                ?? throw new RuntimeException("the build's context is no tar archive, or has no files", IsTemporary: false);
-        }
-        catch
-        {
-            await archive.DisposeAsync();
-            throw;
-        }
-    }
-
-    private static string? ReadText(ArchiveTree files, string path)
-    {
-        if (ArchiveTree.Open(files.Find(path)) is not { } content) return null;
-        if (content.Length > MostTextBytes) throw new RuntimeException($"{path} has more than {MostTextBytes} bytes", IsTemporary: false);
-        using StreamReader reader = new(content, Encoding.UTF8, leaveOpen: true);
-        return reader.ReadToEnd();
     }
 
     private async Task<string> UnderLeaseAsync(string operation, Func<string, Task<string>> work, CancellationToken ct)

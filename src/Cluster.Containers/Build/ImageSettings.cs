@@ -7,17 +7,20 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Build;
 
 /// <summary>
-/// What an image says of its containers, as Docker writes it: changed by instructions, and nothing lost that only others know. Pure.
+/// An image's container configuration in Docker's format. Instructions modify it, and unknown fields are preserved.
+/// Pure.
 /// </summary>
 internal sealed partial class ImageSettings(JsonObject settings)
 {
-    /// <summary>Those that change nothing else.</summary>
+    /// <summary>The instructions that change only the settings.</summary>
     public static readonly IReadOnlyList<string> Instructions =
         ["CMD", "ENTRYPOINT", "ENV", "EXPOSE", "HEALTHCHECK", "LABEL", "ONBUILD", "SHELL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR"];
 
     private bool _hasCommand;
 
     public string WorkingDirectory => (string?)settings["WorkingDir"] is { Length: > 0 } path ? path : "/";
+
+    public string UserName => (string?)settings["User"] ?? "";
 
     public IReadOnlyList<string> ShellProgram => ListOf("Shell") is { Count: > 0 } shell ? shell : ["/bin/sh", "-c"];
 
@@ -26,7 +29,9 @@ internal sealed partial class ImageSettings(JsonObject settings)
     public string? VariableOf(string name) =>
         Variables.LastOrDefault(line => line.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
 
-    /// <summary>What is to be done by who builds on it; not again by who builds on that.</summary>
+    /// <summary>
+    /// Returns and removes the ONBUILD triggers, so that they run only in builds based directly on this image.
+    /// </summary>
     public IReadOnlyList<string> TakeTriggers()
     {
         IReadOnlyList<string> triggers = ListOf("OnBuild");
@@ -78,10 +83,10 @@ internal sealed partial class ImageSettings(JsonObject settings)
                 settings["Healthcheck"] = HealthOf(instruction);
                 break;
             case "ONBUILD":
-                settings["OnBuild"] = Json([.. ListOf("OnBuild"), instruction.Text]);
+                settings["OnBuild"] = Json([.. ListOf("OnBuild"), instruction.TextWithDocuments]);
                 break;
             default:
-                throw instruction.Wrong($"{instruction.Keyword} is no setting of an image: those are {string.Join(", ", Instructions)}");
+                throw instruction.Wrong($"{instruction.Keyword} is not an image setting: you can use {string.Join(", ", Instructions)}");
         }
     }
 
@@ -97,7 +102,9 @@ internal sealed partial class ImageSettings(JsonObject settings)
 
     public void SetLabel(string name, string value) => MapOf("Labels")[name] = value;
 
-    /// <summary>As a container had it that is to be an image: what somebody said for it takes the place of what its image said.</summary>
+    /// <summary>
+    /// Applies the settings of a container that is being committed. They override those of its image.
+    /// </summary>
     public void Take(ContainerSpec container)
     {
         foreach (string line in container.Env)
@@ -110,8 +117,9 @@ internal sealed partial class ImageSettings(JsonObject settings)
         if (container.StopSignal is { Length: > 0 } signal) settings["StopSignal"] = signal;
     }
 
-    /// <summary>A line for the shell, or a program with its arguments.</summary>
-    public IReadOnlyList<string> ProgramOf(Instruction instruction) => instruction.List ?? [.. ShellProgram, instruction.Text];
+    /// <summary>Returns the command of an instruction in shell form or in exec form.</summary>
+    private IReadOnlyList<string> ProgramOf(Instruction instruction) =>
+        instruction.List ?? [.. ShellProgram, instruction.Text];
 
     private JsonArray CommandOf(Instruction instruction) => Json(ProgramOf(instruction));
 
@@ -138,9 +146,9 @@ internal sealed partial class ImageSettings(JsonObject settings)
 
     private static long NanosecondsOf(string text, Instruction instruction) => GoDuration.Parse(text) is { IsOk: true, Value: var duration }
         ? duration.Ticks * TimeSpan.NanosecondsPerTick
-        : throw instruction.Wrong($"'{text}' is no duration: write 30s, or 1m30s");
+        : throw instruction.Wrong($"'{text}' is not a duration: write 30s, or 1m30s");
 
-    /// <summary><c>80</c>, <c>80/udp</c>, <c>8000-8010</c>.</summary>
+    /// <summary>Parses <c>80</c>, <c>80/udp</c> or <c>8000-8010</c>.</summary>
     private static IEnumerable<string> PortsOf(string text, Instruction instruction)
     {
         Match match = Ports().Match(text);

@@ -11,11 +11,16 @@ using WireMount = Cluster.Containers.Wire.Types.Mount;
 
 namespace Cluster.Containers.Build;
 
-/// <summary>Makes layers of what containers have written, and of files. All of it hangs on a lease.</summary>
-/// <param name="directory">For what is on the disk only while it is worked on.</param>
+/// <summary>Creates layers from a container's changes or from files. A lease holds all content.</summary>
+/// <param name="directory">The directory for temporary files.</param>
 internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobStore blobs, string directory, TimeProvider timeProvider)
 {
-    /// <summary>What it has otherwise than its image; null: it never had any files.</summary>
+    /// <summary>Two blocks of zeros end a tar archive.</summary>
+    private const int EmptyArchiveBytes = 1024;
+
+    /// <summary>
+    /// Returns a layer with the container's differences from its image. Null if it never had a file system.
+    /// </summary>
     public async Task<BuiltLayer?> OfContainerAsync(TaskId taskId, bool isPaused, string lease, CancellationToken ct)
     {
         string key = taskId.ToString();
@@ -52,10 +57,10 @@ internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobS
         }
     }
 
-    /// <param name="chainId">Of the files below.</param>
-    /// <param name="write">Writes it as an archive, with a look at these.</param>
-    /// <param name="lease">Holds it.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="chainId">The chain id of the layers below.</param>
+    /// <param name="write">Writes the layer as an archive, given a view of the layers below.</param>
+    /// <param name="lease">Holds the layer.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public async Task<BuiltLayer> OfFilesAsync(string chainId, Action<Stream, ImageView> write, string lease, CancellationToken ct)
     {
         await using FileStream layer = TemporaryFile.Open(directory);
@@ -76,7 +81,11 @@ internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobS
         return BuiltLayer.On(chainId, digest, size, timeProvider.GetUtcNow());
     }
 
-    /// <summary>The files of an image that paths mean.</summary>
+    /// <summary>Answers a question about the files of an image.</summary>
+    public Task<T> LookAsync<T>(string chainId, Func<ImageView, T> look, string lease, CancellationToken ct) =>
+        VisitAsync(chainId, files => look(files?.View ?? ImageView.Empty), lease, ct);
+
+    /// <summary>Returns the image's files that match the paths.</summary>
     public async Task<ArchiveTree> ReadAsync(string chainId, IReadOnlyList<string> paths, string lease, CancellationToken ct)
     {
         FileStream archive = TemporaryFile.Open(directory);
@@ -86,7 +95,7 @@ internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobS
             {
                 files?.Pack(paths, archive);
                 return ArchiveTree.TryRead(archive, directory, isOwned: true);
-            }, lease, ct) ?? throw new RuntimeException($"nothing is there called {string.Join(", ", paths)}", IsTemporary: false);
+            }, lease, ct) ?? throw new RuntimeException($"no such file or directory: {string.Join(", ", paths)}", IsTemporary: false);
         }
         catch
         {
@@ -95,7 +104,21 @@ internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobS
         }
     }
 
-    /// <param name="work">On a thread of its own; null: there are no files.</param>
+    /// <summary>Passes all files of an image on as a tar archive, which is empty if the image has no layers.</summary>
+    public async Task ExportAsync(string chainId, Func<Stream, Task> sendAsync, string lease, CancellationToken ct)
+    {
+        await using FileStream archive = TemporaryFile.Open(directory);
+        await VisitAsync(chainId, files =>
+        {
+            if (files is null) archive.Write(new byte[EmptyArchiveBytes]);
+            else files.Pack([""], archive);
+            return true;
+        }, lease, ct);
+        archive.Position = 0;
+        await sendAsync(archive);
+    }
+
+    /// <param name="work">Runs on its own thread. It receives null if the image has no files.</param>
     private Task<T> VisitAsync<T>(string chainId, Func<ImageFiles?, T> work, string lease, CancellationToken ct)
     {
         if (chainId.Length == 0) return Task.Run(() => work(null), ct);

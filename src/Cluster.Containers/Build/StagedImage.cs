@@ -5,12 +5,14 @@ using Cluster.Containers.Images;
 
 namespace Cluster.Containers.Build;
 
-/// <summary>An image that is being made: its layers, and its configuration with what that has of images below. Pure.</summary>
-internal sealed class ImageDraft
+/// <summary>
+/// An image under construction: its layers, and its configuration including what it inherits from base images. Pure.
+/// </summary>
+internal sealed class StagedImage
 {
     private readonly JsonObject _document;
 
-    private ImageDraft(JsonObject document, IReadOnlyList<DescriptorDocument> layers, IReadOnlyList<string> diffIds)
+    private StagedImage(JsonObject document, IReadOnlyList<DescriptorDocument> layers, IReadOnlyList<string> diffIds)
     {
         (_document, Layers, DiffIds) = (document, layers, diffIds);
         if (_document["config"] is not JsonObject) _document["config"] = new JsonObject();
@@ -23,21 +25,21 @@ internal sealed class ImageDraft
 
     public ImageSettings Settings { get; }
 
-    /// <summary>Of the files; empty: there are none.</summary>
+    /// <summary>The chain id of the layers. Empty if there are none.</summary>
     public string ChainId => DiffIds.Count == 0 ? "" : BlobDigest.ChainIds(DiffIds)[^1];
 
-    /// <summary>What containers of it are like, for who compares.</summary>
+    /// <summary>The container configuration as text, for comparison.</summary>
     public string Config => _document["config"]!.ToJsonString();
 
-    /// <summary>One without files.</summary>
-    public static ImageDraft Scratch(string architecture) => new(new JsonObject { ["architecture"] = architecture, ["os"] = "linux" }, [], []);
+    /// <summary>Returns an image without files.</summary>
+    public static StagedImage Scratch(string architecture) => new(new JsonObject { ["architecture"] = architecture, ["os"] = "linux" }, [], []);
 
-    public static ImageDraft On(ImageLayers image, byte[] config) => new(JsonNode.Parse(config)!.AsObject(), image.Layers, image.DiffIds);
+    public static StagedImage On(ImageLayers image, byte[] config) => new(JsonNode.Parse(config)!.AsObject(), image.Layers, image.DiffIds);
 
-    /// <summary>What becomes of one does not change the other.</summary>
-    public ImageDraft Copy() => new(_document.DeepClone().AsObject(), Layers, DiffIds);
+    /// <summary>Returns an independent copy.</summary>
+    public StagedImage Copy() => new(_document.DeepClone().AsObject(), Layers, DiffIds);
 
-    /// <summary>Notes what was done, and what came of it.</summary>
+    /// <summary>Records a step in the history, and adds its layer if it has one.</summary>
     public void Add(string step, BuiltLayer? layer, string comment = "")
     {
         if (layer is not null)
@@ -55,7 +57,7 @@ internal sealed class ImageDraft
 
     public void SetAuthor(string author) => _document["author"] = author;
 
-    /// <summary>The image's configuration as it is stored.</summary>
+    /// <summary>Returns the image's configuration in its stored form.</summary>
     public byte[] ToBytes()
     {
         _document["rootfs"] = new JsonObject

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Wire.Leases;
@@ -6,21 +7,46 @@ using Grpc.Core;
 namespace Cluster.Containers.Build;
 
 /// <summary>
-/// Layers of steps that were done before, by all that they depend on. Each hangs on a lease of its own, which ends a week after it was of use last,
-/// and then containerd takes the layer away, unless an image has it.
+/// The build cache: the layers of earlier steps, keyed by everything that they depend on. Each has its own lease, which
+/// expires a week after the last use; containerd then deletes the layer unless an image uses it.
 /// </summary>
 internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvider)
 {
-    /// <summary>How those leases begin.</summary>
+    /// <summary>The prefix of the cache's lease ids.</summary>
     public const string Prefix = "build-step-";
 
     private const string Digest = "cluster.digest", ChainId = "cluster.chain", Size = "cluster.size", CreatedAt = "cluster.created";
 
-    private static readonly TimeSpan Duration = TimeSpan.FromDays(7);
+    public static readonly TimeSpan Duration = TimeSpan.FromDays(7);
 
-    /// <param name="key">Letters and digits.</param>
-    /// <param name="lease">Holds the layer, if there is one.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>The steps that builds are busy with, by their keys.</summary>
+    private readonly ConcurrentDictionary<string, Task> _busy = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Runs the work when no other build is busy with the same step. So the targets of a bake, which are built side by
+    /// side, run a common step once and get the same layer.
+    /// </summary>
+    /// <param name="announceWaitAsync">Called once before waiting, if another build is busy with the step.</param>
+    public async Task<T> AloneAsync<T>(
+        string key, Func<Task<T>> workAsync, Func<Task> announceWaitAsync, CancellationToken ct)
+    {
+        TaskCompletionSource own = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (_busy.GetOrAdd(key, own.Task) != own.Task) await announceWaitAsync();
+        while (_busy.GetOrAdd(key, own.Task) is var other && other != own.Task) await other.WaitAsync(ct);
+        try
+        {
+            return await workAsync();
+        }
+        finally
+        {
+            _busy.TryRemove(key, out _);
+            own.SetResult();
+        }
+    }
+
+    /// <param name="key">The cache key, of letters and digits.</param>
+    /// <param name="lease">Holds the layer, if one is found.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public async Task<BuiltLayer?> FindAsync(string key, string lease, CancellationToken ct)
     {
         ListResponse found = await client.Leases.ListAsync(new ListRequest { Filters = { "id==" + Prefix + key } }, cancellationToken: ct);
@@ -34,7 +60,7 @@ internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvid
         return layer;
     }
 
-    /// <summary>From now on for a week.</summary>
+    /// <summary>Keeps the layer for a week from now.</summary>
     public async Task KeepAsync(string key, BuiltLayer layer, CancellationToken ct)
     {
         CreateRequest lease = new() { Id = Prefix + key };
@@ -51,11 +77,16 @@ internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvid
         }
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e) || ContainerdFailure.IsNotFound(e))
         {
-            // Another build has done the same just now.
+            // Another build has just cached the same step.
         }
     }
 
-    /// <summary>Those that were done before then; gives their ids.</summary>
+    /// <summary>Keeps an image without a name as long as a step: its manifest holds all its parts.</summary>
+    public Task KeepResultAsync(Images.DescriptorDocument manifest, CancellationToken ct) => KeepAsync(
+        "result-" + manifest.Digest!["sha256:".Length..][..32],
+        new BuiltLayer(manifest.Digest, manifest.Size, manifest.Digest, timeProvider.GetUtcNow()), ct);
+
+    /// <summary>Removes the steps built before the given time, and returns their ids.</summary>
     public async Task<IReadOnlyList<string>> ForgetAsync(DateTimeOffset until, CancellationToken ct)
     {
         ListResponse all = await client.Leases.ListAsync(new ListRequest(), cancellationToken: ct);

@@ -3,10 +3,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Containerd;
 
-/// <summary>The programs that run on this machine, with their arguments as /proc has them: each ends with a zero.</summary>
+/// <summary>
+/// Lists this machine's processes with their command lines as in /proc: each argument ends with a NUL.
+/// </summary>
 internal static class CommandLines
 {
-    /// <summary>What a longer one has after that is left out.</summary>
+    /// <summary>Longer command lines are truncated.</summary>
     private const int MostBytes = 4096;
 
     public static IEnumerable<(int Pid, string CommandLine)> Read()
@@ -19,7 +21,7 @@ internal static class CommandLines
         }
     }
 
-    /// <summary>Null: it has ended meanwhile.</summary>
+    /// <summary>Returns null if the process has exited meanwhile.</summary>
     private static string? TryRead(string directory, byte[] buffer)
     {
         try

@@ -17,20 +17,22 @@ using VersionClient = Cluster.Containers.Wire.Version.Version.VersionClient;
 
 namespace Cluster.Containers.Containerd;
 
-/// <summary>containerd's services over one connection, in one of its namespaces. Safe for use by any thread.</summary>
+/// <summary>The clients for containerd's services, in one namespace. Thread-safe.</summary>
 internal sealed class ContainerdClient : IDisposable
 {
-    private readonly RpcChannel _channel;
+    private readonly RpcChannel _channel, _probes;
 
     public ContainerdClient(string socketPath, string containerNamespace)
     {
         Namespace = containerNamespace;
-        _channel = new RpcChannel(new RpcChannelOptions
+        RpcChannelOptions options = new()
         {
             Address = RpcAddress.Unix(socketPath),
             DefaultMetadata = new Metadata { { "containerd-namespace", containerNamespace } },
             MaxReceiveMessageBytes = 64 << 20,
-        });
+        };
+        _channel = new RpcChannel(options with { ServerStart = () => Start });
+        _probes = new RpcChannel(options);
         CallInvoker calls = _channel.CreateCallInvoker();
         Containers = new ContainersClient(calls);
         Content = new ContentClient(calls);
@@ -41,13 +43,16 @@ internal sealed class ContainerdClient : IDisposable
         Namespaces = new NamespacesClient(calls);
         Snapshots = new SnapshotsClient(calls);
         Tasks = new TasksClient(calls);
-        Version = new VersionClient(calls);
+        Version = new VersionClient(_probes);
     }
 
     /// <summary>Snapshots of images and containers are overlays.</summary>
     public const string Snapshotter = "overlayfs";
 
     public string Namespace { get; }
+
+    /// <summary>All calls but those of <see cref="Version"/> wait until this task has completed. It must not fail.</summary>
+    public Task Start { private get; set; } = Task.CompletedTask;
 
     public ContainersClient Containers { get; }
 
@@ -69,10 +74,10 @@ internal sealed class ContainerdClient : IDisposable
 
     public VersionClient Version { get; }
 
-    /// <summary>What is made by calls with this header is kept until the lease is deleted.</summary>
+    /// <summary>Returns a header that keeps everything a call creates until the lease is deleted.</summary>
     public static Metadata UnderLease(string leaseId) => new() { { "containerd-lease", leaseId } };
 
-    /// <summary>All of the namespace.</summary>
+    /// <summary>Lists all containers in the namespace.</summary>
     public async Task<IReadOnlyList<Container>> ListContainersAsync(CancellationToken ct)
     {
         List<Container> containers = [];
@@ -81,7 +86,10 @@ internal sealed class ContainerdClient : IDisposable
         return containers;
     }
 
-    /// <summary>Without those that have ended, which are about to be removed: who has waited for that need not wait for more.</summary>
+    /// <summary>
+    /// Omits exited containers, which are about to be removed, so that a caller that has waited for the exit need not
+    /// wait longer.
+    /// </summary>
     public async Task<IReadOnlyList<Container>> ListRemainingContainersAsync(CancellationToken ct)
     {
         IReadOnlyList<Container> containers = await ListContainersAsync(ct);
@@ -99,5 +107,9 @@ internal sealed class ContainerdClient : IDisposable
         return snapshots;
     }
 
-    public void Dispose() => _channel.Dispose();
+    public void Dispose()
+    {
+        _channel.Dispose();
+        _probes.Dispose();
+    }
 }

@@ -42,14 +42,15 @@ internal static class ContainerdConfig
         text.Append("\n[debug]\n  address = \"\"\n  level = \"warn\"\n\n[metrics]\n  address = \"\"\n");
         text.Append("\n[plugins.\"io.containerd.gc.v1.scheduler\"]\n  startup_delay = \"10s\"\n");
 
-        // A containerd that starts again removes the containers of shims that say nothing for so long: 5 s by itself, which a busy machine may need.
+        // On restart, containerd removes the containers of shims that do not answer within this time. A busy machine
+        // may need the default 5 s.
         text.Append("\n[timeouts]\n  \"io.containerd.timeout.shim.load\" = \"10s\"\n");
         return text.ToString();
     }
 
     private static void Line(StringBuilder text, string key, string value) => text.Append(CultureInfo.InvariantCulture, $"{key} = {Quote(value)}\n");
 
-    /// <summary>A TOML basic string.</summary>
+    /// <summary>Quotes the value as a TOML basic string.</summary>
     private static string Quote(string value)
     {
         StringBuilder quoted = new("\"");

@@ -3,8 +3,8 @@ using Grpc.Core;
 namespace Cluster.Containers.Containerd;
 
 /// <summary>
-/// Says whose fault a failed call is, once, at the edge. What runc says about the container it was to make is the task's fault, unless the
-/// text shows that the machine ran out of something; all else may pass.
+/// Classifies a failed containerd call, once, at the boundary. An error from runc about the container is the task's
+/// fault, unless its text shows that the machine ran out of a resource. All other errors are temporary.
 /// </summary>
 internal static class ContainerdFailure
 {
@@ -36,17 +36,20 @@ internal static class ContainerdFailure
 
     public static bool IsAlreadyThere(RpcException exception) => exception.StatusCode == StatusCode.AlreadyExists;
 
-    /// <summary>containerd did not answer, as while it restarts.</summary>
+    /// <summary>Returns whether containerd did not answer, for example while it restarts.</summary>
     public static bool IsUnavailable(RpcException exception) =>
         exception.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Aborted
         || exception.StatusCode is StatusCode.Unknown or StatusCode.Internal or StatusCode.Cancelled
             && exception.Status.Detail.Contains("ttrpc", StringComparison.Ordinal);
 
-    /// <summary>What the user can act on: without the names of the programs it passed through.</summary>
+    /// <summary>
+    /// Returns the part of an error that the user can act on, without the prefixes of the programs that it passed
+    /// through.
+    /// </summary>
     internal static string Essence(string detail)
     {
         if (detail.Contains("weight: no such file", StringComparison.Ordinal))
-            return "this node's kernel shares no disk by weight: leave out the blkio weight, or limit rates, as with --device-read-bps";
+            return "this node's kernel does not support I/O weights: leave out the blkio weight, or limit rates, as with --device-read-bps";
         string text = detail.EndsWith(": unknown", StringComparison.Ordinal) ? detail[..^": unknown".Length] : detail;
         bool shortened = true;
         while (shortened)

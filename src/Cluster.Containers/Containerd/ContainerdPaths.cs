@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Cluster.Containers.Containerd;
 
-/// <summary>Where containerd and what belongs to its tasks keep files. They follow from the options, so that a restarted agent finds them.</summary>
+/// <summary>
+/// The paths at which containerd and its tasks keep files. They are derived from the options, so that a restarted agent
+/// finds them.
+/// </summary>
 internal sealed class ContainerdPaths
 {
     /// <summary>sizeof(sockaddr_un.sun_path) without the terminating zero.</summary>
@@ -39,12 +42,12 @@ internal sealed class ContainerdPaths
     public string ContainerdLog => Path.Combine(State, "logs", "containerd.log");
 
     /// <summary>
-    /// runc's own state. The shim's default is one directory for all instances of containerd on a machine, where equal names in two of
-    /// them kill each other's containers.
+    /// runc's state directory. The shim's default is shared by all containerd instances on a machine, so two that use
+    /// the same names would kill each other's containers.
     /// </summary>
     public string RuncRoot => Path.Combine(Run, "containerd", "runc");
 
-    /// <summary>Where containerd and a shim have what they need of one container.</summary>
+    /// <summary>Returns the bundle directory, where containerd and the shim keep one container's files.</summary>
     public string BundleOf(string containerNamespace, string id) =>
         Path.Combine(ContainerdState, "io.containerd.runtime.v2.task", containerNamespace, id);
 
@@ -53,18 +56,22 @@ internal sealed class ContainerdPaths
     public string TaskLogs => Path.Combine(State, "logs", "tasks");
 
     /// <summary>
-    /// Holds one directory per task: the files that are mounted over /etc/hosts and the like. Containers write to them, as much as they like: not in
-    /// the run directory, which is small memory that the whole machine needs.
+    /// Holds one directory per task, with the files that are mounted over /etc/hosts and the like. Containers can write
+    /// to them without limit, so they are not in the run directory, a small memory file system that the whole machine
+    /// needs.
     /// </summary>
     public string Tasks => Path.Combine(State, "tasks");
 
-    /// <summary>What builds of images have on the disk while they work on it, without names.</summary>
+    /// <summary>Holds the unlinked temporary files of image builds.</summary>
     public string Builds => Path.Combine(State, "builds");
 
-    /// <summary>Holds one file system in memory per task, with its secrets and configs. Never below the state directory, which people copy.</summary>
+    /// <summary>
+    /// Holds one in-memory file system per task, with its secrets and configs. It is never below the state directory,
+    /// which users may copy.
+    /// </summary>
     public string Secrets => Path.Combine(Run, "secrets");
 
-    /// <summary>Where parts of volumes and images are mounted while a container is made that is to have them.</summary>
+    /// <summary>Holds the temporary mounts of volume and image subpaths while a container is being created.</summary>
     public string Mounts => Path.Combine(Run, "mounts");
 
     private static void CheckSocketPath(string path, string longestSuffix)

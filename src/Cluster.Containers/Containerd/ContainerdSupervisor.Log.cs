@@ -4,31 +4,31 @@ namespace Cluster.Containers.Containerd;
 
 internal sealed partial class ContainerdSupervisor
 {
-    [LoggerMessage(LogLevel.Information, "containerd {Version} answers on {Socket} (pid {Pid}): adopted")]
+    [LoggerMessage(LogLevel.Information, "clusterd uses the running containerd {Version} on {Socket} (pid {Pid})")]
     private partial void LogAdopted(string version, string socket, int pid);
 
     [LoggerMessage(LogLevel.Information, "containerd {Version} started (pid {Pid}) in {ElapsedMs:F0} ms")]
     private partial void LogStarted(string version, int pid, double elapsedMs);
 
-    [LoggerMessage(LogLevel.Warning, "containerd on {Socket} is gone; its containers go on, it is started again")]
+    [LoggerMessage(LogLevel.Warning, "clusterd lost containerd on {Socket}, and connects again; containers keep running")]
     private partial void LogLost(string socket);
 
-    [LoggerMessage(LogLevel.Error, "containerd ended with code {ExitCode} before it answered; see {LogFile}")]
+    [LoggerMessage(LogLevel.Error, "containerd exited with code {ExitCode} while it started; see {LogFile}")]
     private partial void LogDiedAtStart(int exitCode, string logFile);
 
-    [LoggerMessage(LogLevel.Error, "containerd has not answered within {Seconds} s of its start, and is waited for; see {LogFile}")]
+    [LoggerMessage(LogLevel.Error, "containerd started, but has not answered for {Seconds} s; clusterd keeps waiting; see {LogFile}")]
     private partial void LogSlowStart(double seconds, string logFile);
 
-    [LoggerMessage(LogLevel.Error, "cannot start '{Binary}': is containerd installed and on the PATH?")]
+    [LoggerMessage(LogLevel.Error, "clusterd cannot start '{Binary}': is containerd installed and on the PATH?")]
     private partial void LogCannotStart(Exception exception, string binary);
 
-    [LoggerMessage(LogLevel.Warning, "containerd (pid {Pid}) accepts connections but gave no answer for {Seconds} s: it is replaced")]
+    [LoggerMessage(LogLevel.Warning, "containerd (pid {Pid}) accepts connections, but has not answered for {Seconds} s: clusterd restarts it")]
     private partial void LogHung(int pid, double seconds);
 
     [LoggerMessage(LogLevel.Warning, "no containerd answers on {Socket}: start it, or run clusterd without --containerd")]
     private partial void LogExternalSilent(string socket);
 
-    [LoggerMessage(LogLevel.Warning, "containerd's log {LogFile} is too long but cannot be cut now")]
+    [LoggerMessage(LogLevel.Warning, "containerd's log {LogFile} is too large, and clusterd could not truncate it")]
     private partial void LogNotCut(Exception exception, string logFile);
 
     [LoggerMessage(LogLevel.Information, "containerd (pid {Pid}) was shut down")]

@@ -9,9 +9,10 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Containerd;
 
 /// <summary>
-/// Keeps a containerd answering on the node's socket: adopts one that does, starts one that does not, and starts it again when it dies.
-/// It runs in a session of its own with its output in a file, so that it and the containers outlive this process; only
-/// <see cref="ShutDownAsync"/> ends it. With an external socket nothing is started or ended, only watched.
+/// Keeps a containerd responding on the node's socket: adopts a running one, or starts one, and restarts it when it
+/// dies. containerd runs in its own session with its output in a file, so that it and the containers outlive this
+/// process; only <see cref="ShutDownAsync"/> stops it. With an external socket, containerd is only watched, never
+/// started or stopped.
 /// </summary>
 internal sealed partial class ContainerdSupervisor(
     ContainerEngineOptions options, ContainerdPaths paths, ContainerdClient client, TimeProvider timeProvider, ILogger<ContainerdSupervisor> logger)
@@ -20,11 +21,13 @@ internal sealed partial class ContainerdSupervisor(
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstBackOff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestBackOff = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(20);
+
+    private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private volatile TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -32,17 +35,28 @@ internal sealed partial class ContainerdSupervisor(
 
     private bool IsExternal => options.ExternalSocket is not null;
 
-    /// <summary>Completes as soon as containerd answers, at once when it last did.</summary>
+    /// <summary>Completes as soon as containerd answers, or at once if it answered the last check.</summary>
     public Task WaitReadyAsync(CancellationToken ct) => _ready.Task.WaitAsync(ct);
 
-    /// <summary>Runs until cancelled, and then leaves containerd running; or until it has been shut down.</summary>
+    /// <summary>
+    /// Holds back the calls of containerd until the first try to reach it has ended, or has taken too long. Users'
+    /// commands arrive as soon as clusterd listens, which is earlier.
+    /// </summary>
+    public void HoldCalls(CancellationToken ct) =>
+        client.Start = Task.WhenAny(_tried.Task, Task.Delay(StartTimeout, timeProvider, ct));
+
+    /// <summary>
+    /// Runs until it is cancelled, which leaves containerd running, or until containerd has been shut down.
+    /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
         TimeSpan backOff = FirstBackOff;
         while (!_isShutDown)
         {
             long startedAt = timeProvider.GetTimestamp();
-            if (await EnsureAnswersAsync(ct))
+            bool answers = await EnsureAnswersAsync(ct);
+            _tried.TrySetResult();
+            if (answers)
             {
                 _ready.TrySetResult();
                 await WatchAsync(ct);
@@ -57,7 +71,10 @@ internal sealed partial class ContainerdSupervisor(
         }
     }
 
-    /// <summary>Ends the containerd that was started or adopted, and waits until it is gone. Containers are not touched: remove them first.</summary>
+    /// <summary>
+    /// Stops the containerd that was started or adopted, and waits for it to exit. Containers are not touched; remove
+    /// them first.
+    /// </summary>
     public async Task ShutDownAsync(CancellationToken ct)
     {
         _isShutDown = true;
@@ -69,7 +86,7 @@ internal sealed partial class ContainerdSupervisor(
             LogShutDown(pid);
         }
 
-        // Its metadata names what was in the run directory: one without the other is of no use.
+        // containerd's metadata refers to the run directory's contents; one is useless without the other.
         if (Directory.Exists(Path.Combine(paths.Run, "containerd"))) Directory.Delete(Path.Combine(paths.Run, "containerd"), recursive: true);
     }
 
@@ -87,11 +104,11 @@ internal sealed partial class ContainerdSupervisor(
             return false;
         }
 
-        // One that listens but does not answer is hung: it would keep its successor from the database.
+        // A containerd that listens but does not answer is hung, and would lock its successor out of the database.
         int hung = PeerProcess.Listening(paths.Socket);
         if (hung > 0)
         {
-            LogHung(hung, AnswerPatience.TotalSeconds);
+            LogHung(hung, AnswerTimeout.TotalSeconds);
             await EndAsync(hung, ct);
         }
 
@@ -119,11 +136,11 @@ internal sealed partial class ContainerdSupervisor(
                     return false;
                 }
 
-                // Another one would wait for its database.
-                if (!isSlow && timeProvider.GetElapsedTime(startedAt) > StartPatience)
+                // Keep waiting: a second containerd would block on this one's database.
+                if (!isSlow && timeProvider.GetElapsedTime(startedAt) > StartTimeout)
                 {
                     isSlow = true;
-                    LogSlowStart(StartPatience.TotalSeconds, paths.ContainerdLog);
+                    LogSlowStart(StartTimeout.TotalSeconds, paths.ContainerdLog);
                 }
 
                 await Task.Delay(PollPeriod, timeProvider, ct);
@@ -141,8 +158,9 @@ internal sealed partial class ContainerdSupervisor(
     }
 
     /// <summary>
-    /// No pipes: with this process dead they would break under containerd. A session of its own: Ctrl-C must not reach it. Containers inherit its
-    /// limit on core dumps, which this process has lowered for itself alone.
+    /// Starts containerd without pipes, which would break when this process exits, and in its own session, so that
+    /// Ctrl-C does not reach it. The core dump limit is restored, because containers inherit it and this process
+    /// lowered it only for itself.
     /// </summary>
     private Process Launch()
     {
@@ -166,8 +184,8 @@ internal sealed partial class ContainerdSupervisor(
     }
 
     /// <summary>
-    /// Watches by an open stream of events, which ends at once when containerd does, and asks it now and then, since one that hangs keeps the
-    /// stream open. Meanwhile keeps its log short.
+    /// Watches containerd through an open event stream, which ends as soon as containerd does. Also polls it, since a
+    /// hung containerd keeps the stream open, and keeps its log short.
     /// </summary>
     private async Task WatchAsync(CancellationToken ct)
     {
@@ -188,7 +206,7 @@ internal sealed partial class ContainerdSupervisor(
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
-            // The caller looks what is left of it.
+            // The caller checks the state of containerd.
         }
         catch (RpcException e)
         {
@@ -201,7 +219,7 @@ internal sealed partial class ContainerdSupervisor(
         try
         {
             return (await client.Version.VersionAsync(
-                new Empty(), deadline: timeProvider.GetUtcNow().UtcDateTime + AnswerPatience, cancellationToken: ct)).Version;
+                new Empty(), deadline: timeProvider.GetUtcNow().UtcDateTime + AnswerTimeout, cancellationToken: ct)).Version;
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
@@ -217,7 +235,7 @@ internal sealed partial class ContainerdSupervisor(
         bool isKilled = false;
         while (Directory.Exists($"/proc/{pid}") && !IsZombie(pid))
         {
-            if (!isKilled && timeProvider.GetElapsedTime(startedAt) > EndPatience)
+            if (!isKilled && timeProvider.GetElapsedTime(startedAt) > EndTimeout)
             {
                 isKilled = true;
                 Interop.Kill(pid, sigKill);
@@ -240,7 +258,7 @@ internal sealed partial class ContainerdSupervisor(
         }
     }
 
-    /// <summary>containerd appends, so its log can be cut under it.</summary>
+    /// <summary>containerd appends to its log, so the file can be truncated while it runs.</summary>
     private void CutLog()
     {
         try

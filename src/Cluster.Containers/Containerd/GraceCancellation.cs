@@ -1,10 +1,11 @@
 namespace Cluster.Containers.Containerd;
 
 /// <summary>
-/// A cancellation that gives a call that is under way the time to finish, on a busy machine too: one that is cut off in the middle of making or
-/// starting a task leaves containerd at work on what nobody waits for. It has an end all the same, for a daemon that is to stop.
+/// Delays a cancellation so that a running call can finish, even on a busy machine. Cancelling in the middle of
+/// creating or starting a task would leave containerd doing work that no caller waits for. The delay is bounded, so
+/// that the daemon can still stop.
 /// </summary>
-internal sealed class LingeringToken : IDisposable
+internal sealed class GraceCancellation : IDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
@@ -13,7 +14,7 @@ internal sealed class LingeringToken : IDisposable
     private readonly ITimer _timer;
     private readonly CancellationTokenRegistration _registration;
 
-    public LingeringToken(TimeProvider timeProvider, CancellationToken ct)
+    public GraceCancellation(TimeProvider timeProvider, CancellationToken ct)
     {
         _timer = timeProvider.CreateTimer(
             static source => ((CancellationTokenSource)source!).Cancel(), _source, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

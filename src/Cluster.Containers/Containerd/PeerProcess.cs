@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Containers.Containerd;
 
-/// <summary>Finds the process that listens on a unix socket, which a pid file could only claim.</summary>
+/// <summary>Finds the process that listens on a unix socket. A pid file would be less reliable.</summary>
 internal static class PeerProcess
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;
 
-    /// <summary>0 when nobody listens.</summary>
+    /// <summary>Returns the listener's pid, or 0 if there is none.</summary>
     public static int Listening(string socketPath)
     {
         using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

@@ -5,11 +5,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Copies;
 
 /// <summary>
-/// Unpacks an archive into a directory below a container's root. Where each file goes is looked up anew: neither what is in the archive nor what the
-/// container does meanwhile can make a link out of it. Owners are the numbers that the archive says.
+/// Extracts an archive into a directory below a container's root. Each file's destination is resolved separately, so
+/// neither the archive nor the running container can redirect it outside with a link. Owners are the numeric ids in the
+/// archive.
 /// </summary>
-/// <param name="root">Of the container.</param>
-/// <param name="directory">Beginning with a slash; empty: the root.</param>
+/// <param name="root">The container's root directory.</param>
+/// <param name="directory">The destination, with a leading slash. Empty means the root.</param>
 internal sealed class ArchiveUnpacker(SafeFileHandle root, string directory)
 {
     public async Task UnpackAsync(Stream archive, CancellationToken ct)
@@ -59,7 +60,7 @@ internal sealed class ArchiveUnpacker(SafeFileHandle root, string directory)
         }
     }
 
-    /// <summary>One that is there, or that a link leads to, stays as it is.</summary>
+    /// <summary>An existing directory, or a link to one, is left unchanged.</summary>
     private void MakeDirectory(TarEntry entry, SafeFileHandle above, string name, string path)
     {
         using SafeFileHandle? known = RootedPath.FindDirectory(root, directory + path);
@@ -67,7 +68,7 @@ internal sealed class ArchiveUnpacker(SafeFileHandle root, string directory)
         if (Interop.Look(above, name) is not null) throw new IOException($"cannot overwrite non-directory {path} with directory {entry.Name}");
         Directory.CreateDirectory(RootedPath.Of(above, name));
         using SafeFileHandle made = Interop.OpenInRoot(above, name, Interop.OpenReadOnly | Interop.OpenDirectory)
-            ?? throw new IOException($"{path} was made, and is not there");
+            ?? throw new IOException($"{path} was created, but does not exist");
         Own(made, entry);
     }
 
@@ -80,25 +81,25 @@ internal sealed class ArchiveUnpacker(SafeFileHandle root, string directory)
         File.SetLastWriteTimeUtc(file.SafeFileHandle, entry.ModificationTime.UtcDateTime);
     }
 
-    /// <summary>The owner first: another one takes away some bits of the mode.</summary>
+    /// <summary>Sets the owner first, because changing it clears some mode bits.</summary>
     private static void Own(SafeFileHandle file, TarEntry entry)
     {
         Interop.ChangeOwner(file, entry.Uid, entry.Gid);
         File.SetUnixFileMode(file, entry.Mode);
     }
 
-    /// <summary>Where a file goes: archives may leave out directories.</summary>
+    /// <summary>Opens a file's parent directory, creating it if needed: archives may omit directories.</summary>
     private (SafeFileHandle Above, string Name) Open(string path)
     {
         int slash = path.LastIndexOf('/');
         return (RootedPath.EnsureDirectory(root, directory + path[..slash]), path[(slash + 1)..]);
     }
 
-    /// <summary>Beginning with a slash; empty: the directory itself.</summary>
+    /// <summary>Returns the entry's path with a leading slash. Empty means the directory itself.</summary>
     private static string PathOf(string name)
     {
         string[] parts = [.. name.Split('/').Where(static part => part is not ("" or "."))];
-        if (parts.Contains("..", StringComparer.Ordinal)) throw new IOException($"'{name}' in the archive leads out of the directory");
+        if (parts.Contains("..", StringComparer.Ordinal)) throw new IOException($"'{name}' in the archive points outside the directory");
         return string.Concat(parts.Select(static part => "/" + part));
     }
 }

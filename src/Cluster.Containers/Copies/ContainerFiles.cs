@@ -5,11 +5,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Copies;
 
-/// <summary><see cref="IContainerFiles"/> below a handle of the container's root.</summary>
-/// <param name="root">As its processes see it.</param>
-/// <param name="mounts">Keeps what is mounted there; null: the container itself does.</param>
-/// <param name="absent">Where something is only while the container runs: what was written there would never be seen.</param>
-internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts, IReadOnlyList<string> absent) : IContainerFiles
+/// <summary>Implements <see cref="IContainerFiles"/> on a handle to the container's root.</summary>
+/// <param name="root">The root as the container's processes see it.</param>
+/// <param name="mounts">The mount namespace that keeps the mounts alive. Null if the running container does.</param>
+/// <param name="absent">Paths that are mounted only while the container runs; files written there would never be
+/// seen.</param>
+/// <param name="owner">Names the tree in messages.</param>
+internal sealed class ContainerFiles(
+    SafeFileHandle root, SafeFileHandle? mounts, IReadOnlyList<string> absent, string owner = "the container")
+    : IContainerFiles
 {
     private const int MostLinks = 40;
 
@@ -26,8 +30,32 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
             found.IsLink ? TargetOf(above, name) : "");
     }
 
-    /// <summary>The system's tar follows no links, and keeps owners, modes and links.</summary>
-    public async Task ReadAsync(string path, Stream archive, CancellationToken ct)
+    /// <summary>Uses the system's tar, which follows no links and preserves owners, modes and links.</summary>
+    public Task ReadAsync(string path, Stream archive, CancellationToken ct) =>
+        // Clients expect the root to be named by a single slash.
+        PackAsync(path, path.Trim('/').Length == 0 ? ["--absolute-names", "--transform=s,^\\./,/,S"] : [], archive, ct);
+
+    /// <summary>Tar stops at mounted directories by itself, but has to be told of mounted files.</summary>
+    public Task ExportAsync(IEnumerable<string> mounts, Stream archive, CancellationToken ct) => PackAsync(
+        "/",
+        [
+            "--one-file-system", "--anchored", "--no-wildcards", "--transform=s,^\\./\\(.\\),\\1,S",
+            .. mounts.Concat(Files.EtcFiles.Places).Select(MountedFileAt).OfType<string>()
+                .Select(static file => $"--exclude=.{file}"),
+        ],
+        archive, ct);
+
+    /// <summary>The path of a mounted file without links, as tar meets it; null for a directory.</summary>
+    private string? MountedFileAt(string target)
+    {
+        using SafeFileHandle? file = Interop.OpenInRoot(root, "." + Absolute(target), Interop.OpenPath);
+        if (file is null || Directory.Exists(Interop.PathOf(file))) return null;
+        string top = new FileInfo(Interop.PathOf(root)).LinkTarget!.TrimEnd('/');
+        string path = new FileInfo(Interop.PathOf(file)).LinkTarget!;
+        return path.StartsWith(top, StringComparison.Ordinal) ? path[top.Length..] : target;
+    }
+
+    private async Task PackAsync(string path, string[] options, Stream archive, CancellationToken ct)
     {
         (string above, string name) = Split(path);
         using SafeFileHandle directory = RootedPath.FindDirectory(root, above) ?? throw Missing(path);
@@ -42,13 +70,7 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
             RedirectStandardError = true,
             WorkingDirectory = "/",
         };
-        if (path.Trim('/').Length == 0)
-        {
-            // Clients know the root by its slash alone.
-            start.ArgumentList.Add("--absolute-names");
-            start.ArgumentList.Add("--transform=s,^\\./,/,S");
-        }
-
+        foreach (string option in options) start.ArgumentList.Add(option);
         start.ArgumentList.Add("--");
         start.ArgumentList.Add(name);
         using Process process = Process.Start(start) ?? throw new RuntimeException("no process for tar", IsTemporary: true);
@@ -59,7 +81,7 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
             await process.WaitForExitAsync(ct);
             const int changedMeanwhile = 1;
             if (process.ExitCode > changedMeanwhile)
-                throw new RuntimeException($"{path} of the container cannot be read: {(await errors).Trim()}", IsTemporary: true);
+                throw new RuntimeException($"{path} of {owner} cannot be read: {(await errors).Trim()}", IsTemporary: true);
         }
         finally
         {
@@ -71,7 +93,7 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
     {
         string path = Absolute(directory).TrimEnd('/');
         if (absent.FirstOrDefault(place => (path + "/").StartsWith(place + "/", StringComparison.Ordinal)) is { } place)
-            throw new RuntimeException($"what is at {place} of this container is there only while it runs: start it first", IsTemporary: false);
+            throw new RuntimeException($"{place} exists only while this container runs: start it first", IsTemporary: false);
         try
         {
             await using Stream plain = await OciArchive.DecompressAsync(archive, ct);
@@ -79,7 +101,7 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or ImageFormatException)
         {
-            throw new RuntimeException($"the archive cannot be unpacked at {directory} of the container: {e.Message}", IsTemporary: false, e);
+            throw new RuntimeException($"the archive cannot be unpacked at {directory} of {owner}: {e.Message}", IsTemporary: false, e);
         }
     }
 
@@ -91,7 +113,10 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
 
     private static string Absolute(string path) => path.StartsWith('/') ? path : "/" + path;
 
-    /// <summary>The directory, and what is in it; of a directory that is meant by a dot, or is the root, itself.</summary>
+    /// <summary>
+    /// Splits a path into directory and name. For the root or a path ending in a dot, returns the directory itself and
+    /// a dot.
+    /// </summary>
     private static (string Above, string Name) Split(string path)
     {
         string whole = Absolute(path).TrimEnd('/');
@@ -99,9 +124,11 @@ internal sealed class ContainerFiles(SafeFileHandle root, SafeFileHandle? mounts
         return slash < 0 || whole[(slash + 1)..] is "." or ".." ? (whole, ".") : (whole[..slash], whole[(slash + 1)..]);
     }
 
-    private static RuntimeException Missing(string path) => new($"there is no {path} in the container any more", IsTemporary: false);
+    private RuntimeException Missing(string path) => new($"there is no {path} in {owner} any more", IsTemporary: false);
 
-    /// <summary>As a path in the container, through further links; as far as they lead.</summary>
+    /// <summary>
+    /// Returns a link's target as a path in the container, following further links as far as they resolve.
+    /// </summary>
     private string TargetOf(string above, string name)
     {
         string path = $"{above}/{name}";

@@ -12,15 +12,17 @@ using WireMount = Cluster.Containers.Wire.Types.Mount;
 namespace Cluster.Containers.Copies;
 
 /// <summary>
-/// Opens the files of containers. Those of one that runs are where its processes are. For another they are mounted as for its next start, with its
-/// volumes, in a mount namespace that nobody else sees, and that ends with the last handle of it.
+/// Opens containers' file systems. A running container's is reached through its process. A stopped container's is
+/// mounted as for its next start, with its volumes, in a private mount namespace that ends with its last handle.
 /// </summary>
 internal sealed class ContainerRoots(
-    ImageStore images, TaskSnapshots snapshots, MountMaker mountMaker, TaskFiles files, TaskCalls tasks, Cgroups cgroups)
+    ImageStore images, TaskSnapshots snapshots, MountMaker mountMaker, EtcFiles files, TaskCalls tasks, Cgroups cgroups)
 {
     private const string Bind = "bind";
 
-    /// <summary>Without what is in its volumes.</summary>
+    public Task<ContainerSize> MeasureAsync(TaskId taskId, CancellationToken ct) => snapshots.MeasureAsync(taskId.ToString(), ct);
+
+    /// <summary>Volumes are not compared.</summary>
     public async Task<IReadOnlyList<FileChange>> CompareAsync(ContainerPlan plan, CancellationToken ct)
     {
         OverlayMount root = OverlayMount.Of(await PrepareAsync(plan, await images.FindAsync(plan.Container.Image, ct), ct));
@@ -35,6 +37,13 @@ internal sealed class ContainerRoots(
     {
         if (await tasks.GetAsync(plan.TaskId.ToString(), ct) is { Pid: > 0 } process && process.Status != Status.Stopped
             && TryOpenRunning(plan.TaskId, (int)process.Pid) is { } running) return running;
+        if (plan.MustRun)
+        {
+            throw new RuntimeException(
+                $"container {plan.TaskName} is not running: a task has its files only while it runs",
+                    IsTemporary: false);
+        }
+
         ImageLayers image = await images.FindAsync(plan.Container.Image, ct);
         OverlayMount root = OverlayMount.Of(await PrepareAsync(plan, image, ct));
         MountPlan wanted = MountPlan.Of(plan, image.Config);
@@ -42,7 +51,7 @@ internal sealed class ContainerRoots(
         List<OciMount> mounts = await mountMaker.MakeAsync(plan.TaskId, wanted, root, ct);
         try
         {
-            return await OwnThread.RunAsync("container files", () => MountAt(files.MountPoint(plan.TaskId), root, mounts));
+            return await MountThread.RunAsync("container files", () => MountAt(files.MountPoint(plan.TaskId), root, mounts));
         }
         finally
         {
@@ -50,7 +59,7 @@ internal sealed class ContainerRoots(
         }
     }
 
-    /// <summary>As its next start would do it.</summary>
+    /// <summary>Prepares the snapshot as the container's next start would.</summary>
     private async Task<RepeatedField<WireMount>> PrepareAsync(ContainerPlan plan, ImageLayers image, CancellationToken ct)
     {
         RepeatedField<WireMount> root = await snapshots.PrepareAsync(plan.TaskId, plan.TaskId.ToString(), image, ct);
@@ -59,7 +68,7 @@ internal sealed class ContainerRoots(
         return root;
     }
 
-    /// <summary>Null: it has ended, and its process id may be another's by now.</summary>
+    /// <summary>Returns null if the container has exited; its pid may have been reused.</summary>
     private ContainerFiles? TryOpenRunning(TaskId taskId, int pid)
     {
         SafeFileHandle? root = null;
@@ -94,7 +103,7 @@ internal sealed class ContainerRoots(
         string above = mount.Destination[..mount.Destination.LastIndexOf('/')], name = mount.Destination[(above.Length + 1)..];
         using (SafeFileHandle directory = RootedPath.EnsureDirectory(root, isDirectory ? mount.Destination : above))
         {
-            // Never through a link, which another container with the same volume may make meanwhile.
+            // Never follow a link, which another container with the same volume could create meanwhile.
             if (!isDirectory && Interop.Look(directory, name) is null)
                 File.OpenHandle(RootedPath.Of(directory, name), FileMode.CreateNew, FileAccess.Write).Dispose();
         }

@@ -3,16 +3,19 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Copies;
 
-/// <summary>What a container has written above its image: the kernel keeps it in a directory of its own, with a mark for what was removed.</summary>
-/// <param name="image">Root of the image.</param>
-/// <param name="written">Root of that directory.</param>
+/// <summary>
+/// Lists a container's changes to its image. The kernel keeps them in the overlay's upper directory, with whiteouts for
+/// removed files.
+/// </summary>
+/// <param name="image">The image's root.</param>
+/// <param name="written">The root of the upper directory.</param>
 internal sealed class WrittenFiles(SafeFileHandle image, SafeFileHandle written)
 {
-    /// <summary>Where the runtime makes a place for something of its own.</summary>
-    private static readonly string[] OfRuntime = ["/dev", "/proc", "/sys", .. TaskFiles.Places];
+    /// <summary>The mount points that the runtime creates for itself.</summary>
+    private static readonly string[] OfRuntime = ["/dev", "/proc", "/sys", .. EtcFiles.Places];
 
-    /// <summary>Each before what is in it.</summary>
-    /// <param name="directory">Beginning with a slash; empty: the root.</param>
+    /// <summary>Lists the changes, each directory before its contents.</summary>
+    /// <param name="directory">The directory, with a leading slash. Empty means the root.</param>
     public IEnumerable<FileChange> In(string directory = "")
     {
         using SafeFileHandle? own = RootedPath.FindDirectory(written, directory), before = RootedPath.FindDirectory(image, directory);
@@ -25,7 +28,7 @@ internal sealed class WrittenFiles(SafeFileHandle image, SafeFileHandle written)
             FoundFile? known = before is null ? null : Interop.Look(before, name);
             FileChange[] within = now.IsDirectory ? [.. In(path)] : [];
 
-            // A directory is there for what is written in it.
+            // Skip an unchanged directory, which exists only as the parent of written files.
             if (known is { IsDirectory: true } && now.IsDirectory && within.Length == 0 && known.Value.Mode == now.Mode) continue;
             yield return new FileChange(path, now.IsRemoval ? FileChangeKind.Removed : known is null ? FileChangeKind.Added : FileChangeKind.Changed);
             foreach (FileChange change in within) yield return change;

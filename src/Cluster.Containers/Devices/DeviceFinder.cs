@@ -3,12 +3,14 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Devices;
 
-/// <summary>Looks up what the service wants of the node's devices. What is not there is the task's fault: another node may have it.</summary>
+/// <summary>
+/// Looks up the node's devices that a service requests. A missing device is the task's fault: another node may have it.
+/// </summary>
 internal static class DeviceFinder
 {
     private const string AllAccess = "rwm", Directory = "/dev";
 
-    /// <summary>Every container has its own of these.</summary>
+    /// <summary>Every container has its own instances of these paths.</summary>
     private static readonly string[] Own = ["/dev/pts", "/dev/shm", "/dev/mqueue", "/dev/console", "/dev/ptmx", "/dev/fd"];
 
     public static DeviceEdits Find(Privileges privileges)
@@ -20,8 +22,8 @@ internal static class DeviceFinder
         return edits;
     }
 
-    /// <param name="edits">What there is already.</param>
-    /// <param name="mapping">One more; a directory stands for all devices in it.</param>
+    /// <param name="edits">The edits so far.</param>
+    /// <param name="mapping">The device to add. A directory means all devices in it.</param>
     public static DeviceEdits Add(DeviceEdits edits, DeviceMapping mapping)
     {
         (string Path, HostDevice Device)[] found = Interop.FindDevice(mapping.Host) is { } single

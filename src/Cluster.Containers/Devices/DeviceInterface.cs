@@ -5,14 +5,14 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Devices;
 
 /// <summary>
-/// The Container Device Interface (CDI): files of the node say what a container needs for a device of some vendor, such as
-/// <c>nvidia.com/gpu=0</c>. Only those in JSON are read; drivers' tools write either.
+/// Implements the Container Device Interface (CDI): files on the node describe what a container needs for a vendor's
+/// device, such as <c>nvidia.com/gpu=0</c>. Only JSON files are read; vendors' tools can write JSON or YAML.
 /// </summary>
 internal static class DeviceInterface
 {
     private const string AllAccess = "rwm";
 
-    /// <summary>The later ones count more.</summary>
+    /// <summary>Later directories take precedence.</summary>
     private static readonly string[] Directories = ["/etc/cdi", "/var/run/cdi"];
 
     public static DeviceEdits Add(DeviceEdits edits, string name)
@@ -42,9 +42,9 @@ internal static class DeviceInterface
 
         string others = known.Count > 0 ? $"; there are {string.Join(", ", known)}" : "";
         if (Files("*.yaml").FirstOrDefault() is { } unread)
-            others += $"; {unread} is not read: have it written as JSON (nvidia-ctk cdi generate --format=json)";
+            others += $"; {unread} is not read: write it as JSON (nvidia-ctk cdi generate --format=json)";
         throw new RuntimeException(
-            $"no file in {string.Join(" or ", Directories)} of this node explains the device {name}{others}", IsTemporary: false);
+            $"no file in {string.Join(" or ", Directories)} of this node describes the device {name}{others}", IsTemporary: false);
     }
 
     private static IEnumerable<string> Files(string pattern) => Directories.Reverse().Where(Directory.Exists)

@@ -2,12 +2,12 @@ using Cluster.Containers.Spec;
 
 namespace Cluster.Containers.Devices;
 
-/// <summary>Looks up the devices of the node whose use a container's cgroup limits.</summary>
+/// <summary>Looks up the node's block devices for which a container's cgroup has I/O limits.</summary>
 internal static class DeviceRates
 {
     private const string Block = "b";
 
-    /// <summary>Null: none is limited.</summary>
+    /// <summary>Returns null if no device is limited.</summary>
     public static OciBlockIo? Find(CgroupLimits limits)
     {
         if (limits.DeviceRates.IsEmpty) return null;
@@ -28,5 +28,5 @@ internal static class DeviceRates
 
     private static OciDeviceRate Find(DeviceRate rate) => Interop.FindDevice(rate.Device) is { Type: Block } device
         ? new OciDeviceRate(device.Major, device.Minor, rate.Rate)
-        : throw new RuntimeException($"{rate.Device} is no disk of this node: its use cannot be limited", IsTemporary: false);
+        : throw new RuntimeException($"{rate.Device} is not a disk of this node: its use cannot be limited", IsTemporary: false);
 }

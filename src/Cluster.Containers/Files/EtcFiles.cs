@@ -2,33 +2,38 @@ using Cluster.Containers.Spec;
 
 namespace Cluster.Containers.Files;
 
-/// <summary>The small files of a task that are mounted into its container. They are made anew with it.</summary>
-internal sealed class TaskFiles(string directory)
+/// <summary>
+/// Manages a task's small files that are mounted into its container, such as /etc/hosts. They are recreated with the
+/// container.
+/// </summary>
+internal sealed class EtcFiles(string directory)
 {
     public const string OutputPipe = ".out";
 
-    /// <summary>Of the names of commands that people run.</summary>
+    /// <summary>The name prefix of exec processes.</summary>
     public const string CommandPrefix = "exec-";
 
     private const string HostnameFile = "hostname", HostsFileName = "hosts", ResolverFileName = "resolv.conf";
 
-    /// <summary>Where containers have them.</summary>
+    /// <summary>The files' paths inside containers.</summary>
     public static readonly string[] Places = [.. ((string[])[HostnameFile, HostsFileName, ResolverFileName]).Select(PlaceOf)];
 
     private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     public string PathOf(TaskId taskId) => Path.Combine(directory, taskId.ToString());
 
-    /// <summary>An empty directory where an image's root can be mounted for a look.</summary>
+    /// <summary>Returns an empty directory on which an image's root can be mounted for inspection.</summary>
     public string MountPoint(TaskId taskId) => Path.Combine(PathOf(taskId), "root");
 
-    /// <summary>What a health check writes.</summary>
+    /// <summary>Returns the file for a health check's output.</summary>
     public string CheckOutput(TaskId taskId) => Path.Combine(PathOf(taskId), "health");
 
-    /// <summary>The pipes of a process begin with this.</summary>
+    /// <summary>Returns the path prefix of a process's pipes.</summary>
     public string Pipes(TaskId taskId, string process) => Path.Combine(PathOf(taskId), process);
 
-    /// <summary>A pipe for standard input that stays open: the shim holds both ends, and nobody writes.</summary>
+    /// <summary>
+    /// Creates a pipe that keeps standard input open: the shim holds both ends, and nothing writes to it.
+    /// </summary>
     public string MakeInput(TaskId taskId)
     {
         string path = Path.Combine(PathOf(taskId), "stdin");
@@ -36,26 +41,30 @@ internal sealed class TaskFiles(string directory)
         return path;
     }
 
-    /// <summary>The commands of a task that have pipes.</summary>
+    /// <summary>Returns the task's exec processes that have pipes.</summary>
     public IReadOnlyList<string> CommandsWithPipes(TaskId taskId) => Directory.Exists(PathOf(taskId))
         ? [.. Directory.GetFiles(PathOf(taskId), CommandPrefix + "*" + OutputPipe).Select(path => Path.GetFileNameWithoutExtension(path))]
         : [];
 
-    /// <summary>What is in the directories is for root alone: containers get mounts of it.</summary>
+    /// <summary>Only root may access the directories; containers get the files as mounts.</summary>
     public void MakeDirectory(TaskId taskId)
     {
         PrivateDirectory.Ensure(directory);
         Directory.CreateDirectory(MountPoint(taskId));
     }
 
-    /// <summary>Writes the files and gives their mounts, without those whose place the service's own mounts take.</summary>
+    /// <summary>
+    /// Writes the files and returns their mounts. The caller drops those that the service's own mounts replace.
+    /// </summary>
     public IReadOnlyList<OciMount> Write(ContainerPlan plan, string hostname)
     {
         bool isHosts = plan.Network.Mode == NetworkMode.Host;
+        string names = plan.DomainName.Length > 0 ? $"{hostname}.{plan.DomainName} {hostname}" : hostname;
         return
         [
             Write(plan.TaskId, HostsFileName, HostsFile.Render(
-                hostname, plan.Network.Addresses, plan.Container.Hosts, plan.Network.NodeAddress, isHosts ? ReadOr("/etc/hosts") : null)),
+                names, plan.Network.Addresses, plan.Container.Hosts, plan.Network.NodeAddress,
+                isHosts ? ReadOr("/etc/hosts") : null)),
             Write(plan.TaskId, HostnameFile, hostname + "\n"),
             Write(plan.TaskId, ResolverFileName, isHosts
                 ? ResolverFile.RenderForNode(plan.Container.Dns, ReadOr("/etc/resolv.conf"))
@@ -63,7 +72,9 @@ internal sealed class TaskFiles(string directory)
         ];
     }
 
-    /// <summary>For a container that runs, and has another network than it was made with. What it has written there itself is not read.</summary>
+    /// <summary>
+    /// Rewrites the files of a running container whose network has changed. The container's own edits are overwritten.
+    /// </summary>
     public void Refresh(ContainerPlan plan, HostFacts host) => Write(plan, OciSpecBuilder.Hostname(plan, host));
 
     public void Remove(TaskId taskId)

@@ -2,16 +2,16 @@ using System.Text;
 
 namespace Cluster.Containers.Files;
 
-/// <summary>A container's /etc/hosts.</summary>
+/// <summary>Renders a container's /etc/hosts.</summary>
 internal static class HostsFile
 {
     private const string Basis =
         "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\nff00::0\tip6-mcastprefix\nff02::1\tip6-allnodes\n"
             + "ff02::2\tip6-allrouters\n";
 
-    /// <param name="hostsOwn">The host's file, for containers on its network; null for others.</param>
-    /// <param name="extra"><c>name:address</c></param>
-    /// <param name="node">Takes the place of <c>host-gateway</c>.</param>
+    /// <param name="hostsOwn">The host's file, for containers on the host network; otherwise null.</param>
+    /// <param name="extra">Extra entries as <c>name:address</c>.</param>
+    /// <param name="node">The address that replaces <c>host-gateway</c>.</param>
     public static string Render(string hostname, IEnumerable<string> addresses, IEnumerable<string> extra, string node, string? hostsOwn)
     {
         StringBuilder text = new(hostsOwn ?? Basis);

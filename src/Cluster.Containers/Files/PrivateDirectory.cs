@@ -1,11 +1,13 @@
 namespace Cluster.Containers.Files;
 
-/// <summary>A directory that only root can look into, and through: it protects all below it, whatever modes that has.</summary>
+/// <summary>
+/// A directory that only root can list or traverse. It protects everything below it, regardless of those files' modes.
+/// </summary>
 internal static class PrivateDirectory
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Makes it, or corrects the one that is there.</summary>
+    /// <summary>Creates the directory, or fixes the mode of an existing one.</summary>
     public static void Ensure(string path)
     {
         Directory.CreateDirectory(path, OwnerOnly);

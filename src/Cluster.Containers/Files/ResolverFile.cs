@@ -2,17 +2,18 @@ using System.Text;
 
 namespace Cluster.Containers.Files;
 
-/// <summary>A container's /etc/resolv.conf.</summary>
+/// <summary>Renders a container's /etc/resolv.conf.</summary>
 internal static class ResolverFile
 {
     private const string Dots = "ndots:";
 
     /// <summary>
-    /// The network's name servers, which know the service's own; these where there are none. Search list and options are the node's unless the
-    /// service has some, as with Docker. A short name is asked for as it stands first: no domain of the search list may answer for a service. Without
-    /// a list, the host name's domain is one.
+    /// Uses the network's name servers, which know those of the service; if the network has none, uses the service's
+    /// directly. As in Docker, the search list and options are the node's unless the service sets them. A short name is
+    /// looked up as is first, so that no search domain can answer for a service. Without a search list, the resolver
+    /// searches the host name's domain.
     /// </summary>
-    /// <param name="ofNode">The node's file.</param>
+    /// <param name="ofNode">The node's resolv.conf.</param>
     public static string Render(DnsSpec dns, ValueList<string> networkServers, string ofNode)
     {
         IEnumerable<string> search = dns.Search.IsEmpty ? WordsOf(ofNode, "search", "domain") : dns.Search,
@@ -27,7 +28,10 @@ internal static class ResolverFile
         return Append(new StringBuilder(), own);
     }
 
-    /// <summary>On the node's own network: its file, but what the service gives takes the place of the lines of its kind, as with Docker.</summary>
+    /// <summary>
+    /// Renders the file for the host network: the node's file, with the service's settings replacing lines of the same
+    /// kind, as in Docker.
+    /// </summary>
     public static string RenderForNode(DnsSpec dns, string ofNode)
     {
         StringBuilder text = new();
@@ -46,7 +50,9 @@ internal static class ResolverFile
         return Append(text, dns);
     }
 
-    /// <summary>Of the last line that begins with one of these, as the resolver reads it.</summary>
+    /// <summary>
+    /// Returns the words of the last line that begins with one of the keywords, as the resolver does.
+    /// </summary>
     private static IEnumerable<string> WordsOf(string file, params string[] kinds) =>
         file.Split('\n').Select(static line => line.Split((char[])[' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries))
             .LastOrDefault(words => words.Length > 0 && kinds.Contains(words[0], StringComparer.Ordinal))?.Skip(1) ?? [];

@@ -5,14 +5,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Files;
 
 /// <summary>
-/// The secrets and configs of tasks as files, in one file system in memory per task that goes with it. Nothing of them is ever on a disk:
-/// where the memory cannot be mounted, nothing is written.
+/// Stores tasks' secrets and configs as files, in one in-memory file system per task that is removed with the task.
+/// They never reach a disk: if the file system cannot be mounted, nothing is written.
 /// </summary>
-internal sealed class MemoryFiles(string directory)
+internal sealed class SecretsTmpfs(string directory)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Beside the container's files, where it does not see it.</summary>
+    /// <summary>
+    /// The file that lists pending signals. It is next to the container's files, but not visible to the container.
+    /// </summary>
     private const string UnsentSignals = "signals";
 
     private const UnixFileMode Searchable =
@@ -21,48 +23,51 @@ internal sealed class MemoryFiles(string directory)
 
     public string PathOf(TaskId taskId) => Path.Combine(directory, taskId.ToString());
 
-    /// <summary>Writes them anew, whatever an interrupted attempt has left.</summary>
-    public void Write(TaskId taskId, FileLayout layout)
+    /// <summary>Writes all files from scratch, discarding anything that an interrupted attempt left.</summary>
+    public void Write(TaskId taskId, SecretLayout layout)
     {
         Interop.Unmount(PathOf(taskId));
-        if (layout.Files.Count == 0) return;
+        if (layout.Secrets.Count == 0) return;
         PrivateDirectory.Ensure(directory);
         Directory.CreateDirectory(PathOf(taskId));
         Interop.MountMemory(PathOf(taskId));
-        foreach (PlacedFile placed in layout.Files) Write(PathOf(taskId), placed);
+        foreach (PlacedSecret placed in layout.Secrets) Write(PathOf(taskId), placed);
     }
 
     /// <summary>
-    /// Exchanges those that may change under a container and are not as they should be: whoever opens one there gets the old or the new one, whole.
+    /// Replaces the outdated hot-reloadable files atomically: a reader in the container gets either the old or the new
+    /// content.
     /// </summary>
-    /// <param name="taskId">Whose files.</param>
-    /// <param name="layout">As they should be.</param>
+    /// <param name="taskId">The task.</param>
+    /// <param name="layout">The desired files.</param>
     /// <param name="mounts">The container's mount namespace.</param>
-    /// <returns>The signals that this calls for; again the same until <see cref="Signalled"/>.</returns>
-    public async Task<IReadOnlyCollection<string>> ExchangeAsync(TaskId taskId, FileLayout layout, SafeFileHandle mounts)
+    /// <returns>The signals to send. They are returned again until <see cref="Signalled"/> is called.</returns>
+    public async Task<IReadOnlyCollection<string>> ExchangeAsync(TaskId taskId, SecretLayout layout, SafeFileHandle mounts)
     {
         string root = PathOf(taskId), note = Path.Combine(root, UnsentSignals);
-        PlacedFile[] changed =
-            [.. layout.Files.Where(placed => placed.File.Refresh is not null && IsOther(Path.Combine(root, placed.Path), placed.File))];
+        PlacedSecret[] changed =
+            [.. layout.Secrets.Where(placed => placed.Secret.Refresh is not null && IsOther(Path.Combine(root, placed.Path), placed.Secret))];
         bool isUnfinished = File.Exists(note);
         if (changed.Length == 0 && !isUnfinished) return [];
-        SortedSet<string> signals = new(changed.Select(static placed => placed.File.Refresh!.Signal).Where(static signal => signal.Length > 0));
+        SortedSet<string> signals = new(changed.Select(static placed => placed.Secret.Refresh!.Signal).Where(static signal => signal.Length > 0));
         if (isUnfinished) signals.UnionWith(File.ReadAllLines(note));
         File.WriteAllLines(note, signals);
-        foreach (PlacedFile placed in changed) await ExchangeAsync(root, placed, mounts);
+        foreach (PlacedSecret placed in changed) await ExchangeAsync(root, placed, mounts);
         return signals;
     }
 
     public void Signalled(TaskId taskId) => File.Delete(Path.Combine(PathOf(taskId), UnsentSignals));
 
-    /// <summary>Nothing there is success. Containers that still see the files keep the memory until they end.</summary>
+    /// <summary>
+    /// Succeeds if there is nothing to remove. Containers that still see the files keep the memory until they exit.
+    /// </summary>
     public void Remove(TaskId taskId)
     {
         Interop.Unmount(PathOf(taskId));
         Interop.RemoveDirectory(PathOf(taskId));
     }
 
-    private static void Write(string root, PlacedFile placed)
+    private static void Write(string root, PlacedSecret placed)
     {
         for (int slash = placed.Path.IndexOf('/', StringComparison.Ordinal); slash > 0; slash = placed.Path.IndexOf('/', slash + 1))
         {
@@ -71,11 +76,13 @@ internal sealed class MemoryFiles(string directory)
             File.SetUnixFileMode(parent, Searchable); // whatever the process's umask takes away: a container's user must get through
         }
 
-        Write(Path.Combine(root, placed.Path), placed.File);
+        Write(Path.Combine(root, placed.Path), placed.Secret);
     }
 
-    /// <summary>One that is not there was never in memory, or is no more: nothing may be written in its place.</summary>
-    private static bool IsOther(string path, ContainerFile file)
+    /// <summary>
+    /// A missing file counts as unchanged: its in-memory file system may be gone, so nothing may be written there.
+    /// </summary>
+    private static bool IsOther(string path, ContainerSecret file)
     {
         if (!File.Exists(path)) return false;
         byte[] present = File.ReadAllBytes(path);
@@ -84,14 +91,14 @@ internal sealed class MemoryFiles(string directory)
         return isOther;
     }
 
-    private static async Task ExchangeAsync(string root, PlacedFile placed, SafeFileHandle mounts)
+    private static async Task ExchangeAsync(string root, PlacedSecret placed, SafeFileHandle mounts)
     {
         string next = Path.Combine(root, "next");
         File.Delete(next);
-        Write(next, placed.File);
+        Write(next, placed.Secret);
         if (placed.IsMountedAlone)
         {
-            await OwnThread.RunAsync("mounted file", () =>
+            await MountThread.RunAsync("mounted file", () =>
             {
                 Interop.ReplaceMount(mounts, next, placed.Target);
                 return placed;
@@ -101,7 +108,7 @@ internal sealed class MemoryFiles(string directory)
         File.Move(next, Path.Combine(root, placed.Path), overwrite: true); // last: until then it is to be done again
     }
 
-    private static void Write(string path, ContainerFile content)
+    private static void Write(string path, ContainerSecret content)
     {
         using FileStream file = new(
             path,

@@ -3,8 +3,11 @@ using Cluster.Containers.Containerd;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Takes the images of an archive, in one pass. Whoever calls holds a lease, with which all of it goes when something is wrong.</summary>
-/// <param name="directory">On the disk that they come to; null: nobody here knows it.</param>
+/// <summary>
+/// Loads the images of an archive in one pass. The caller holds a lease, and releasing it discards everything after an
+/// error.
+/// </summary>
+/// <param name="directory">A directory on the disk that stores the images. Null if it is unknown.</param>
 internal sealed class ArchiveLoader(BlobStore blobs, ImageInstaller installer, string? directory)
 {
     public async Task<List<(string Name, DescriptorDocument Target)>> LoadAsync(Stream archive, string lease, CancellationToken ct)
@@ -34,12 +37,12 @@ internal sealed class ArchiveLoader(BlobStore blobs, ImageInstaller installer, s
     }
 
     /// <summary>
-    /// What cannot come to its end is not begun: until then everybody on this disk would lack room.
+    /// Rejects a blob that cannot fit before writing it; otherwise the attempt would fill the disk for all its users.
     /// </summary>
     private void RefuseWithoutRoom(long bytes)
     {
         if (directory is null) return;
-        long room = DiskRoom.Of(directory);
+        long room = DiskBudget.Of(directory);
         if (bytes > room) throw new ImageFormatException($"a part of it has {bytes} bytes, and the disk of this node has room for {room}");
     }
 }

@@ -3,7 +3,7 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>The images that an archive's index names.</summary>
+/// <summary>Extracts the image names from an archive's index.</summary>
 internal static class ArchiveNames
 {
     public const string ContainerdName = "io.containerd.image.name";
@@ -11,21 +11,22 @@ internal static class ArchiveNames
     public const string OciRefName = "org.opencontainers.image.ref.name";
 
     /// <summary>
-    /// In full form. Docker and containerd write the whole name into an annotation of their own and only the tag into OCI's. What has no name is
-    /// called by its id.
+    /// Returns fully qualified names. Docker and containerd put the whole name in their own annotation, and only the
+    /// tag in the OCI one. An image without a name is named by its id.
     /// </summary>
     public static List<(string Name, DescriptorDocument Target)> Of(ImageIndexDocument index)
     {
         List<(string Name, DescriptorDocument Target)> images = [];
         foreach (DescriptorDocument manifest in index.Manifests ?? [])
         {
-            string? name = manifest.Annotations?.GetValueOrDefault(ContainerdName) ?? manifest.Annotations?.GetValueOrDefault(OciRefName);
+            string? name = manifest.Annotations?.GetValueOrDefault(ContainerdName) ?? OciNameOf(manifest);
             if (string.IsNullOrEmpty(name)) name = ImageReader.Checked(manifest, "an image").Digest!;
             Result<ImageReference> parsed = ImageReference.Parse(name);
-            if (parsed.Refusal is { } refusal) throw new ImageFormatException(refusal.Message);
+            if (parsed.Error is { } error) throw new ImageFormatException(error.Message);
             ImageReference reference = parsed.Value;
-            if (ImageNames.IsId(name) && name != manifest.Digest) throw new ImageFormatException($"an image is called {name}, which is another's id");
-            // A tag is what people look for; the digest behind it is the target's anyway.
+            if (ImageNames.IsId(name) && name != manifest.Digest)
+                throw new ImageFormatException($"an image is named {name}, which is the id of another image");
+            // Users look for the tag; a digest after it would only repeat the target's.
             string full = reference.Tag is { } tag ? $"{reference.Domain}/{reference.Path}:{tag}" : reference.Canonical;
             images.RemoveAll(image => image.Name.Equals(full, StringComparison.Ordinal));
             images.Add((full, ImageReader.Checked(manifest, name)));
@@ -33,4 +34,12 @@ internal static class ArchiveNames
 
         return images.Count > 0 ? images : throw new ImageFormatException("the archive has no image");
     }
+
+    /// <summary>
+    /// OCI allows references that are no names of images, such as <c>V1.2</c>: those count as no name.
+    /// </summary>
+    private static string? OciNameOf(DescriptorDocument manifest) =>
+        manifest.Annotations?.GetValueOrDefault(OciRefName) is { } name && ImageReference.Parse(name).IsOk
+            ? name
+            : null;
 }

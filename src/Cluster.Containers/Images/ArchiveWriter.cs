@@ -7,8 +7,8 @@ using Cluster.Rpc;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Writes images as one archive: an OCI layout, with the <c>manifest.json</c> that Docker before version 25 and podman look for. What several images
-/// have is there once. Equal images make equal archives.
+/// Writes images as one archive: an OCI layout, plus the <c>manifest.json</c> that podman and Docker before version 25
+/// expect. Shared blobs are written once. Equal images give equal archives.
 /// </summary>
 internal static class ArchiveWriter
 {
@@ -16,10 +16,10 @@ internal static class ArchiveWriter
 
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    /// <param name="archive">Written from its beginning to its end.</param>
-    /// <param name="images">What becomes part of it.</param>
-    /// <param name="readAsync">Hands on a blob, in pieces.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="archive">The output, written sequentially.</param>
+    /// <param name="images">The images to write.</param>
+    /// <param name="readAsync">Streams a blob in chunks.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public static async Task WriteAsync(
         Stream archive, IReadOnlyList<SavedImage> images, Func<string, Func<ReadOnlyMemory<byte>, Task>, Task> readAsync, CancellationToken ct)
     {

@@ -17,7 +17,9 @@ internal static class BlobDigest
 
     public static string Of(ReadOnlySpan<byte> bytes) => Prefix + Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    /// <summary>The name under which the result of these layers is kept: the OCI image specification's chain ids, bottom first.</summary>
+    /// <summary>
+    /// Returns the OCI chain ids of these layers, bottom first. They are the names of the unpacked snapshots.
+    /// </summary>
     public static IReadOnlyList<string> ChainIds(IReadOnlyList<string> diffIds)
     {
         List<string> chain = [];

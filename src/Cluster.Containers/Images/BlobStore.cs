@@ -1,5 +1,6 @@
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Wire.Content;
+using Cluster.Rpc;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
@@ -7,24 +8,26 @@ using Status = Cluster.Containers.Wire.Content.Status;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>containerd's content store: blobs by digest. Safe for use by any thread, except that one ref has one writer.</summary>
+/// <summary>
+/// containerd's content store, which holds blobs by digest. Thread-safe, except that each ref may have only one writer.
+/// </summary>
 internal sealed class BlobStore(ContainerdClient client)
 {
     private const int ChunkBytes = 512 * 1024;
 
-    /// <summary>Less than a manager takes in one message.</summary>
+    /// <summary>Smaller than the largest message that a manager accepts.</summary>
     private const int PieceBytes = 128 * 1024;
 
     /// <summary>
-    /// Writes a blob, from where an interrupted write under the same ref has come to. The store verifies size and digest. A blob that exists
-    /// already is success, and then nothing is opened, nor when all of it had been written.
+    /// Writes a blob, resuming an interrupted write with the same ref. The store verifies size and digest. Succeeds if
+    /// the blob already exists; the source is not opened then, nor when all data was already written.
     /// </summary>
-    /// <param name="reference">The name of the write.</param>
-    /// <param name="digest">Of the blob; empty: nobody knows it yet, and only its size is verified.</param>
-    /// <param name="size">Of the blob.</param>
-    /// <param name="openAsync">Opens it at an offset.</param>
-    /// <param name="headers">The lease.</param>
-    /// <param name="ct">Interrupts it.</param>
+    /// <param name="reference">The ref that names the write.</param>
+    /// <param name="digest">The blob's digest. Empty if it is not known yet; only the size is verified then.</param>
+    /// <param name="size">The blob's size.</param>
+    /// <param name="openAsync">Opens the source at an offset.</param>
+    /// <param name="headers">The lease header.</param>
+    /// <param name="ct">Interrupts the write.</param>
     public async Task WriteAsync(
         string reference, string digest, long size, Func<long, Task<Stream>> openAsync, Metadata headers, CancellationToken ct)
     {
@@ -51,17 +54,17 @@ internal sealed class BlobStore(ContainerdClient client)
         }
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
-            // Of this image, of another one, or of another namespace.
+            // The blob already exists, from this image, another image or another namespace.
         }
     }
 
-    /// <summary>A small one, which a lease holds.</summary>
+    /// <summary>Writes a small blob under a lease.</summary>
     public Task WriteAsync(string digest, byte[] content, string lease, CancellationToken ct) => WriteAsync(
         ImageLeases.WriteOf(lease, digest), digest, content.Length,
         offset => Task.FromResult<Stream>(new MemoryStream(content, (int)offset, content.Length - (int)offset)),
         ContainerdClient.UnderLease(lease), ct);
 
-    /// <summary>A blob from an offset on, in pieces.</summary>
+    /// <summary>Streams a blob in chunks, starting at an offset.</summary>
     public async Task ReadAsync(string digest, long offset, Func<ReadOnlyMemory<byte>, Task> writeAsync, CancellationToken ct)
     {
         using AsyncServerStreamingCall<ReadContentResponse> call =
@@ -77,7 +80,7 @@ internal sealed class BlobStore(ContainerdClient client)
         }
     }
 
-    /// <summary>The whole of a small blob.</summary>
+    /// <summary>Reads a small blob completely.</summary>
     public async Task<byte[]> ReadAsync(string digest, int maxBytes, CancellationToken ct)
     {
         using MemoryStream bytes = new();
@@ -94,7 +97,7 @@ internal sealed class BlobStore(ContainerdClient client)
         return bytes.ToArray();
     }
 
-    /// <summary>The size of a blob, -1 when it is not there.</summary>
+    /// <summary>Returns a blob's size, or -1 if it does not exist.</summary>
     public async Task<long> SizeAsync(string digest, CancellationToken ct)
     {
         try
@@ -107,7 +110,7 @@ internal sealed class BlobStore(ContainerdClient client)
         }
     }
 
-    /// <summary>Labels with the prefix containerd.io/gc.ref are what the garbage collection follows.</summary>
+    /// <summary>Sets labels on a blob. Garbage collection follows those with the prefix containerd.io/gc.ref.</summary>
     public async Task LabelAsync(string digest, IReadOnlyDictionary<string, string> labels, CancellationToken ct)
     {
         UpdateRequest request = new() { Info = new Info { Digest = digest }, UpdateMask = new FieldMask() };
@@ -120,7 +123,7 @@ internal sealed class BlobStore(ContainerdClient client)
         await client.Content.UpdateAsync(request, cancellationToken: ct);
     }
 
-    /// <summary>Throws away what unfinished writes whose ref begins so have left.</summary>
+    /// <summary>Discards the unfinished writes whose ref has this prefix.</summary>
     public async Task AbortAsync(string referencePrefix, CancellationToken ct)
     {
         ListStatusesResponse open = await client.Content.ListStatusesAsync(new ListStatusesRequest(), cancellationToken: ct);
@@ -133,30 +136,14 @@ internal sealed class BlobStore(ContainerdClient client)
             }
             catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
             {
-                // It was finished meanwhile.
+                // The write has finished meanwhile.
             }
         }
     }
 
     private static async Task<WriteContentResponse> ExchangeAsync(
-        AsyncDuplexStreamingCall<WriteContentRequest, WriteContentResponse> call, WriteContentRequest request, CancellationToken ct)
-    {
-        // Read from the beginning: where containerd has ended the call, for want of room, a write may wait for ever.
-        Task written = WriteAsync();
-        if (!await call.ResponseStream.MoveNext(ct)) throw new IOException("containerd closed the stream of a write");
-        await written;
-        return call.ResponseStream.Current;
-
-        async Task WriteAsync()
-        {
-            try
-            {
-                await call.RequestStream.WriteAsync(request, ct);
-            }
-            catch (Exception e) when (e is RpcException or IOException or InvalidOperationException && !ct.IsCancellationRequested)
-            {
-                // The call has ended: the reading side says why.
-            }
-        }
-    }
+        AsyncDuplexStreamingCall<WriteContentRequest, WriteContentResponse> call, WriteContentRequest request, CancellationToken ct) =>
+        await RequestParts.ExchangeAsync(call, request, ct)
+            ? call.ResponseStream.Current
+            : throw new IOException("containerd closed the stream of a write");
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Containers.Images;
 
-/// <summary>Says of each read of a stream how much it gave, and ends with it.</summary>
+/// <summary>A stream that reports the byte count of each read, and disposes the underlying stream.</summary>
 internal sealed class CountedStream(Stream source, Action<long> count) : ForwardStream
 {
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Knows in the end what the digest of all that was read is. Does not close the stream below.</summary>
+/// <summary>A stream that computes the digest of everything read. It does not close the underlying stream.</summary>
 internal sealed class DigestingStream(Stream source) : ForwardStream
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -1,6 +1,6 @@
 namespace Cluster.Containers.Images;
 
-/// <summary>What a stream that is only read, from its beginning to its end, cannot do.</summary>
+/// <summary>The base class for read-only, sequential streams. All other operations are unsupported.</summary>
 internal abstract class ForwardStream : Stream
 {
     public override bool CanRead => true;
@@ -18,7 +18,7 @@ internal abstract class ForwardStream : Stream
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <summary>What they read from may take its time, and no thread is to wait for it: there is only the asynchronous way.</summary>
+    /// <summary>Only asynchronous reads are supported: the source may be slow, and must not block a thread.</summary>
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     public override void Flush() { }

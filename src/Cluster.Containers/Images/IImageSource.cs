@@ -2,17 +2,19 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Where images come from, part by part. A blob is as it was sent: who takes it compares it with its digest. Safe for any thread.</summary>
+/// <summary>
+/// A source of manifests and blobs. Blobs are returned unverified, so the caller must check their digests. Thread-safe.
+/// </summary>
 internal interface IImageSource
 {
-    /// <summary>For messages about an image.</summary>
+    /// <summary>Returns the source's name, for messages about an image.</summary>
     string NameFor(ImageReference image);
 
-    /// <summary>A manifest or index by its digest, or what the image's name stands for; with the descriptor that names it from now on.</summary>
-    /// <exception cref="Registries.RegistryException">It is not to be had.</exception>
+    /// <summary>Returns a manifest or index with its descriptor, by digest or else by the image's name.</summary>
+    /// <exception cref="Registries.RegistryException">The document is unavailable.</exception>
     Task<(DescriptorDocument Descriptor, byte[] Content)> ManifestAsync(ImageReference image, string? digest, CancellationToken ct);
 
-    /// <summary>A blob from an offset on.</summary>
-    /// <exception cref="Registries.RegistryException">It is not to be had.</exception>
+    /// <summary>Opens a blob at an offset.</summary>
+    /// <exception cref="Registries.RegistryException">The blob is unavailable.</exception>
     Task<Stream> BlobAsync(ImageReference image, string digest, long offset, CancellationToken ct);
 }

@@ -1,6 +1,9 @@
 namespace Cluster.Containers.Images;
 
-/// <summary>Images by the digest of their target, which says all of them: no entry can be out of date. Bounded; safe for any thread.</summary>
+/// <summary>
+/// Caches images by the digest of their target. The digest determines the whole image, so no entry can be stale.
+/// Bounded and thread-safe.
+/// </summary>
 internal sealed class ImageCache(ImageReader reader)
 {
     private const int Capacity = 256;

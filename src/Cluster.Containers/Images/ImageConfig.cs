@@ -2,7 +2,7 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>How an image says that its containers run. Absent lists are empty.</summary>
+/// <summary>An image's settings for running containers. Absent lists are empty.</summary>
 internal sealed record ImageConfig
 {
     public IReadOnlyList<string> Env { get; init; } = [];
@@ -17,19 +17,19 @@ internal sealed record ImageConfig
 
     public string StopSignal { get; init; } = "";
 
-    /// <summary>What runs lines for the shell; empty: <c>/bin/sh -c</c>.</summary>
+    /// <summary>The shell for commands in shell form. Empty means <c>/bin/sh -c</c>.</summary>
     public IReadOnlyList<string> Shell { get; init; } = [];
 
-    /// <summary>Null where it says nothing, or what nobody can run.</summary>
+    /// <summary>Null if the image has no health check, or an invalid one.</summary>
     public HealthCheck? HealthCheck { get; init; }
 
-    /// <summary>Paths that get a volume of their own, in ordinal order.</summary>
+    /// <summary>The paths that get an anonymous volume, in ordinal order.</summary>
     public IReadOnlyList<string> Volumes { get; init; } = [];
 
-    /// <summary>Those that it listens on, such as <c>80/tcp</c>, in ordinal order.</summary>
+    /// <summary>The exposed ports, such as <c>80/tcp</c>, in ordinal order.</summary>
     public IReadOnlyList<string> Ports { get; init; } = [];
 
-    /// <exception cref="ImageFormatException">It says more than a service may say.</exception>
+    /// <exception cref="ImageFormatException">The configuration exceeds the limits of a service spec.</exception>
     public static ImageConfig Of(ConfigDocument document)
     {
         if (document.Config is not { } config) return new ImageConfig();
@@ -49,7 +49,7 @@ internal sealed record ImageConfig
         };
     }
 
-    /// <summary>All of it is copied for each container.</summary>
+    /// <summary>The size is limited because the configuration is copied for each container.</summary>
     private static void Limit(ProcessDocument config)
     {
         (string Name, IEnumerable<string>? Items)[] lists =
@@ -69,7 +69,7 @@ internal sealed record ImageConfig
 
         if (characters <= SpecLimits.MaxTotalText) return;
         throw new ImageFormatException(
-            $"what the image's configuration says of its containers has {characters} characters, more than {SpecLimits.MaxTotalText}");
+            $"the image's container configuration has {characters} characters, more than {SpecLimits.MaxTotalText}");
     }
 
     private static HealthCheck Of(HealthDocument health) => new()

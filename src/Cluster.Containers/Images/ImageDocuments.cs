@@ -2,7 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>The JSON documents of an image, as far as they are read. Everything may be missing: they come from outside.</summary>
+/// <summary>
+/// The JSON documents of an image, with only the fields that are read. Any field may be missing, since the documents
+/// are external input.
+/// </summary>
 internal sealed record ImageIndexDocument
 {
     public string? MediaType { get; init; }
@@ -63,7 +66,7 @@ internal sealed record RootFsDocument
     public IReadOnlyList<string>? DiffIds { get; init; }
 }
 
-/// <summary>Its names are Docker's, in Pascal case.</summary>
+/// <summary>An image's container configuration. The field names are Docker's, in Pascal case.</summary>
 internal sealed record ProcessDocument
 {
     [JsonPropertyName("User")]
@@ -97,7 +100,7 @@ internal sealed record ProcessDocument
     public IReadOnlyDictionary<string, object?>? Ports { get; init; }
 }
 
-/// <summary>Times are in nanoseconds; 0 is "not said".</summary>
+/// <summary>An image's health check. Times are in nanoseconds; 0 means unset.</summary>
 internal sealed record HealthDocument
 {
     [JsonPropertyName("Test")]
@@ -124,7 +127,7 @@ internal sealed record LayoutDocument
     public string? ImageLayoutVersion { get; init; }
 }
 
-/// <summary>An image in the <c>manifest.json</c> of an archive of Docker's.</summary>
+/// <summary>An image entry in the <c>manifest.json</c> of a Docker archive.</summary>
 internal sealed record DockerImageDocument
 {
     [JsonPropertyName("Config")]

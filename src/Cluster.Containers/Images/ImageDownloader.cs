@@ -6,23 +6,23 @@ using Grpc.Core;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Brings the parts of an image that this machine needs, and has not yet, into the content store. A download that breaks off goes on from where it
-/// was, now or when the image is pulled again within a day.
+/// Downloads the parts of an image that this machine needs and lacks into the content store. An interrupted download
+/// resumes where it stopped, either at once or when the image is pulled again within a day.
 /// </summary>
 internal sealed class ImageDownloader(BlobStore blobs, ImageReader reader, TimeProvider timeProvider)
 {
     private const int ParallelDownloads = 3, Attempts = 6;
 
-    /// <summary>Before the second attempt; twice as long before each further one.</summary>
+    /// <summary>The delay before the second attempt. It doubles for each further one.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
 
-    /// <param name="source">Where it is.</param>
-    /// <param name="image">Its name there.</param>
-    /// <param name="target">What the name stands for.</param>
-    /// <param name="content">The content of that.</param>
-    /// <param name="lease">Holds what is written.</param>
-    /// <param name="meter">Told how far it is.</param>
-    /// <param name="ct">Interrupts it.</param>
+    /// <param name="source">The image's source.</param>
+    /// <param name="image">The image's name there.</param>
+    /// <param name="target">The descriptor that the name resolves to.</param>
+    /// <param name="content">The target's content.</param>
+    /// <param name="lease">Holds the written blobs.</param>
+    /// <param name="meter">Receives the progress.</param>
+    /// <param name="ct">Interrupts the download.</param>
     public async Task FetchAsync(
         IImageSource source, ImageReference image, DescriptorDocument target, byte[] content, string lease, PullMeter meter, CancellationToken ct)
     {
@@ -63,7 +63,7 @@ internal sealed class ImageDownloader(BlobStore blobs, ImageReader reader, TimeP
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.OutOfRange)
             {
-                throw new ImageFormatException($"{source.NameFor(image)} sent something else as {digest}: {e.Status.Detail}", e);
+                throw new ImageFormatException($"{source.NameFor(image)} sent content that does not match {digest}: {e.Status.Detail}", e);
             }
             catch (Exception e) when (IsPassing(e) && attempt < Attempts && !ct.IsCancellationRequested)
             {
@@ -85,5 +85,6 @@ internal sealed class ImageDownloader(BlobStore blobs, ImageReader reader, TimeP
     private static ManifestDocument Parse(DescriptorDocument manifest, byte[] content) =>
         ImageReader.Parse(content, ImageDocumentsContext.Default.ManifestDocument, manifest.Digest!);
 
-    private static bool IsPassing(Exception e) => e is IOException or HttpRequestException or RegistryException { IsTemporary: true };
+    private static bool IsPassing(Exception e) =>
+        e is IOException or HttpRequestException or RegistryException { IsTemporary: true, AsksForPause: false };
 }

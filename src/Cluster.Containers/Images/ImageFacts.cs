@@ -5,7 +5,9 @@ using Grpc.Core;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>What images of this node say of themselves. One that another program loaded in part says little.</summary>
+/// <summary>
+/// Reads the metadata of this node's images. Little is available for an image that another program loaded only partly.
+/// </summary>
 internal sealed class ImageFacts(ImageCache cache, BlobStore blobs)
 {
     public async Task<ImageInfo> DescribeAsync(Image image, CancellationToken ct)
@@ -19,7 +21,7 @@ internal sealed class ImageFacts(ImageCache cache, BlobStore blobs)
         };
     }
 
-    /// <summary>Read anew each time: some images have more of them than anybody wants in memory.</summary>
+    /// <summary>Labels are not cached, because some images have too many to keep in memory.</summary>
     public async Task<Labels> LabelsAsync(string digest, CancellationToken ct)
     {
         if (await TryReadAsync(digest, ct) is not { } layers) return Labels.Empty;

@@ -7,16 +7,17 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Removes images that no container has used for long, and while the disk is too full, those that were used last the longest ago. What came from an
-/// archive stays. The entry of an image in use is written again and again, so the time of its last change says until when it was.
+/// Removes images that have been unused for a long time and, while the disk is too full, the least recently used ones.
+/// Images from archives are kept. The record of an image in use is rewritten periodically, so its update time shows its
+/// last use.
 /// </summary>
-internal sealed partial class ImageSweeper(
+internal sealed partial class ImageGarbageCollector(
     ContainerdClient client, ImageStore images, ImageRemover remover, ContainerEngineOptions options, TimeProvider timeProvider,
-    ILogger<ImageSweeper> logger)
+    ILogger<ImageGarbageCollector> logger)
 {
     private const string UsedLabel = "cluster.used";
 
-    /// <summary>Whoever gets an image makes a container of it by then.</summary>
+    /// <summary>A caller that pulls an image creates a container from it within this time.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
     public async Task RunAsync(CancellationToken ct)
@@ -67,13 +68,13 @@ internal sealed partial class ImageSweeper(
         }
         catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
         {
-            // Somebody has just removed it.
+            // The image has just been removed.
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "removed the image {Image}, which no container has used for {Hours:F1} h")]
+    [LoggerMessage(LogLevel.Information, "clusterd removed image {Image}, which no container has used for {Hours:F1} h")]
     private partial void LogRemoved(string image, double hours);
 
-    [LoggerMessage(LogLevel.Warning, "images that nobody uses could not be removed; next attempt in some minutes")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not remove unused images, and tries again in some minutes")]
     private partial void LogNotSwept(Exception exception);
 }

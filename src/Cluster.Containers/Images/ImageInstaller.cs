@@ -7,8 +7,8 @@ using Grpc.Core;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Makes an image of blobs that are in the content store: first it is complete and unpacked, then it gets its name. Until then nothing refers to
-/// any part of it but the lease.
+/// Turns blobs in the content store into an image. The image is named only once it is complete and unpacked; until then
+/// only the lease refers to its parts.
 /// </summary>
 internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, ImageReader reader, LayerUnpacker unpacker)
 {
@@ -22,21 +22,21 @@ internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, I
         await UnpackAsync(image, path, lease, ct);
     }
 
-    /// <param name="image">All of whose parts are there.</param>
-    /// <param name="path">From what its name stands for to its manifest.</param>
-    /// <param name="lease">Holds what is made.</param>
-    /// <param name="ct">Interrupts it.</param>
+    /// <param name="image">An image whose parts are all present.</param>
+    /// <param name="path">The digests from the image's target to its manifest.</param>
+    /// <param name="lease">Holds the created snapshots.</param>
+    /// <param name="ct">Interrupts the operation.</param>
     public async Task UnpackAsync(ImageLayers image, IReadOnlyList<string> path, string lease, CancellationToken ct)
     {
         await unpacker.UnpackAsync(image, lease, ct);
         await LabelAsync(image, path, ct);
     }
 
-    /// <summary>What has no such label was loaded before there was one, or by another program.</summary>
+    /// <summary>An image without the label was loaded before the label existed, or by another program.</summary>
     public static ImageOrigin OriginOf(Image image) =>
         System.Enum.TryParse(image.Labels.GetValueOrDefault(OriginLabel), out ImageOrigin origin) ? origin : ImageOrigin.Archive;
 
-    /// <summary>From now on the name stands for this image, whatever it stood for before.</summary>
+    /// <summary>Points the name at this image, replacing any earlier target.</summary>
     public async Task NameAsync(string name, DescriptorDocument target, ImageOrigin origin, CancellationToken ct)
     {
         OciDescriptor descriptor = new() { MediaType = target.MediaType ?? ManifestWriter.MediaType, Digest = target.Digest!, Size = target.Size };
@@ -53,7 +53,7 @@ internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, I
         }
     }
 
-    /// <summary>Reads the image and makes sure that all of its parts for this machine are there.</summary>
+    /// <summary>Reads the image, and verifies that all its parts for this machine are present.</summary>
     public async Task<(ImageLayers Image, IReadOnlyList<string> Path)> ReadCompleteAsync(
         string name, DescriptorDocument target, CancellationToken ct)
     {
@@ -76,7 +76,9 @@ internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, I
         }
     }
 
-    /// <summary>Writes down what refers to what, so that the image's name keeps all of it and nothing else does.</summary>
+    /// <summary>
+    /// Sets the garbage collection labels, so that the image's name, and nothing else, keeps all its parts.
+    /// </summary>
     private async Task LabelAsync(ImageLayers image, IReadOnlyList<string> path, CancellationToken ct)
     {
         for (int i = 0; i + 1 < path.Count; i++)

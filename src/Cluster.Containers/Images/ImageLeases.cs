@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// What is made of an image before it has its name hangs on a lease, and goes with it. One that is left behind expires after a day, and what was
-/// written under it until then is there for the next attempt.
+/// Manages the leases that hold an image's content until the image is named. An abandoned lease expires after a day;
+/// until then its content is available to the next attempt.
 /// </summary>
 internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blobs, TimeProvider timeProvider, ILogger<ImageLeases> logger)
 {
     private static readonly TimeSpan Duration = TimeSpan.FromDays(1);
 
-    /// <summary>One that is there goes on.</summary>
+    /// <summary>Creates the lease, or reuses an existing one.</summary>
     public async Task CreateAsync(string id, CancellationToken ct)
     {
         CreateRequest lease = new() { Id = id };
@@ -26,23 +26,26 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
         }
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
-            // Of an attempt that was interrupted.
+            // An interrupted attempt left the lease.
         }
     }
 
-    /// <summary>The name of a write of a blob under a lease.</summary>
+    /// <summary>Returns the ref for writing a blob under a lease.</summary>
     public static string WriteOf(string id, string digest) => $"{id}-{digest}";
 
-    /// <summary>Not cancelled: what a cancelled attempt left must go. Where this fails, the lease expires.</summary>
+    /// <summary>
+    /// Releases a lease. This is not cancellable, because a cancelled attempt must be cleaned up too. If it fails, the
+    /// lease expires.
+    /// </summary>
     /// <param name="id">The lease.</param>
-    /// <param name="collect">Nothing came of it: waits until all that was written is gone.</param>
+    /// <param name="collect">The attempt failed: waits until everything it wrote has been deleted.</param>
     public async Task ReleaseAsync(string id, bool collect)
     {
-        using CancellationTokenSource patience = new(TimeSpan.FromMinutes(1), timeProvider);
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1), timeProvider);
         try
         {
-            if (collect) await blobs.AbortAsync(WriteOf(id, ""), patience.Token);
-            await client.Leases.DeleteAsync(new DeleteRequest { Id = id, Sync = collect }, cancellationToken: patience.Token);
+            if (collect) await blobs.AbortAsync(WriteOf(id, ""), timeout.Token);
+            await client.Leases.DeleteAsync(new DeleteRequest { Id = id, Sync = collect }, cancellationToken: timeout.Token);
         }
         catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
         {
@@ -54,13 +57,13 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
         }
     }
 
-    /// <summary>Ends all that begin so, with what only they hold.</summary>
+    /// <summary>Releases all leases with this prefix, and with them the content that only they hold.</summary>
     public async Task EndAsync(string prefix, CancellationToken ct)
     {
         foreach (Lease lease in (await client.Leases.ListAsync(new ListRequest(), cancellationToken: ct)).Leases)
             if (lease.Id.StartsWith(prefix, StringComparison.Ordinal)) await ReleaseAsync(lease.Id, collect: false);
     }
 
-    [LoggerMessage(LogLevel.Warning, "the lease {Lease} could not be released; what it holds goes when it expires")]
+    [LoggerMessage(LogLevel.Warning, "the containerd lease {Lease} could not be released; its data stays on the disk until it expires")]
     private partial void LogNotReleased(Exception exception, string lease);
 }

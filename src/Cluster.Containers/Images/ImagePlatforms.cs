@@ -2,17 +2,18 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>For which platforms there is an image, as its documents say.</summary>
+/// <summary>Reads from an image's documents which platforms it supports.</summary>
 internal static class ImagePlatforms
 {
     private const int Most = 100;
 
-    /// <summary>Builders write such an entry beside each image, about how that was made.</summary>
+    /// <summary>Builders add an entry with this platform next to each image, describing how it was built.</summary>
     private const string NoPlatform = "unknown";
 
-    /// <param name="target">What the image's name stands for: an index, or one manifest.</param>
-    /// <param name="readAsync">Gets the configuration by its digest, where there is one manifest.</param>
-    /// <returns>In the image's order; empty: it does not say, or has something for every machine.</returns>
+    /// <param name="target">The document that the image's name resolves to: an index or a single manifest.</param>
+    /// <param name="readAsync">Reads the configuration by digest, for a single manifest.</param>
+    /// <returns>The platforms in the image's order. Empty if it declares none, or has an entry for every
+    /// machine.</returns>
     public static async Task<ValueList<ImagePlatform>> ReadAsync(byte[] target, Func<string, Task<byte[]>> readAsync)
     {
         ManifestDocument document = ImageReader.Parse(target, ImageDocumentsContext.Default.ManifestDocument, "the image's manifest");
@@ -23,7 +24,9 @@ internal static class ImagePlatforms
         return Of([(config.Os, config.Architecture)]);
     }
 
-    /// <summary>What names no architecture is taken by any node that finds nothing else (<see cref="Platform.Pick"/>).</summary>
+    /// <summary>
+    /// An entry without an architecture is used by any node that finds no better one (<see cref="Platform.Pick"/>).
+    /// </summary>
     private static ValueList<ImagePlatform> Of(IEnumerable<(string? Os, string? Architecture)> entries)
     {
         (string? Os, string? Architecture)[] images = [.. entries.Where(static entry => entry.Architecture != NoPlatform)];

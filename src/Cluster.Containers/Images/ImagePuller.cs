@@ -1,20 +1,22 @@
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Containers.Registries;
+using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Gets images that this node lacks: from another node, when one has it from an archive, else from the registry that the name says. In this order,
-/// since whoever loads an archive means that image, whatever a registry has under the same name.
+/// Pulls images that this node lacks: from another node that loaded the image from an archive, or else from the
+/// registry in its name. Nodes come first because a user who loads an archive means that image, whatever a registry has
+/// under the same name.
 /// </summary>
 internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downloader, ImageLeases leases, ImageInstaller installer)
 {
     /// <summary>Null while this node is in no cluster.</summary>
     public IClusterImages? ClusterImages { get; set; }
 
-    /// <returns>The digest that the image's name stands for.</returns>
+    /// <returns>The digest that the image's name resolves to.</returns>
     public async Task<string> PullAsync(ImageReference image, PullMeter meter, CancellationToken ct)
     {
         (IImageSource source, DescriptorDocument target, byte[] content) = await FindAsync(image, ct);
@@ -29,20 +31,20 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
         }
         catch (Exception e) when (image.Digest is not null && source is PeerSource && e is ImageFormatException or RegistryException)
         {
-            // Under this digest a registry has the same, or nothing.
+            // For a digest, a registry has either the same content or nothing.
             (source, target, content) = await FindInRegistryAsync(image, e.Message, ct);
             return await TakeAsync(image, source, target, content, meter, ct);
         }
     }
 
-    /// <summary>The digest that the image's name stands for on other nodes, or in its registry.</summary>
+    /// <summary>Resolves the image's name to a digest, on other nodes or in its registry.</summary>
     public async Task<string> ResolveAsync(ImageReference image, CancellationToken ct)
     {
         (Origin? found, string reason) = await FindOnPeersAsync(image, ct);
         return found is not null ? found.Target.Digest! : await AskRegistryAsync(image, reason, source => source.DigestAsync(image, ct), ct);
     }
 
-    /// <summary>The platforms that it says it is for, without getting it.</summary>
+    /// <summary>Returns the platforms that the image declares, without pulling it.</summary>
     public async Task<ValueList<ImagePlatform>> PlatformsAsync(ImageReference image, CancellationToken ct)
     {
         (IImageSource source, _, byte[] content) = await FindAsync(image, ct);
@@ -53,7 +55,7 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
             byte[] config = buffer[..await blob.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct)];
             return BlobDigest.Of(config) == digest
                 ? config
-                : throw new ImageFormatException($"{source.NameFor(image)} sent something else as {digest}");
+                : throw new ImageFormatException($"{source.NameFor(image)} sent content that does not match {digest}");
         });
     }
 
@@ -64,7 +66,7 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
         await leases.CreateAsync(lease, ct);
         try
         {
-            // By its digest from here on, which every node that has a copy knows.
+            // Use the digest from here on: every node that has a copy knows it.
             ImageReference exactly = image.Digest is null ? ImageReference.Parse($"{image.Canonical}@{target.Digest}").Value : image;
             await downloader.FetchAsync(source, exactly, target, content, lease, meter, ct);
             await installer.UnpackAsync(image.Familiar, target, lease, ct);
@@ -92,7 +94,8 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
             return new Origin(source, target, content);
         }, ct);
 
-    /// <param name="reason">Why no other node gave it: whoever loaded it on one may have counted on that.</param>
+    /// <param name="reason">The reason why no other node supplied the image. It is added to the error, since the user
+    /// may have loaded the image on one.</param>
     private async Task<T> AskRegistryAsync<T>(ImageReference image, string reason, Func<MirroredRegistry, Task<T>> ask, CancellationToken ct)
     {
         try
@@ -105,7 +108,7 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
         }
     }
 
-    /// <summary>Where there is none, why.</summary>
+    /// <summary>Returns the image's origin on another node, or the reason why there is none.</summary>
     private async Task<(Origin? Found, string Reason)> FindOnPeersAsync(ImageReference image, CancellationToken ct)
     {
         if (ClusterImages is null) return (null, "");
@@ -117,7 +120,7 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
         }
         catch (RegistryException e) when (!e.IsTemporary)
         {
-            return (null, e.Message); // none has it
+            return (null, e.Message == ImageErrors.NoHolder ? "" : e.Message);
         }
         catch (Exception e) when (image.Digest is not null && e is RegistryException or ImageFormatException or IOException)
         {

@@ -3,11 +3,13 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Sends an image of this node to its registry: the parts first, so that the name never stands for half of it.</summary>
+/// <summary>
+/// Pushes an image of this node to its registry. Blobs go first, so that the name never refers to an incomplete image.
+/// </summary>
 internal sealed class ImagePusher(RegistryUpload registry, BlobStore blobs, ImageReader reader)
 {
-    /// <summary>Of an image for several platforms only what this node has is sent: what is for its own.</summary>
-    /// <returns>The digest that the name stands for in the registry then.</returns>
+    /// <summary>For a multi-platform image, pushes only this node's platform, the only one present.</summary>
+    /// <returns>The digest that the name then has in the registry.</returns>
     public async Task<string> PushAsync(ImageReference image, string target, Action<PullProgress> report, CancellationToken ct)
     {
         (ImageLayers layers, _) = await reader.ReadAsync(target, ct);

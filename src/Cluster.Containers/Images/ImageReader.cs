@@ -4,13 +4,13 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Reads an image's documents from the content store and checks that they fit together.</summary>
+/// <summary>Reads an image's documents from the content store, and checks that they are consistent.</summary>
 internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
 {
     public const int MaxDocumentBytes = 8 << 20;
     private const int MaxLayers = 500;
 
-    /// <summary>From the target of an image, an index or a manifest, to the manifest for this machine.</summary>
+    /// <summary>Follows an image's target, an index or a manifest, to the manifest for this machine.</summary>
     public async Task<(ImageLayers Image, IReadOnlyList<string> Path)> ReadAsync(string digest, CancellationToken ct)
     {
         List<string> path = [];
@@ -23,20 +23,20 @@ internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
         }
     }
 
-    /// <summary>What an index has for this machine; null: the document is a manifest.</summary>
-    /// <param name="document">It.</param>
-    /// <param name="depth">How many documents led to it, with it.</param>
+    /// <summary>Returns an index's entry for this machine, or null if the document is a manifest.</summary>
+    /// <param name="document">The document.</param>
+    /// <param name="depth">The number of documents on the path, including this one.</param>
     public DescriptorDocument? Next(ManifestDocument document, int depth)
     {
         const int deepestNesting = 3;
         if (document.Manifests is not { } manifests) return null;
         if (depth == deepestNesting) throw new ImageFormatException("the image's indexes are nested too deeply");
         DescriptorDocument picked = Platform.Pick(manifests, architecture)
-            ?? throw new ImageFormatException($"the image has nothing for linux/{Platform.ArchitectureName(architecture)}");
+            ?? throw new ImageFormatException($"the image has no variant for linux/{Platform.ArchitectureName(architecture)}");
         return Checked(picked, "a manifest");
     }
 
-    /// <summary>What a manifest is made of.</summary>
+    /// <summary>Returns a manifest's configuration and layers.</summary>
     public static (DescriptorDocument Config, IReadOnlyList<DescriptorDocument> Layers) PartsOf(ManifestDocument manifest)
     {
         DescriptorDocument config = Checked(manifest.Config, "the image's configuration");
@@ -46,7 +46,7 @@ internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
         return (config, layers);
     }
 
-    /// <summary>The descriptor itself when it is complete.</summary>
+    /// <summary>Returns the descriptor if it is valid, and throws otherwise.</summary>
     public static DescriptorDocument Checked(DescriptorDocument? descriptor, string what) =>
         descriptor is { Digest: { } digest, Size: >= 0 } && BlobDigest.IsValid(digest)
             ? descriptor

@@ -8,13 +8,13 @@ using Grpc.Core;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Takes images off this node. What a container is made of is kept as long as it is there, and goes with it.
+/// Removes images from this node. The content that a container uses is kept until the container is removed.
 /// </summary>
 internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<ContainerNeeds>> needs)
 {
-    /// <param name="wanted">A name, or the beginning of an id.</param>
-    /// <param name="force">Also one that a container is made of.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="wanted">A name or an id prefix.</param>
+    /// <param name="force">Removes the image even if a container uses it.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public Task<IReadOnlyList<string>> RemoveAsync(string wanted, bool force, CancellationToken ct) => GuardAsync(async () =>
     {
         IReadOnlyList<Image> images = await ListAsync(ct), found = ImageSearch.Find(images, wanted);
@@ -29,14 +29,14 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
         HashSet<string> used = UsesOf(await client.ListRemainingContainersAsync(ct), needs());
         bool hasOtherName = images.Any(image => IsNamed(image) && image.Name != found[0].Name && image.Target.Digest == found[0].Target.Digest);
         if (!force && (used.Contains(found[0].Name) || (used.Contains(found[0].Target.Digest) && !hasOtherName)))
-            throw new RuntimeException($"a container of this node is made of {wanted}: with --force the name goes all the same", IsTemporary: false);
+            throw new RuntimeException($"a container on this node uses {wanted}: --force removes the name anyway", IsTemporary: false);
         return await RemoveAsync(images, found, used, ct);
     }, ct);
 
-    /// <summary>Those that no container is made of.</summary>
-    /// <param name="all">Also what came from an archive and has a name, and would have to come from there again.</param>
-    /// <param name="meant">The names, as people write them.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>Removes images that no container uses.</summary>
+    /// <param name="all">Also removes named images from archives, which would have to be loaded again.</param>
+    /// <param name="meant">The candidates' names, in familiar form.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public Task<IReadOnlyList<string>> PruneAsync(bool all, HashSet<string> meant, CancellationToken ct) => GuardAsync(async () =>
     {
         ILookup<bool, Image> byUse = await ByUseAsync(ct);
@@ -45,7 +45,7 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
         return await RemoveAsync([.. byUse[false], .. byUse[true]], unused, [.. byUse[true].Select(static image => image.Target.Digest)], ct);
     }, ct);
 
-    /// <summary>Whether containers are made of them.</summary>
+    /// <summary>Groups the images by whether a container uses them.</summary>
     public async Task<ILookup<bool, Image>> ByUseAsync(CancellationToken ct)
     {
         IReadOnlyList<Image> images = await ListAsync(ct);
@@ -53,7 +53,7 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
         return images.ToLookup(image => used.Contains(image.Name) || used.Contains(image.Target.Digest));
     }
 
-    /// <summary>The names, or digests, by which containers know what they are made of.</summary>
+    /// <summary>Returns the names or digests by which containers refer to their images.</summary>
     internal static HashSet<string> UsesOf(IEnumerable<Container> containers, IEnumerable<ContainerNeeds> needs) =>
     [
         .. containers.SelectMany(static container => container.Labels
@@ -65,13 +65,13 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
         (await client.Images.ListAsync(new ListImagesRequest(), cancellationToken: ct)).Images;
 
     /// <summary>
-    /// What has lost its last name goes, though it could still be called by its id. The last removal waits until containerd has collected what
-    /// nothing refers to any more.
+    /// An image that loses its last name is removed, although its id could still identify it. The last removal waits
+    /// until containerd has collected the unreferenced content.
     /// </summary>
-    /// <param name="images">All.</param>
-    /// <param name="unwanted">Some of them.</param>
-    /// <param name="used">Digests of images that containers are made of: these stay as long as those.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="images">All images.</param>
+    /// <param name="unwanted">The images to remove.</param>
+    /// <param name="used">The digests of images that containers use; these remain as long as the containers do.</param>
+    /// <param name="ct">Cancels the operation.</param>
     private async Task<IReadOnlyList<string>> RemoveAsync(
         IEnumerable<Image> images, IReadOnlyList<Image> unwanted, HashSet<string> used, CancellationToken ct)
     {
@@ -87,7 +87,7 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
 
     private static bool IsNamed(Image image) => !ImageNames.IsId(image.Name);
 
-    /// <summary>What goes, and the ids that nothing stands for then.</summary>
+    /// <summary>Returns the records to remove, and the ids that are then left without a name.</summary>
     internal static (IReadOnlyList<Image> Gone, IReadOnlyList<string> Ids) WithTheirIds(IEnumerable<Image> images, IReadOnlyList<Image> unwanted)
     {
         Image[] others = [.. images.Except(unwanted)];

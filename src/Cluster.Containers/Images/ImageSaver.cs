@@ -8,7 +8,7 @@ namespace Cluster.Containers.Images;
 /// <summary>Writes images of this node as archives, straight from the content store.</summary>
 internal sealed class ImageSaver(ContainerdClient client, BlobStore blobs, ImageInstaller installer)
 {
-    /// <summary>Nothing is written before all that is wanted is known to be there.</summary>
+    /// <summary>Writes nothing until all requested images are known to be present.</summary>
     public async Task SaveAsync(IReadOnlyList<string> wanted, Stream archive, CancellationToken ct)
     {
         try
@@ -29,7 +29,7 @@ internal sealed class ImageSaver(ContainerdClient client, BlobStore blobs, Image
         }
         catch (ImageFormatException e)
         {
-            throw new RuntimeException($"not saved, since not all of it is here: {e.Message}", IsTemporary: false, e);
+            throw new RuntimeException($"not saved, because the image is incomplete on this node: {e.Message}", IsTemporary: false, e);
         }
         catch (RpcException e)
         {

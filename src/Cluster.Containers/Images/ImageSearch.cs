@@ -3,12 +3,12 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Finds images by what people call them. Pure.</summary>
+/// <summary>Finds images by the names or ids that users type. Pure.</summary>
 internal static class ImageSearch
 {
     private const int ShortestId = 4;
 
-    /// <summary>The one with that name, else all names of those whose id begins so.</summary>
+    /// <summary>Returns the image with that name, or else all names of the images with that id prefix.</summary>
     public static IReadOnlyList<Image> Find(IReadOnlyList<Image> images, string wanted)
     {
         ImageReference? name = ImageNames.Parse(wanted);
@@ -19,7 +19,9 @@ internal static class ImageSearch
             : [.. images.Where(image => image.Target.Digest.StartsWith(id, StringComparison.Ordinal))];
     }
 
-    /// <summary>The images with the names that are meant: of a name without a tag all, of an id none.</summary>
+    /// <summary>
+    /// Returns the matching images with their names: all tags for a name without a tag, and no name for an id.
+    /// </summary>
     public static IEnumerable<(Image Image, ImageReference? Name)> FindNamed(IReadOnlyList<Image> images, string wanted)
     {
         ImageReference? reference = ImageNames.Parse(wanted) is { Digest: null } parsed ? parsed : null;

@@ -1,19 +1,19 @@
 using System.Text.RegularExpressions;
-using Cluster.Containers.Build.Files;
+using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Finds the images that a filter means. Pure, but for what it asks of them.</summary>
+/// <summary>Finds the images that match a filter. Pure, except for its callbacks.</summary>
 internal static class ImageSelection
 {
-    /// <param name="filter">Which are meant.</param>
-    /// <param name="images">All names that there are.</param>
-    /// <param name="digestOfAsync">Of an image that the filter names.</param>
-    /// <param name="labelsAsync">Of the image with that digest.</param>
+    /// <param name="filter">The filter.</param>
+    /// <param name="images">All images, one entry per name.</param>
+    /// <param name="digestOfAsync">Returns the digest of an image that the filter names.</param>
+    /// <param name="labelsAsync">Returns the labels of the image with that digest.</param>
     public static async Task<IReadOnlyList<ImageInfo>> FindAsync(
         ImageFilter filter, IReadOnlyList<ImageInfo> images, Func<string, Task<string>> digestOfAsync, Func<string, Task<Labels>> labelsAsync)
     {
-        Regex[] patterns = [.. filter.References.Select(static pattern => PathPattern.Parse(pattern))];
+        Regex[] patterns = [.. filter.References.Select(static pattern => PathPattern.Parse(pattern).OrReject())];
         DateTimeOffset before = filter.Until ?? DateTimeOffset.MaxValue, since = DateTimeOffset.MinValue;
         foreach (string name in filter.Before) before = new[] { before, await MadeAtAsync(name) }.Min();
         foreach (string name in filter.Since) since = new[] { since, await MadeAtAsync(name) }.Max();
@@ -38,7 +38,7 @@ internal static class ImageSelection
         }
     }
 
-    /// <summary>All that people may write for it. An id is no name.</summary>
+    /// <summary>Returns all forms in which users may write the name. An id has none.</summary>
     private static IEnumerable<string> FormsOf(string reference) => !ImageNames.IsId(reference) && ImageNames.Parse(reference) is { } name
         ? [name.Familiar, name.FamiliarName, name.Canonical, $"{name.Domain}/{name.Path}"]
         : [];

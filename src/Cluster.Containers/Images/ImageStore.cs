@@ -3,6 +3,7 @@ using Cluster.Containers.Registries;
 using Cluster.Containers.Wire.Images;
 using Cluster.Containers.Wire.Types;
 using Cluster.Model;
+using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -10,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// The node's images in containerd. An image comes under a lease: until every blob has been verified and its layers unpacked, nothing refers to it.
-/// One archive is loaded at a time; all else, by any thread.
+/// The node's images in containerd. An image is written under a lease, and nothing else refers to it until every blob
+/// is verified and its layers are unpacked. One archive is loaded at a time; everything else may run on any thread.
 /// </summary>
 internal sealed partial class ImageStore(
     ContainerdClient client, BlobStore blobs, ImageCache cache, ImageFacts facts, ImageLeases leases, ImageInstaller installer,
@@ -158,24 +159,24 @@ internal sealed partial class ImageStore(
     public async Task TagAsync(string reference, string name, CancellationToken ct)
     {
         ImageReference next = NewName(name);
-        if (!next.IsName) throw new RuntimeException($"{name} would be an id, which nobody can choose: give a name with a tag", IsTemporary: false);
+        if (!next.IsName) throw new RuntimeException($"{name} is an id, and cannot be used as a name: give a name with a tag", IsTemporary: false);
         await NameAsync(DocumentOf((await GetAsync(reference, ct)).Target), [next], ct);
     }
 
-    /// <summary>One that an image may get.</summary>
+    /// <summary>Parses a name that may be given to an image.</summary>
     public static ImageReference NewName(string name) => Parse(name) is { Digest: null } next
         ? next
-        : throw new RuntimeException($"{name} has a digest, which nobody can choose: give a name with a tag", IsTemporary: false);
+        : throw new RuntimeException($"{name} has a digest, and cannot be used as a name: give a name with a tag", IsTemporary: false);
 
-    /// <summary>What was made here is called so, whatever the names stood for before.</summary>
-    /// <param name="target">All of it is here.</param>
+    /// <summary>Names a locally built image, replacing the names' earlier targets.</summary>
+    /// <param name="target">The image, which must be complete on this node.</param>
     public async Task NameAsync(DescriptorDocument target, IEnumerable<ImageReference> names, CancellationToken ct)
     {
         foreach (ImageReference name in names) await installer.NameAsync(name.Canonical, target, ImageOrigin.Archive, ct);
         Changed?.Invoke();
     }
 
-    /// <summary>What a name, or an id, of an image of this node stands for.</summary>
+    /// <summary>Resolves the name or id of an image on this node to its digest.</summary>
     public async Task<string> DigestOfAsync(string reference, CancellationToken ct) => (await GetAsync(reference, ct)).Target.Digest;
 
     public async Task SendAsync(ImagePart part, Func<ReadOnlyMemory<byte>, Task> writeAsync, CancellationToken ct)
@@ -201,7 +202,7 @@ internal sealed partial class ImageStore(
         return removed;
     }
 
-    /// <summary>With what is remembered of builds, unless only some images are meant.</summary>
+    /// <summary>Also clears the build cache, unless a filter is given.</summary>
     public async Task<IReadOnlyList<string>> PruneAsync(bool all, ImageFilter filter, CancellationToken ct)
     {
         if (filter == ImageFilter.Any) await leases.EndAsync(Build.StepCache.Prefix, ct);
@@ -211,24 +212,34 @@ internal sealed partial class ImageStore(
         return removed;
     }
 
-    /// <summary>Pulls an image that is not here. One that cannot be had is the task's fault: another node may have it, or get it.</summary>
+    /// <summary>
+    /// Pulls an image if it is missing. An unavailable image is the task's fault: another node may have it, or be able
+    /// to pull it.
+    /// </summary>
     public async Task EnsureAsync(string reference, CancellationToken ct)
     {
         ImageReference image = Parse(reference);
         if (await TargetAsync(image, ct) is not null) return;
+        if (reference == VolumeSnapshotNames.ResticImage)
+        {
+            await using Stream archive = await Snapshots.ResticImage.PackAsync(ct);
+            await LoadAsync(archive, ct);
+            return;
+        }
+
         try
         {
             LogPulled(image.Familiar, await _pulls.JoinAsync(image, static _ => { }, ct));
         }
         catch (Exception e) when (e is ImageFormatException or RegistryException)
         {
-            throw new RuntimeException(
-                $"No such image: {reference}: this node does not have it, and {e.Message}. 'cluster image load' takes it from an archive",
-                IsTemporary: false, e);
+            throw new RuntimeException($"{ImageErrors.NoImage}{reference} ({e.Message})", IsTemporary: false, e);
         }
     }
 
-    /// <summary>What a container of this image is made from. A missing image is the task's fault.</summary>
+    /// <summary>
+    /// Returns the layers and configuration for creating a container from the image. Throws if the image is missing.
+    /// </summary>
     public async Task<ImageLayers> FindAsync(string reference, CancellationToken ct)
     {
         try
@@ -275,7 +286,7 @@ internal sealed partial class ImageStore(
         }
     }
 
-    /// <summary>Who may have an image gets nothing else by its name.</summary>
+    /// <summary>Ensures that access to an image gives access only to that image's parts.</summary>
     private async Task<bool> HasPartAsync(string target, string digest, CancellationToken ct)
     {
         if (digest == target) return true;
@@ -283,7 +294,10 @@ internal sealed partial class ImageStore(
         return digest == image.ManifestDigest || digest == image.ConfigDescriptor.Digest || image.Layers.Any(layer => layer.Digest == digest);
     }
 
-    /// <summary>The digest of the image's target. One in the reference says all: the image may have any name here; null when none has it.</summary>
+    /// <summary>
+    /// Returns the digest of the image's target, or null if the image is missing. A digest in the reference is
+    /// sufficient: the image may have any name here.
+    /// </summary>
     private async Task<string?> TargetAsync(ImageReference reference, CancellationToken ct) => (await FindImageAsync(reference, ct))?.Target.Digest;
 
     private async Task<Image?> FindImageAsync(ImageReference reference, CancellationToken ct)
@@ -295,7 +309,7 @@ internal sealed partial class ImageStore(
         return images.Images.FirstOrDefault(image => image.Target.Digest.StartsWith(id, StringComparison.Ordinal));
     }
 
-    /// <summary>One that somebody names, who is told when it is not here.</summary>
+    /// <summary>Returns an image that the user named, or throws a not-found error.</summary>
     private async Task<Image> GetAsync(string reference, CancellationToken ct)
     {
         if (await FindImageAsync(Parse(reference), ct) is { } image) return image;
@@ -306,9 +320,7 @@ internal sealed partial class ImageStore(
     private static DescriptorDocument DocumentOf(OciDescriptor target) =>
         new() { MediaType = target.MediaType, Digest = target.Digest, Size = target.Size };
 
-    private static ImageReference Parse(string reference) => ImageReference.Parse(reference) is { Refusal: { } refusal }
-        ? throw new RuntimeException(refusal.Message, IsTemporary: false)
-        : ImageReference.Parse(reference).Value;
+    private static ImageReference Parse(string reference) => ImageReference.Parse(reference).OrReject();
 
     private static RuntimeException Missing(string reference, Exception? cause = null) =>
         new($"No such image: {reference}: it was removed from this node just now", IsTemporary: true, cause);

@@ -9,8 +9,9 @@ using Grpc.Core;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Turns the layers of an image into snapshots, one on the other, named by their chain ids; what is there already is used. Under a lease:
-/// what a failed run leaves goes with it. One image at a time, since images share layers; safe for any thread.
+/// Unpacks an image's layers into stacked snapshots named by their chain ids, reusing existing ones. It works under a
+/// lease, which also holds whatever a failed run leaves. One image is unpacked at a time, since images share layers.
+/// Thread-safe.
 /// </summary>
 internal sealed class LayerUnpacker(ContainerdClient client) : IDisposable
 {
@@ -72,7 +73,7 @@ internal sealed class LayerUnpacker(ContainerdClient client) : IDisposable
                     $"the layer {layer.Digest} unpacks to {applied.Applied.Digest}, the image's configuration says {diffId}");
             }
 
-            // containerd writes down that the layer is there, and a power failure would leave its files empty.
+            // Sync first: containerd records the layer as present, and a power failure would leave its files empty.
             await Task.Run(() => Interop.SyncFileSystem(OverlayMount.Of(prepared.Mounts).Topmost), ct);
             CommitSnapshotRequest commit = new() { Snapshotter = ContainerdClient.Snapshotter, Key = key, Name = chainId };
             await client.Snapshots.CommitAsync(commit, headers, cancellationToken: ct);

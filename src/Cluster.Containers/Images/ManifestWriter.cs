@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>Manifests of images that had none. Equal images get equal bytes, on every node.</summary>
+/// <summary>Generates manifests for images that had none. Equal images get equal bytes on every node.</summary>
 internal static class ManifestWriter
 {
     public const string MediaType = "application/vnd.oci.image.manifest.v1+json";
@@ -12,8 +12,8 @@ internal static class ManifestWriter
 
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <param name="config">Its configuration.</param>
-    /// <param name="layers">Those of which nobody says otherwise are not compressed.</param>
+    /// <param name="config">The image's configuration.</param>
+    /// <param name="layers">The layers. One without a media type is taken to be uncompressed.</param>
     public static byte[] Write(DescriptorDocument config, IReadOnlyList<DescriptorDocument> layers)
     {
         using MemoryStream bytes = new();
@@ -33,7 +33,7 @@ internal static class ManifestWriter
         return bytes.ToArray();
     }
 
-    /// <summary>Docker has other words for the same.</summary>
+    /// <summary>Maps Docker's media types to the OCI equivalents.</summary>
     private static string TypeOf(DescriptorDocument layer) => layer.MediaType switch
     {
         null or "" or "application/vnd.docker.image.rootfs.diff.tar" => LayerType,

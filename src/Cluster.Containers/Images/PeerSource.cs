@@ -6,7 +6,7 @@ namespace Cluster.Containers.Images;
 /// <summary>The cluster's other nodes as a source of images.</summary>
 internal sealed class PeerSource(IClusterImages cluster) : IImageSource
 {
-    /// <summary>A document need not say what it is.</summary>
+    /// <summary>The default for an index, since a document need not declare its media type.</summary>
     private const string IndexType = "application/vnd.oci.image.index.v1+json";
 
     public string NameFor(ImageReference image) => "the cluster";
@@ -28,7 +28,7 @@ internal sealed class PeerSource(IClusterImages cluster) : IImageSource
     public Task<Stream> BlobAsync(ImageReference image, string digest, long offset, CancellationToken ct) =>
         OpenAsync(new ImagePart(image.Canonical, digest, offset), ct);
 
-    /// <summary>Waits for the beginning: whether there is anything is known then.</summary>
+    /// <summary>Waits for the first chunk, which shows whether the part is available.</summary>
     private async Task<Stream> OpenAsync(ImagePart part, CancellationToken ct)
     {
         IAsyncEnumerator<ReadOnlyMemory<byte>> pieces = cluster.ReadAsync(part, ct).GetAsyncEnumerator(ct);

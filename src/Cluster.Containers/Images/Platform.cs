@@ -18,12 +18,32 @@ internal static class Platform
         _ => architecture.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>The first for linux and this architecture, else the first that names no platform; null when there is none.</summary>
+    /// <summary>
+    /// The best for linux and this architecture, else the first that names no platform; null: there is none.
+    /// </summary>
     public static DescriptorDocument? Pick(IReadOnlyList<DescriptorDocument> manifests, Architecture architecture)
     {
         string wanted = ArchitectureName(architecture);
-        return manifests.FirstOrDefault(manifest =>
+        return manifests.Where(manifest =>
                 manifest.Platform is { Os: "linux" } platform && string.Equals(platform.Architecture, wanted, StringComparison.Ordinal))
+                .MinBy(manifest => RankOf(manifest.Platform!.Variant ?? "", architecture))
             ?? manifests.FirstOrDefault(manifest => manifest.Platform?.Architecture is null);
+    }
+
+    /// <summary>
+    /// Prefers the variants that every processor of the architecture runs (image-spec, "Platform Variants"). A newer
+    /// one is taken only when there is no other, since it may end with an illegal instruction.
+    /// </summary>
+    private static int RankOf(string variant, Architecture architecture)
+    {
+        string[] best = architecture switch
+        {
+            Architecture.X64 => ["", "v1", "v2", "v3", "v4"],
+            Architecture.Arm64 => ["", "v8"],
+            Architecture.Arm => ["v7", "", "v6", "v5"],
+            Architecture.Armv6 => ["v6", "v5", ""],
+            _ => [""],
+        };
+        return Array.IndexOf(best, variant) is >= 0 and var rank ? rank : best.Length;
     }
 }

@@ -1,6 +1,9 @@
 namespace Cluster.Containers.Images;
 
-/// <summary>A stream whose first bytes have been read already. Read-only, does not close the stream below.</summary>
+/// <summary>
+/// A stream that replays bytes already read from another stream, then continues with the rest. Read-only; does not
+/// close the underlying stream.
+/// </summary>
 internal sealed class PrefixedStream(ReadOnlyMemory<byte> prefix, Stream rest) : ForwardStream
 {
     private ReadOnlyMemory<byte> _prefix = prefix;

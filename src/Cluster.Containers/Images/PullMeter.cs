@@ -2,7 +2,9 @@ using Cluster.Agent.Runtime;
 
 namespace Cluster.Containers.Images;
 
-/// <summary>How far a pull is. Several downloads add to it, and whoever waits for it may look on. Safe for any thread.</summary>
+/// <summary>
+/// Tracks the progress of a pull. Several downloads add to it, and waiting callers can observe it. Thread-safe.
+/// </summary>
 internal sealed class PullMeter
 {
     private readonly Lock _lock = new();

@@ -4,16 +4,16 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// One pull of an image at a time, whoever waits for it: the tasks of a service come to a node together. It is given up when nobody waits any more.
-/// Safe for any thread.
+/// Shares one pull of an image among all callers, since a service's tasks arrive on a node together. The pull is
+/// cancelled when no caller is waiting any more. Thread-safe.
 /// </summary>
-/// <param name="pullAsync">The work itself.</param>
+/// <param name="pullAsync">Performs the pull.</param>
 internal sealed class SharedPulls(Func<ImageReference, PullMeter, CancellationToken, Task<string>> pullAsync)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Pull> _pulls = new(StringComparer.Ordinal);
 
-    /// <returns>What the work gave.</returns>
+    /// <returns>The result of the pull.</returns>
     public async Task<string> JoinAsync(ImageReference image, Action<PullProgress> report, CancellationToken ct)
     {
         Pull? pull;
@@ -30,7 +30,7 @@ internal sealed class SharedPulls(Func<ImageReference, PullMeter, CancellationTo
         }
     }
 
-    /// <summary>Null: one that was given up has not ended yet.</summary>
+    /// <summary>Returns null if a cancelled pull of the image has not ended yet.</summary>
     private Pull? Join(ImageReference image, out Task ending)
     {
         lock (_lock)

@@ -1,8 +1,8 @@
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// A stream whose length is known. <see cref="System.Formats.Tar.TarWriter"/> wants to know it, and takes it only from streams that can seek; it
-/// reads them from where they are to their end.
+/// A stream with a known length. <see cref="System.Formats.Tar.TarWriter"/> needs the length and takes it only from
+/// seekable streams, although it just reads them from their position to the end.
 /// </summary>
 internal sealed class SizedStream(Stream source, long length) : ForwardStream
 {
@@ -17,6 +17,7 @@ internal sealed class SizedStream(Stream source, long length) : ForwardStream
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         int read = await source.ReadAsync(buffer, cancellationToken);
+        if (read == 0 && !buffer.IsEmpty && _position < length) throw new EndOfStreamException();
         _position += read;
         return read;
     }

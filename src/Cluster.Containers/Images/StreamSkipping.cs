@@ -2,7 +2,7 @@ namespace Cluster.Containers.Images;
 
 internal static class StreamSkipping
 {
-    /// <summary>Reads over what is known already.</summary>
+    /// <summary>Reads and discards the given number of bytes.</summary>
     public static async Task SkipAsync(this Stream stream, long count, CancellationToken ct)
     {
         byte[] buffer = new byte[81920];

@@ -8,7 +8,7 @@ internal static partial class Interop
 {
     public const int OpenReadOnly = 0, OpenPath = 0x200000, OpenCloseOnExec = 0x80000, OpenNonBlocking = 0x800;
 
-    /// <summary>The only one that processors see differently.</summary>
+    /// <summary>The only flag here whose value differs between architectures.</summary>
     public static readonly int OpenDirectory = RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x4000 : 0x10000;
 
     private const long OpenAt2 = 437;
@@ -19,12 +19,12 @@ internal static partial class Interop
     private const int LockExclusively = 2, LockOrFail = 4, WouldBlock = 11;
     private const uint Modified = 0x2, OnlyOnce = 0x80000000;
 
-    /// <summary>For calls that take a path, while the handle is open.</summary>
+    /// <summary>Returns a path to the file for calls that need one. It is valid while the handle is open.</summary>
     public static string PathOf(SafeFileHandle file) => string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file.DangerousGetHandle()}");
 
     /// <summary>
-    /// Opens a path as a process would see it whose root is <paramref name="root"/>: no symlink, <c>..</c> or magic link leads out of it.
-    /// Null when there is no such file.
+    /// Opens a path as seen by a process whose root is <paramref name="root"/>: no symlink, <c>..</c> or magic link can
+    /// escape it. Returns null if there is no such file.
     /// </summary>
     public static SafeFileHandle? OpenInRoot(SafeFileHandle root, string path, int flags)
     {
@@ -36,8 +36,8 @@ internal static partial class Interop
     }
 
     /// <summary>
-    /// Opens a file with content to read it, and nothing else: to open a device may do something, and who is root in a container can make one
-    /// anywhere. Null when there is none.
+    /// Opens a regular file for reading, or returns null if there is none. Other file types are never opened: opening a
+    /// device may have side effects, and root in a container can create one anywhere.
     /// </summary>
     public static SafeFileHandle? OpenContentInRoot(SafeFileHandle root, string path)
     {
@@ -53,14 +53,17 @@ internal static partial class Interop
         return result >= 0 ? new SafeFileHandle(result, ownsHandle: true) : throw Failure($"open directory {path}");
     }
 
-    /// <summary>What was written to the directory's file system until now outlives a power failure. Waits for the disk.</summary>
+    /// <summary>Makes everything written so far to the directory's file system durable. Blocks on the disk.</summary>
     public static void SyncFileSystem(string directory)
     {
         using SafeFileHandle handle = OpenDirectoryToRead(directory);
         if (syncfs(handle) != 0) throw Failure($"sync the file system of {directory}");
     }
 
-    /// <summary>As flock(1) does, for as long as the handle is open and this process is there. Null: somebody else has the lock.</summary>
+    /// <summary>
+    /// Locks the directory as flock(1) does, until the handle is closed or the process exits. Returns null if the lock
+    /// is already held.
+    /// </summary>
     public static SafeFileHandle? TryLock(string directory)
     {
         SafeFileHandle handle = OpenDirectoryToRead(directory);
@@ -71,7 +74,7 @@ internal static partial class Interop
         return isLocked ? null : throw failure;
     }
 
-    /// <summary>A directory's path without links.</summary>
+    /// <summary>Returns a directory's path with links resolved.</summary>
     public static string RealPath(string directory)
     {
         using SafeFileHandle handle = OpenDirectoryToRead(directory);
@@ -85,8 +88,8 @@ internal static partial class Interop
     }
 
     /// <summary>
-    /// Gives the blocks of a part of a file back to the file system; the file keeps its size. False where that is not supported, null when it did not
-    /// come to it this time.
+    /// Frees the blocks of a part of a file, keeping the file's size. Returns false if that is unsupported, and null if
+    /// only this attempt failed.
     /// </summary>
     public static bool? TryFreeBlocks(SafeFileHandle file, long offset, long length)
     {
@@ -99,34 +102,37 @@ internal static partial class Interop
         if (fchown(file, uid, gid) != 0) throw Failure($"give a file to {uid}:{gid}");
     }
 
-    /// <summary>Of the link itself.</summary>
+    /// <summary>Changes the owner of the link itself.</summary>
     public static void ChangeLinkOwner(string path, int uid, int gid)
     {
         if (lchown(path, uid, gid) != 0) throw Failure($"give a link to {uid}:{gid}");
     }
 
-    /// <summary>Another name for a file.</summary>
+    /// <summary>Creates a hard link.</summary>
     public static void Link(string existing, string path)
     {
         if (link(existing, path) != 0) throw Failure("link a file");
     }
 
-    /// <summary>Null where the kernel gives no more of them to this user.</summary>
+    /// <summary>Returns null if the kernel allows this user no more inotify instances.</summary>
     public static SafeFileHandle? TryOpenWatch()
     {
         int result = inotify_init1(OpenNonBlocking | OpenCloseOnExec);
         return result >= 0 ? new SafeFileHandle(result, ownsHandle: true) : null;
     }
 
-    /// <summary>The next write to a file in the directory is an event with the number that this gives; negative where there is none.</summary>
+    /// <summary>
+    /// Watches for the next write to a file in the directory. Returns the watch descriptor, or a negative number on
+    /// failure.
+    /// </summary>
     public static int WatchOnce(SafeFileHandle watch, string directory) => inotify_add_watch(watch, directory, Modified | OnlyOnce);
 
-    /// <summary>What has happened, see inotify(7); 0 bytes or less: nothing.</summary>
+    /// <summary>Reads pending events; see inotify(7). Returns 0 or less if there are none.</summary>
     public static int ReadWatch(SafeFileHandle watch, Span<byte> events) => (int)read(watch, events, (nuint)events.Length);
 
     public static void EndWatch(SafeFileHandle watch, int number) => inotify_rm_watch(watch, number);
 
-    /// <summary>Returns when something has happened, or the time is up.</summary>
+    /// <summary>Blocks until an event arrives or the timeout expires.</summary>
     public static void WaitForWatch(SafeFileHandle watch, TimeSpan limit)
     {
         bool isHeld = false;
@@ -142,7 +148,7 @@ internal static partial class Interop
         }
     }
 
-    /// <summary>Removes a directory without looking into it. False when it is not empty (or busy, or gone).</summary>
+    /// <summary>Removes a directory without listing it. Returns false if it is not empty, busy or missing.</summary>
     public static bool RemoveDirectory(string path) => rmdir(path) == 0;
 
     [StructLayout(LayoutKind.Sequential)]

@@ -16,8 +16,8 @@ internal static partial class Interop
     private const int CloneTree = 1, FromHandle = 0x4, Beneath = 0x200;
 
     /// <summary>
-    /// Gives the calling thread a mount namespace and a working directory of its own. The thread must end afterwards, never go back to a
-    /// pool; what it mounted goes with it.
+    /// Gives the calling thread its own mount namespace and working directory. The thread must exit afterwards and
+    /// never return to a pool; its mounts disappear with it.
     /// </summary>
     public static void LeaveMountNamespace()
     {
@@ -25,15 +25,17 @@ internal static partial class Interop
         Mount("none", "/", "", MsRecursive | MsPrivate, "");
     }
 
-    /// <summary>It stays, with all that is mounted there, until the handle is disposed of.</summary>
-    /// <param name="process">Whose; without it, that of the calling thread.</param>
+    /// <summary>Opens a mount namespace, which keeps it and its mounts alive until the handle is disposed.</summary>
+    /// <param name="process">The process that is in the namespace; by default the calling thread.</param>
     public static SafeFileHandle OpenMountNamespace(string process = "thread-self")
     {
         int result = open($"/proc/{process}/ns/mnt", OpenReadOnly | OpenCloseOnExec);
         return result >= 0 ? new SafeFileHandle(result, ownsHandle: true) : throw Failure("open the mount namespace");
     }
 
-    /// <summary>Gives the calling thread a working directory of its own. The thread must end afterwards, never go back to a pool.</summary>
+    /// <summary>
+    /// Gives the calling thread its own working directory. The thread must exit afterwards and never return to a pool.
+    /// </summary>
     public static void LeaveWorkingDirectory()
     {
         if (unshare(CloneWorkingDirectory) != 0) throw Failure("unshare the working directory");
@@ -45,9 +47,10 @@ internal static partial class Interop
     }
 
     /// <summary>
-    /// Mounts a file, to be read only, in place of one that is mounted in another namespace: whoever opens it there gets the one or the other. The
-    /// calling thread is in that namespace afterwards, so it must end, and never go back to a pool. Programs there may exchange directories and make
-    /// links meanwhile: so the directory is entered once, and what is exchanged there must be of the same file system as what takes its place.
+    /// Atomically replaces a file mount in another namespace with a read-only mount of a new file. The calling thread
+    /// stays in that namespace, so it must exit and never return to a pool. Processes there may swap directories or
+    /// create links meanwhile; therefore the directory is entered only once, and the replaced file must be on the same
+    /// file system as its replacement.
     /// </summary>
     public static void ReplaceMount(SafeFileHandle mountNamespace, string source, string target)
     {
@@ -70,8 +73,8 @@ internal static partial class Interop
     }
 
     /// <summary>
-    /// Mounts memory that is not written to a swap device, as far as the kernel can promise that: tmpfs with noswap (since Linux 6.4), else
-    /// ramfs, else plain tmpfs.
+    /// Mounts an in-memory file system that is not swapped out, as far as the kernel can guarantee that: tmpfs with
+    /// noswap (since Linux 6.4), or else ramfs, or else plain tmpfs.
     /// </summary>
     public static void MountMemory(string target)
     {
@@ -81,14 +84,14 @@ internal static partial class Interop
         Mount("tmpfs", target, "tmpfs", flags, mode);
     }
 
-    /// <summary>What happens there from now on happens nowhere else. No mount there is success.</summary>
+    /// <summary>Stops mount propagation at the target. Succeeds if nothing is mounted there.</summary>
     public static void MakePrivate(string target)
     {
         if (mount("none", target, "", MsRecursive | MsPrivate, "") == 0 || Marshal.GetLastPInvokeError() is InvalidArgument) return;
         throw Failure($"keep {target} apart");
     }
 
-    /// <summary>Takes away what is mounted there; nothing there is success.</summary>
+    /// <summary>Unmounts the target. Succeeds if nothing is mounted there.</summary>
     public static void Unmount(string target)
     {
         if (umount2(target, DetachLazily | UnmountNoLink) == 0) return;
@@ -96,7 +99,7 @@ internal static partial class Interop
         throw Failure($"unmount {target}");
     }
 
-    /// <summary>For the calling thread alone once it has left the mount namespace.</summary>
+    /// <summary>Affects only the calling thread, once that has left the mount namespace.</summary>
     public static void ChangeDirectory(string path)
     {
         if (chdir(path) != 0) throw Failure($"change to directory {path}");

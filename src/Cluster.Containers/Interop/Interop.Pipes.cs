@@ -13,16 +13,16 @@ internal static partial class Interop
         if (mkfifo(path, OwnersOnly) != 0) throw Failure($"make the pipe {path}");
     }
 
-    /// <summary>Waits for nobody at the other end.</summary>
+    /// <summary>Does not wait for a writer.</summary>
     public static SafePipeHandle OpenPipeToRead(string path) => OpenPipe(path, OpenReadOnly);
 
-    /// <summary>For a pipe that somebody reads already.</summary>
+    /// <summary>The pipe must already have a reader.</summary>
     public static SafePipeHandle OpenPipeToWrite(string path) => OpenPipe(path, OpenWriteOnly);
 
-    /// <summary>For a pipe that nobody reads yet: as long as it is open, it has a reader.</summary>
+    /// <summary>Opens a pipe that has no reader yet. The handle counts as a reader while it is open.</summary>
     public static SafePipeHandle OpenPipeToHold(string path) => OpenPipe(path, OpenReadWrite);
 
-    /// <summary>Something is in the pipe that nobody has read yet. False also when the pipe has gone.</summary>
+    /// <summary>Returns whether the pipe holds unread data. False if the pipe no longer exists.</summary>
     public static bool HasUnread(string path)
     {
         int result = open(path, OpenReadOnly | OpenNonBlocking | OpenCloseOnExec);

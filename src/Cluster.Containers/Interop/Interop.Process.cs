@@ -6,13 +6,15 @@ internal static partial class Interop
 {
     private const int SetDumpable = 4;
 
-    /// <summary>The kernel writes no image of this process's memory to a disk from now on. Programs that it starts are free to have theirs.</summary>
+    /// <summary>Disables core dumps of this process. Programs that it starts can still dump core.</summary>
     public static void ForbidCoreDumps()
     {
         if (prctl(SetDumpable, 0, 0, 0, 0) != 0) throw Failure("forbid core dumps");
     }
 
-    /// <summary>False when there is no such process (or it is not ours to signal). A negative id is that of a process group.</summary>
+    /// <summary>
+    /// Returns false if the process does not exist or may not be signalled. A negative id means a process group.
+    /// </summary>
     public static bool Kill(int pid, int signal) => kill(pid, signal) == 0;
 
     [LibraryImport("libc", SetLastError = true)]

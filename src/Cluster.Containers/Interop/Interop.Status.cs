@@ -11,7 +11,7 @@ internal static partial class Interop
     private const ushort TypeMask = 0xF000, CharacterDevice = 0x2000, BlockDevice = 0x6000, DirectoryType = 0x4000, RegularFile = 0x8000,
         ModeMask = 0x1FF, AllModesMask = 0xFFF;
 
-    /// <summary>Null when there is no such file, or it is no device. Links are followed.</summary>
+    /// <summary>Returns null if the file does not exist or is not a device. Follows links.</summary>
     public static HostDevice? FindDevice(string path)
     {
         if (statx(CurrentDirectory, path, 0, TypeAndMode | Owner, out FileStatus status) != 0)
@@ -22,24 +22,24 @@ internal static partial class Interop
             : null;
     }
 
-    /// <summary>What the handle stands for.</summary>
+    /// <summary>Returns the type, mode and owner of the open file.</summary>
     public static (bool IsDirectory, UnixFileMode Mode, int Uid, int Gid) StatusOf(SafeFileHandle file)
     {
         if (statx((int)file.DangerousGetHandle(), "", EmptyPath, TypeAndMode | Owner, out FileStatus status) != 0) throw Failure("look at a file");
         return ((status.Mode & TypeMask) == DirectoryType, (UnixFileMode)(status.Mode & AllModesMask), (int)status.Uid, (int)status.Gid);
     }
 
-    /// <summary>No directory, device, pipe or socket.</summary>
+    /// <summary>Returns whether the handle is a regular file, not a directory, device, pipe or socket.</summary>
     private static bool IsFile(SafeFileHandle file) =>
         statx((int)file.DangerousGetHandle(), "", EmptyPath, TypeAndMode, out FileStatus status) == 0 && (status.Mode & TypeMask) == RegularFile;
 
-    /// <summary>Which file system it is on, as a number; of a link, where that is.</summary>
+    /// <summary>Returns the device number of the path's file system, without following a link.</summary>
     private static (uint, uint) FileSystemOf(string path) =>
         statx(CurrentDirectory, path, FollowNoLink, TypeAndMode, out FileStatus status) == 0
             ? (status.FileSystemMajor, status.FileSystemMinor)
             : throw Failure($"look at {path}");
 
-    /// <summary>What has this name in a directory, not what a link there leads to. Null: nothing.</summary>
+    /// <summary>Describes a directory entry without following a link. Null if there is none.</summary>
     public static FoundFile? Look(SafeFileHandle directory, string name)
     {
         bool isHeld = false;
@@ -62,13 +62,18 @@ internal static partial class Interop
         }
     }
 
-    /// <summary>When the file was made, which the framework does not know on Linux; null where the file system does not keep it.</summary>
+    /// <summary>
+    /// Returns the file's creation time, which .NET does not provide on Linux. Null if the file system does not record
+    /// it.
+    /// </summary>
     public static DateTime? BirthOf(string path) =>
         statx(CurrentDirectory, path, 0, BirthTime, out FileStatus status) == 0 && (status.Known & BirthTime) != 0
             ? DateTime.UnixEpoch.AddSeconds(status.BirthSeconds)
             : null;
 
-    /// <summary>The number in /proc/self/mountinfo of the mount that the path is on; null before Linux 5.8.</summary>
+    /// <summary>
+    /// Returns the id in /proc/self/mountinfo of the mount that contains the path. Null before Linux 5.8.
+    /// </summary>
     public static ulong? MountOf(string path)
     {
         if (statx(CurrentDirectory, path, 0, MountNumber, out FileStatus status) != 0) throw Failure($"look at {path}");
@@ -78,7 +83,7 @@ internal static partial class Interop
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int directory, string path, int flags, uint mask, out FileStatus status);
 
-    /// <summary>struct statx (linux/stat.h): only what is read here.</summary>
+    /// <summary>struct statx (linux/stat.h), with only the fields that are read here.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     internal struct FileStatus
     {
@@ -124,7 +129,7 @@ internal static partial class Interop
 /// <param name="Mode">Permission bits.</param>
 internal readonly record struct HostDevice(string Type, long Major, long Minor, uint Mode, uint Uid, uint Gid);
 
-/// <param name="Mode">With its type, as stat(2) has it.</param>
+/// <param name="Mode">The mode including the file type, as in stat(2).</param>
 internal readonly record struct FoundFile(uint Mode, long Size, DateTimeOffset ModifiedAt)
 {
     private const uint TypeMask = 0xF000, Directory = 0x4000, SymbolicLink = 0xA000;
@@ -133,6 +138,6 @@ internal readonly record struct FoundFile(uint Mode, long Size, DateTimeOffset M
 
     public bool IsLink => (Mode & TypeMask) == SymbolicLink;
 
-    /// <summary>It is a mark of an overlay: what is below has been removed.</summary>
+    /// <summary>The file is an overlay whiteout: the file in the lower layers has been removed.</summary>
     public bool IsRemoval { get; init; }
 }

@@ -1,11 +1,14 @@
 namespace Cluster.Containers.Logs;
 
-/// <summary>Cuts a stream's bytes into records, a line each; a line that is too long becomes several, cut between characters. Pure.</summary>
+/// <summary>
+/// Splits a stream's bytes into one record per line. An overlong line becomes several records, split at character
+/// boundaries. Pure.
+/// </summary>
 internal static class LineSplitter
 {
-    /// <param name="source">Begins at <paramref name="position"/> of the stream.</param>
-    /// <param name="isLast">Nothing will follow: the rest is a line too.</param>
-    /// <returns>How much of the source was used, and how much of the target was written.</returns>
+    /// <param name="source">The bytes from <paramref name="position"/> of the stream.</param>
+    /// <param name="isLast">No more data follows, so the remainder counts as a line.</param>
+    /// <returns>The number of source bytes consumed, and of target bytes written.</returns>
     public static (int Used, int Written) Split(
         ReadOnlySpan<byte> source, long position, ContainerStream stream, DateTimeOffset at, bool isLast, Span<byte> target)
     {
@@ -25,7 +28,9 @@ internal static class LineSplitter
         return (used, written);
     }
 
-    /// <summary>Characters of UTF-8 have up to four bytes; whatever else it is has no such beginning.</summary>
+    /// <summary>
+    /// A UTF-8 character has up to four bytes; if none starts within that range, the data is not UTF-8.
+    /// </summary>
     private static int Cut(ReadOnlySpan<byte> line)
     {
         const int whole = LogRecord.MaxLineBytes, longest = 4;

@@ -2,11 +2,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Containers.Logs;
 
-internal sealed partial class LogKeeper
+internal sealed partial class LogCollector
 {
-    [LoggerMessage(LogLevel.Warning, "the output of task {TaskId} cannot be stored now; it waits in its file")]
+    [LoggerMessage(LogLevel.Warning, "the output of task {TaskId} cannot be added to its log now; it waits in a file")]
     private partial void LogNotTaken(Exception exception, TaskId taskId);
 
-    [LoggerMessage(LogLevel.Warning, "while clusterd is away nobody will keep the log of task {TaskId} within its limit")]
+    [LoggerMessage(LogLevel.Warning, "the log of task {TaskId} will grow without a limit while clusterd is stopped")]
     private partial void LogNotNoted(Exception exception, TaskId taskId);
 }

@@ -4,12 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// Takes over the output of all tasks, by looking again and again at the files that something was written to: nothing is lost while nobody looks.
-/// <see cref="RunAsync"/> is the only one that moves lines, apart from a task's last look.
+/// Collects the output of all tasks by polling the files that were written to, so nothing is lost while no collector
+/// runs. Only <see cref="RunAsync"/> moves lines, apart from a catch-up for a reader and a task's final read.
 /// </summary>
-internal sealed partial class LogKeeper(string directory, TimeProvider timeProvider, ILogger<LogKeeper> logger) : IDisposable
+internal sealed partial class LogCollector(string directory, TimeProvider timeProvider, ILogger<LogCollector> logger) : IDisposable
 {
-    /// <summary>Between two looks, however much is written; and between those at all files: some file systems do not tell of each write.</summary>
+    /// <summary>
+    /// The interval between polls, however much is written, and between polls of all files: some file systems do not
+    /// report every write.
+    /// </summary>
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100), PeriodOfAll = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<TaskId, LogTail> _tails = new();
@@ -18,10 +21,12 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
 
     public LogDirectory Files(TaskId taskId) => new(Path.Combine(directory, taskId.ToString()));
 
-    /// <summary>The running tail of a task; null when its container is gone.</summary>
+    /// <summary>Returns a task's running tail, or null if its container is gone.</summary>
     public LogTail? Running(TaskId taskId) => _tails.GetValueOrDefault(taskId);
 
-    /// <summary>Makes the files of the task and keeps looking at them. False: they are looked at already.</summary>
+    /// <summary>
+    /// Creates the task's log files and starts collecting them. Returns false if they are already being collected.
+    /// </summary>
     public bool Attach(TaskId taskId, LogPolicy policy)
     {
         if (_tails.ContainsKey(taskId)) return false;
@@ -39,7 +44,7 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
         return isNew;
     }
 
-    /// <summary>Goes on with the tasks that another keeper of this directory had. False: there is none.</summary>
+    /// <summary>Resumes the tasks of a previous collector of this directory. Returns false if there are none.</summary>
     public bool Resume()
     {
         foreach (string name in Names())
@@ -67,7 +72,7 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
         return isNew;
     }
 
-    /// <summary>Notes what is told beside each line of the task's log.</summary>
+    /// <summary>Stores the details that are returned with each line of the task's log.</summary>
     public void Describe(TaskId taskId, string details)
     {
         if (details.Length == 0) return;
@@ -77,7 +82,25 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
 
     public string DetailsOf(TaskId taskId) => File.Exists(Files(taskId).Details) ? File.ReadAllText(Files(taskId).Details) : "";
 
-    /// <summary>The container is gone: takes over the rest of its output, also where nobody looked at it before.</summary>
+    /// <summary>
+    /// Collects everything that the task has printed so far, for a reader that does not follow the log.
+    /// </summary>
+    public void CatchUp(TaskId taskId)
+    {
+        if (!_tails.TryGetValue(taskId, out LogTail? tail)) return;
+        (long, long) printed;
+        lock (tail)
+        {
+            if (tail.IsEnded) return;
+            printed = tail.Printed;
+        }
+
+        while (!tail.HasStored(printed) && Pump(taskId, tail)) { }
+    }
+
+    /// <summary>
+    /// Collects the remaining output of a container that is gone, even if it was not being collected before.
+    /// </summary>
     public void Complete(TaskId taskId, LogPolicy policy)
     {
         if (!_tails.TryGetValue(taskId, out LogTail? tail))
@@ -101,7 +124,7 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
             File.Delete(Files(taskId).Policy);
         }
 
-        // Last: a reader that finds no tail takes what is stored for all.
+        // Remove the tail last: a reader that finds no tail assumes that the stored log is complete.
         _tails.TryRemove(taskId, out _);
     }
 
@@ -116,7 +139,7 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
     public IEnumerable<string> Names() =>
         Directory.Exists(directory) ? Directory.EnumerateDirectories(directory).Select(path => Path.GetFileName(path)) : [];
 
-    /// <summary>Until it is cancelled. On a thread of its own, which sleeps while nobody writes.</summary>
+    /// <summary>Runs until it is cancelled, on its own thread, which sleeps while no container writes.</summary>
     public Task RunAsync(CancellationToken ct) =>
         Task.Factory.StartNew(() => Run(ct), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
@@ -133,7 +156,7 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
         }
     }
 
-    /// <summary>Looks once at all files that may have more; true when one still may.</summary>
+    /// <summary>Polls once all files that may have new output. Returns true if one may still have more.</summary>
     internal bool PumpAll()
     {
         foreach (TaskId taskId in _watch.TakeNews())
@@ -175,7 +198,7 @@ internal sealed partial class LogKeeper(string directory, TimeProvider timeProvi
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // Such as a full disk: the output waits in its file. That is said once, not at every look.
+                // For example a full disk; the output waits in its file. Log this once, not at every poll.
                 if (!tail.IsStuck) LogNotTaken(e, taskId);
                 (tail.IsStuck, tail.IsQuiet) = (true, false);
                 return false;

@@ -7,22 +7,28 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// Who has the lock of the directory of logs keeps them. While this process has it, flock(1) waits for it in a session of its own, with next to no
-/// memory, and becomes a <see cref="StandbyKeeper"/> when this process has ended, however it did.
+/// The lock on the log directory; the process that holds it collects the logs. While this process holds it, flock(1)
+/// waits for it in its own session, using almost no memory, and becomes a <see cref="StandbyCollector"/> when this
+/// process exits for any reason.
 /// </summary>
-/// <param name="directory">Of all tasks' logs.</param>
-/// <param name="program">Runs the keeper.</param>
-internal sealed partial class LogDuty(string directory, string program, TimeProvider timeProvider, ILogger<LogDuty> logger) : IDisposable
+/// <param name="directory">The directory of all tasks' logs.</param>
+/// <param name="program">The program that runs the standby collector.</param>
+internal sealed partial class LogCollectorLock(
+    string directory, string program, TimeProvider timeProvider, ILogger<LogCollectorLock> logger) : IDisposable
 {
     private const int KillSignal = 9;
 
-    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(20), Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(20), Timeout = TimeSpan.FromMinutes(1);
 
     private SafeFileHandle? _lock;
     private Process? _successor;
 
-    /// <summary>Relieves who keeps the logs now, and has the next one wait. What prevents that is no reason to run no containers.</summary>
-    /// <exception cref="InvalidOperationException">It is no keeper, and does not end.</exception>
+    /// <summary>
+    /// Takes the lock from the current collector, and starts the next standby. A failure to do so does not keep
+    /// containers from running.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The holder is not a standby collector, and does not
+    /// exit.</exception>
     public async Task TakeAsync(CancellationToken ct)
     {
         try
@@ -41,11 +47,11 @@ internal sealed partial class LogDuty(string directory, string program, TimeProv
         long startedAt = timeProvider.GetTimestamp();
         while ((_lock = Interop.TryLock(directory)) is null)
         {
-            if (timeProvider.GetElapsedTime(startedAt) > Patience)
+            if (timeProvider.GetElapsedTime(startedAt) > Timeout)
                 throw new InvalidOperationException(
-                    $"another process keeps the logs in {directory}: end the clusterd that runs with the same --state-dir");
+                    $"another process keeps the logs in {directory}: stop the clusterd that runs with the same --state-dir");
             foreach ((int pid, string commandLine) in CommandLines.Read())
-                if (IsKeeper(commandLine) && HasOpen(pid, Interop.RealPath(directory))) Interop.Kill(pid, KillSignal);
+                if (IsCollector(commandLine) && HasOpen(pid, Interop.RealPath(directory))) Interop.Kill(pid, KillSignal);
             await Task.Delay(RetryPeriod, timeProvider, ct);
         }
     }
@@ -56,14 +62,14 @@ internal sealed partial class LogDuty(string directory, string program, TimeProv
         {
             ArgumentList =
             {
-                "-c", $"exec setsid flock --no-fork \"$0\" \"$1\" {StandbyKeeper.Option} \"$0\" </dev/null >/dev/null 2>&1", directory, program,
+                "-c", $"exec setsid flock --no-fork \"$0\" \"$1\" {StandbyCollector.Option} \"$0\" </dev/null >/dev/null 2>&1", directory, program,
             },
             WorkingDirectory = "/",
         };
         return Process.Start(start);
     }
 
-    /// <summary>There will be nothing to keep.</summary>
+    /// <summary>Kills the waiting standby, because there will be no logs to collect.</summary>
     public void Abolish() => _successor?.Kill();
 
     public void Dispose()
@@ -72,10 +78,10 @@ internal sealed partial class LogDuty(string directory, string program, TimeProv
         _successor?.Dispose();
     }
 
-    /// <summary>One at work, not one that waits: that may be another clusterd's.</summary>
-    internal static bool IsKeeper(string commandLine) => commandLine.Split('\0') is [_, StandbyKeeper.Option, _, ""];
+    /// <summary>Matches an active collector, not a waiting one, which may belong to another clusterd.</summary>
+    internal static bool IsCollector(string commandLine) => commandLine.Split('\0') is [_, StandbyCollector.Option, _, ""];
 
-    /// <summary>The lock is on the directory, by whatever name the process was told of it.</summary>
+    /// <summary>Compares real paths: the lock is on the directory, whichever path the process was given.</summary>
     internal static bool HasOpen(int pid, string realPath)
     {
         try
@@ -88,7 +94,7 @@ internal sealed partial class LogDuty(string directory, string program, TimeProv
         }
     }
 
-    /// <summary>Null: the process has closed it meanwhile, and may have others.</summary>
+    /// <summary>Returns null if the process has closed this file meanwhile; it may still have others open.</summary>
     private static string? TargetOf(string file)
     {
         try
@@ -101,6 +107,6 @@ internal sealed partial class LogDuty(string directory, string program, TimeProv
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "while this process is away nobody will keep the logs in {Directory} within their limits")]
+    [LoggerMessage(LogLevel.Warning, "the container logs in {Directory} will grow without a limit while clusterd is stopped")]
     private partial void LogNobodyWaits(Exception exception, string directory);
 }

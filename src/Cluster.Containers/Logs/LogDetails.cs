@@ -1,25 +1,26 @@
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// What a service wants to be known of its container beside each line of the log: the labels and variables that the driver's options
-/// <c>labels</c> and <c>env</c> name, as far as it has them.
+/// Selects the container details that accompany each log line: the labels and variables named by the driver options
+/// <c>labels</c> and <c>env</c>, if the container has them.
 /// </summary>
 internal static class LogDetails
 {
-    /// <summary>They travel with every line.</summary>
+    /// <summary>The details are sent with every line, so their length is limited.</summary>
     private const int MaxLength = 8192;
 
-    /// <returns><c>key=value</c> by key, with commas between and escaped as in URLs, which is how Docker's API has them.</returns>
+    /// <returns>Comma-separated, URL-escaped <c>key=value</c> pairs sorted by key, as in Docker's API.</returns>
     public static string Of(LogDriver? driver, Labels labels, IEnumerable<string> environment)
     {
         if (driver is null) return "";
         string text = string.Join(
             ',', Choose(driver, labels, environment).Select(static pair => $"{Uri.EscapeDataString(pair.Key)}={Uri.EscapeDataString(pair.Value)}"));
         return text.Length <= MaxLength ? text : throw new RuntimeException(
-            $"the log options labels and env choose more than {MaxLength} characters, to be told with every line: name fewer", IsTemporary: false);
+            $"the log options labels and env select more than {MaxLength} characters, which are sent with every line: name fewer",
+            IsTemporary: false);
     }
 
-    /// <summary>By key.</summary>
+    /// <summary>Ordered by key.</summary>
     public static SortedDictionary<string, string> Choose(LogDriver driver, Labels labels, IEnumerable<string> environment)
     {
         SortedDictionary<string, string> details = new(StringComparer.Ordinal);

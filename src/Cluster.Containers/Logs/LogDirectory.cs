@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Cluster.Containers.Logs;
 
-/// <summary>The files of one task's log: what the container wrote and has not been taken over yet, and the segments, by number.</summary>
+/// <summary>
+/// The files of one task's log: the container's raw output that has not been collected yet, and the numbered segments.
+/// </summary>
 internal sealed class LogDirectory(string path)
 {
     private const string SegmentPrefix = "segment-";
@@ -13,23 +15,23 @@ internal sealed class LogDirectory(string path)
 
     public string Stderr => System.IO.Path.Combine(Path, "stderr");
 
-    /// <summary>What is told beside each line; absent: nothing.</summary>
+    /// <summary>The file with the details for each line. Absent if there are none.</summary>
     public string Details => System.IO.Path.Combine(Path, "details");
 
-    /// <summary>How much of the log is kept; there while the container may write.</summary>
+    /// <summary>The file with the retention policy. It exists while the container may write.</summary>
     public string Policy => System.IO.Path.Combine(Path, "policy");
 
-    /// <summary>A segment that is being begun; it gets its number when its header is whole.</summary>
+    /// <summary>A segment that is being created. It is renamed to its number once its header is complete.</summary>
     public string Next => System.IO.Path.Combine(Path, "next");
 
-    /// <summary>Where lines go, too, and how far they have been sent there.</summary>
+    /// <summary>The files with the forwarding target, and with the position up to which lines have been sent.</summary>
     public string Target => System.IO.Path.Combine(Path, "target");
 
     public string Sent => System.IO.Path.Combine(Path, "sent");
 
     public string Segment(long number) => System.IO.Path.Combine(Path, string.Create(CultureInfo.InvariantCulture, $"{SegmentPrefix}{number:d10}"));
 
-    /// <summary>Oldest first; empty when there is no log.</summary>
+    /// <summary>Returns the segment numbers, oldest first. Empty if there is no log.</summary>
     public List<long> Segments()
     {
         List<long> numbers = [];
@@ -45,7 +47,7 @@ internal sealed class LogDirectory(string path)
         return numbers;
     }
 
-    /// <summary>The shim opens the files, it does not make them: they must be there before the task is.</summary>
+    /// <summary>The shim opens the files but does not create them, so they must exist before the task does.</summary>
     public void Create()
     {
         const UnixFileMode ownersOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

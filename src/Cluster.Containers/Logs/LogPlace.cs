@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Logs;
 
-/// <summary>Between two stored lines: a segment and the offset in it. How far lines have been sent elsewhere is kept in a file.</summary>
+/// <summary>
+/// A position between two stored lines: a segment and an offset in it. The forwarding position is kept in a file.
+/// </summary>
 internal readonly record struct LogPlace(long Segment, long Offset)
 {
     private const int Bytes = 16;
@@ -15,7 +17,9 @@ internal readonly record struct LogPlace(long Segment, long Offset)
             : new LogPlace(BinaryPrimitives.ReadInt64LittleEndian(stored), BinaryPrimitives.ReadInt64LittleEndian(stored.AsSpan(8)));
     }
 
-    /// <summary>Over what was there, which is as long: a file that is emptied first would say for a moment that nothing was sent.</summary>
+    /// <summary>
+    /// Overwrites the same number of bytes in place: a truncated file would briefly indicate that nothing was sent.
+    /// </summary>
     public void Write(LogDirectory directory)
     {
         byte[] stored = new byte[Bytes];

@@ -3,20 +3,25 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Logs;
 
-/// <summary>How much of a task's log is kept. The oldest segment goes when all together are larger than <paramref name="TotalBytes"/>.</summary>
+/// <summary>
+/// The retention policy of a task's log. The oldest segment is deleted when all together exceed
+/// <paramref name="TotalBytes"/>.
+/// </summary>
 internal sealed record LogPolicy(long SegmentBytes, long TotalBytes)
 {
-    /// <summary>Of a service that says nothing. Docker keeps without limit, which fills disks.</summary>
+    /// <summary>The policy for a service that sets none. Docker's default is unlimited, which fills disks.</summary>
     public static readonly LogPolicy Default = new(LargestSegmentBytes, 64L << 20);
 
-    /// <summary>Segments are read from their beginning after a restart, so they stay small whatever max-size says.</summary>
+    /// <summary>
+    /// Segments are read from their beginning after a restart, so they stay small regardless of max-size.
+    /// </summary>
     private const long LargestSegmentBytes = 8L << 20;
     private const long SmallestSegmentBytes = 4096;
 
-    /// <summary>Of max-size, so that its product with max-file is a number.</summary>
+    /// <summary>The cap on max-size, so that its product with max-file cannot overflow.</summary>
     private const long LargestSize = 1L << 40;
 
-    /// <summary>Null for the driver <c>none</c>; the others keep a copy here.</summary>
+    /// <summary>Returns null for the driver <c>none</c>. All other drivers keep a local copy.</summary>
     public static LogPolicy? Of(LogDriver? driver)
     {
         if (driver is null) return Default;
@@ -32,7 +37,7 @@ internal sealed record LogPolicy(long SegmentBytes, long TotalBytes)
         return new LogPolicy(Math.Clamp(Math.Min(size, total / 2), SmallestSegmentBytes, LargestSegmentBytes), total);
     }
 
-    /// <summary>Null where the directory does not say it.</summary>
+    /// <summary>Returns null if the directory has no valid policy file.</summary>
     public static LogPolicy? Read(LogDirectory directory) =>
         File.Exists(directory.Policy) && File.ReadAllText(directory.Policy).Split(' ') is [var segment, var total]
         && long.TryParse(segment, NumberStyles.None, CultureInfo.InvariantCulture, out long segmentBytes)

@@ -3,7 +3,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Logs;
 
-/// <summary>Reads a task's stored lines, and follows them while its tail runs. Each reader has its own place; none holds up the tail.</summary>
+/// <summary>
+/// Reads a task's stored lines, and follows them while its tail runs. Each reader has its own position, and none blocks
+/// the tail.
+/// </summary>
 internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTail)
 {
     private const int ReadBytes = 128 * 1024;
@@ -18,7 +21,10 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
         }
     }
 
-    /// <summary>Lines from a place on, each with the place behind it; null when there is no more now.</summary>
+    /// <summary>
+    /// Returns the lines from a position on, each with the position after it. A null line means that no more are
+    /// available now.
+    /// </summary>
     public async IAsyncEnumerable<(ContainerLogLine? Line, LogPlace After)> ReadFromAsync(
         LogPlace start, bool follow, [EnumeratorCancellation] CancellationToken ct)
     {
@@ -26,7 +32,7 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
         (long number, long offset) = start;
         while (true)
         {
-            // Looked at before the lines, so that none slips in between.
+            // Get the tail before reading, so that no line is missed in between.
             LogTail? tail = runningTail();
             Task changed = tail?.Changed ?? Task.CompletedTask;
             bool isEnded = tail is null || tail.IsEnded;
@@ -39,7 +45,7 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
                 while ((count = RandomAccess.Read(file, buffer, from)) > 0)
                 {
                     int used = 0;
-                    while (LogRecord.TryRead(buffer.AsSpan(used, count - used), out LogEntry entry))
+                    while (LogRecord.TryRead(buffer.AsSpan(used, count - used), out LogRecordHeader entry))
                     {
                         byte[] data = buffer[(used + LogRecord.HeaderBytes)..(used + entry.RecordBytes)];
                         used += entry.RecordBytes;
@@ -61,7 +67,10 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
         }
     }
 
-    /// <summary>The place of the last <paramref name="lines"/> lines up to a time: segment and offset.</summary>
+    /// <summary>
+    /// Returns the position of the last <paramref name="lines"/> lines up to a time. A long line consists of several
+    /// records.
+    /// </summary>
     private LogPlace FindTail(long lines, DateTimeOffset? until, byte[] buffer)
     {
         long left = lines;
@@ -82,15 +91,17 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
     {
         List<long> offsets = [];
         end = LogSegmentHeader.Bytes;
+        bool[] goesOn = new bool[2];
         using SafeFileHandle? file = TryOpen(number);
         if (file is null) return offsets;
         int count;
         while ((count = RandomAccess.Read(file, buffer, end)) > 0)
         {
             int used = 0;
-            while (LogRecord.TryRead(buffer.AsSpan(used, count - used), out LogEntry entry))
+            while (LogRecord.TryRead(buffer.AsSpan(used, count - used), out LogRecordHeader entry))
             {
-                if (!(entry.At > until)) offsets.Add(end + used);
+                if (!(entry.At > until) && !goesOn[(int)entry.Stream]) offsets.Add(end + used);
+                goesOn[(int)entry.Stream] = entry.GoesOn;
                 used += entry.RecordBytes;
             }
 
@@ -101,7 +112,7 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
         return offsets;
     }
 
-    /// <summary>Null when it was deleted as the oldest meanwhile.</summary>
+    /// <summary>Returns null if the segment has been deleted as the oldest meanwhile.</summary>
     private SafeFileHandle? TryOpen(long number)
     {
         try

@@ -4,10 +4,10 @@ using Cluster.Model.Hashing;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// The stored form of one line, or of a part of a long one: length of the data (4), checksum over all that follows (4), time in ticks (8), how far
-/// the container's output has been read with this line (8), stream (1, with its highest bit where the next record goes on with the line), data.
-/// Little-endian. That the position is in the record makes line and position one write: a line is neither lost nor stored twice when the agent ends
-/// between.
+/// The stored form of one line, or of a part of a long one: data length (4 bytes), checksum of everything after it (4),
+/// time in ticks (8), position in the container's output after this line (8), stream (1; the highest bit is set if the
+/// line continues in the next record), data. Little-endian. Storing the position in the record makes line and position
+/// one write, so a line is neither lost nor duplicated if the agent crashes.
 /// </summary>
 internal static class LogRecord
 {
@@ -30,8 +30,8 @@ internal static class LogRecord
         BinaryPrimitives.WriteUInt32LittleEndian(target[ChecksumAt..], Crc32C.Of(target[TimeAt..(HeaderBytes + data.Length)]));
     }
 
-    /// <summary>False when the source does not begin with a whole and intact record.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> source, out LogEntry entry)
+    /// <summary>Returns false if the source does not begin with a complete, intact record.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> source, out LogRecordHeader entry)
     {
         entry = default;
         if (source.Length < HeaderBytes) return false;
@@ -41,7 +41,7 @@ internal static class LogRecord
         long ticks = BinaryPrimitives.ReadInt64LittleEndian(source[TimeAt..]);
         byte stream = (byte)(source[StreamAt] & ~GoesOn);
         if (ticks < 0 || ticks > DateTimeOffset.MaxValue.Ticks || stream > (byte)ContainerStream.Stderr) return false;
-        entry = new LogEntry(
+        entry = new LogRecordHeader(
             new DateTimeOffset(ticks, TimeSpan.Zero),
             (ContainerStream)stream,
             BinaryPrimitives.ReadInt64LittleEndian(source[PositionAt..]),
@@ -51,8 +51,8 @@ internal static class LogRecord
     }
 }
 
-/// <summary>What a record says apart from its data.</summary>
-internal readonly record struct LogEntry(DateTimeOffset At, ContainerStream Stream, long Position, int DataLength, bool GoesOn)
+/// <summary>The fields of a log record other than its data.</summary>
+internal readonly record struct LogRecordHeader(DateTimeOffset At, ContainerStream Stream, long Position, int DataLength, bool GoesOn)
 {
     public int RecordBytes => LogRecord.SizeOf(DataLength);
 }

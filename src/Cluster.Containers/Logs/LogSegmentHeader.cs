@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// The beginning of a segment file: magic with format version (8), how far stdout (8) and stderr (8) had been read when it was begun, so
-/// that positions are known even when every older segment is gone.
+/// The header of a segment file: magic with format version (8 bytes), and the positions in stdout (8) and stderr (8) at
+/// which the segment begins. The positions are thus known even when all older segments are gone.
 /// </summary>
 internal static class LogSegmentHeader
 {

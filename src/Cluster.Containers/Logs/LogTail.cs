@@ -4,9 +4,10 @@ using System.Text;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// Takes over the output of one task: reads what is new, time-stamps its lines, stores them, frees the space. What waits counts as stored:
-/// where a container writes faster than that, the oldest goes unread, and a line says how much. Used by one thread at a time (the
-/// <see cref="LogKeeper"/> sees to that); readers wait for <see cref="Changed"/>.
+/// Collects the output of one task: reads new data, timestamps and stores its lines, and frees the space. Pending
+/// output counts towards the size limit: if a container writes too fast, the oldest output is dropped unread, and a log
+/// line reports how much. Used by one thread at a time, which the <see cref="LogCollector"/> ensures; readers wait for
+/// <see cref="Changed"/>.
 /// </summary>
 internal sealed class LogTail : IDisposable
 {
@@ -16,8 +17,12 @@ internal sealed class LogTail : IDisposable
     private readonly LogWriter _writer;
     private readonly RawOutput[] _outputs;
 
-    /// <summary>How much larger a stream's output became when it was last stored: a record of a short line is many times its size.</summary>
+    /// <summary>
+    /// The factor by which each stream's output grew when it was last stored: the record of a short line is many times
+    /// its size.
+    /// </summary>
     private readonly double[] _growth = [1, 1];
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public LogTail(LogDirectory directory, LogPolicy policy)
@@ -32,26 +37,37 @@ internal sealed class LogTail : IDisposable
         ];
     }
 
-    /// <summary>Completes when there is more to read, or nothing will come any more.</summary>
+    /// <summary>Completes when there is more to read, or the log has ended.</summary>
     public Task Changed => _changed.Task;
 
-    /// <summary>Nothing will come any more.</summary>
-    public bool IsEnded { get; private set; }
+    /// <summary>Completes when the log has ended.</summary>
+    public Task Ended => _ended.Task;
 
-    /// <summary>The last look could not store what it found, and that was said.</summary>
+    public bool IsEnded => _ended.Task.IsCompleted;
+
+    /// <summary>The last poll could not store its output, and that was logged.</summary>
     public bool IsStuck { get; set; }
 
-    /// <summary>All was taken over, and the keeper hears when there is more.</summary>
+    /// <summary>All output has been collected, and the collector will be notified of more.</summary>
     public bool IsQuiet { get; set; }
 
-    /// <summary>Takes over what is there, up to a bound per call; true: there may be more. The order of lines is kept within a stream only.</summary>
+    /// <summary>The number of bytes that the container has written to each stream.</summary>
+    public (long Stdout, long Stderr) Printed => (_outputs[(int)ContainerStream.Stdout].Length, _outputs[(int)ContainerStream.Stderr].Length);
+
+    public bool HasStored((long Stdout, long Stderr) printed) =>
+        _writer.Position(ContainerStream.Stdout) >= printed.Stdout && _writer.Position(ContainerStream.Stderr) >= printed.Stderr;
+
+    /// <summary>
+    /// Collects pending output, up to a limit per call, and returns true if there may be more. Line order is preserved
+    /// only within a stream.
+    /// </summary>
     public bool Pump(DateTimeOffset now, bool isLast)
     {
         if (!IsEnded && Waiting(ContainerStream.Stdout) + Waiting(ContainerStream.Stderr) > 0) MakeRoom(now);
         bool hasMore = Pump(ContainerStream.Stdout, now, isLast) | Pump(ContainerStream.Stderr, now, isLast);
         if (isLast && !hasMore)
         {
-            IsEnded = true;
+            _ended.TrySetResult();
             _changed.TrySetResult();
         }
 
@@ -60,7 +76,7 @@ internal sealed class LogTail : IDisposable
 
     public void Dispose()
     {
-        IsEnded = true;
+        _ended.TrySetResult();
         _changed.TrySetResult();
         _writer.Dispose();
         foreach (RawOutput output in _outputs) output.Dispose();
@@ -69,8 +85,8 @@ internal sealed class LogTail : IDisposable
     private long Waiting(ContainerStream stream) => _outputs[(int)stream].Length - _writer.Position(stream);
 
     /// <summary>
-    /// What waits may take half of the limit once it is stored, since the segment in use can have the other half. More would push out itself: it is
-    /// not worth the work.
+    /// Pending output may take half of the limit once stored, since the current segment can take the other half. Any
+    /// more would only displace itself, so it is dropped.
     /// </summary>
     private void MakeRoom(DateTimeOffset now)
     {
@@ -87,8 +103,8 @@ internal sealed class LogTail : IDisposable
     private double Stored(ContainerStream stream) => Waiting(stream) * _growth[(int)stream];
 
     /// <summary>
-    /// Frees the space first, since the disk may be too full for the note. Should this process end in between, as much waits as before, and it is
-    /// dropped again.
+    /// Frees the space first, since the disk may be too full for the notice. If this process crashes in between, the
+    /// same output is still pending and is dropped again.
     /// </summary>
     private void Drop(ContainerStream stream, long storedBytes, DateTimeOffset now)
     {
@@ -108,7 +124,7 @@ internal sealed class LogTail : IDisposable
         RawOutput output = _outputs[(int)stream];
         long position = _writer.Position(stream);
         if (output.Length <= position) return false;
-        // Rented: most tails are quiet, and there are many.
+        // The buffers are rented, because there are many tails and most are idle.
         byte[] input = ArrayPool<byte>.Shared.Rent(ReadBytes), records = ArrayPool<byte>.Shared.Rent(ReadBytes * 2);
         try
         {
@@ -122,7 +138,10 @@ internal sealed class LogTail : IDisposable
             TaskCompletionSource changed = _changed;
             _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             changed.TrySetResult();
-            return !isAll || used < count && isLast;
+
+            // The records of short lines may not all fit in the buffer; the remaining lines are still pending.
+            ReadOnlySpan<byte> rest = input.AsSpan(used, count - used);
+            return !isAll || (rest.Length > 0 && (isLast || rest.Length > LogRecord.MaxLineBytes || rest.Contains((byte)'\n')));
         }
         finally
         {

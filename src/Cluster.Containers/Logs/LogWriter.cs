@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// Appends lines to a task's segments, begins a new one when the last is full, and deletes the oldest when all are too large. Knows from
-/// what is stored how far each stream has been read. Used by one thread at a time.
+/// Appends lines to a task's segments, starts a new segment when the last is full, and deletes the oldest when the
+/// total is too large. Recovers each stream's position from the stored records. Used by one thread at a time.
 /// </summary>
 internal sealed class LogWriter : IDisposable
 {
@@ -32,18 +32,18 @@ internal sealed class LogWriter : IDisposable
         _file = numbers.Count == 0 ? Begin(_number) : Recover(_number);
     }
 
-    /// <summary>How far the container's output on this stream has been taken over.</summary>
+    /// <summary>Returns how far the container's output on this stream has been collected.</summary>
     public long Position(ContainerStream stream) => _positions[(int)stream];
 
     /// <summary>
-    /// Stores whole records that were written with <see cref="LogRecord.Write"/>, each in one segment. When this fails, <see cref="Position"/>
-    /// says how many of them are stored.
+    /// Stores complete records written with <see cref="LogRecord.Write"/>; a record never spans segments. After a
+    /// failure, <see cref="Position"/> shows how many of them were stored.
     /// </summary>
     public void Append(ContainerStream stream, ReadOnlySpan<byte> records)
     {
         int count = 0;
         long position = Position(stream);
-        while (LogRecord.TryRead(records[count..], out LogEntry entry))
+        while (LogRecord.TryRead(records[count..], out LogRecordHeader entry))
         {
             long end = _length + count;
             if (end > LogSegmentHeader.Bytes && end + entry.RecordBytes > _policy.SegmentBytes)
@@ -61,7 +61,10 @@ internal sealed class LogWriter : IDisposable
         Write(stream, records[..count], position);
     }
 
-    /// <summary>Deletes early what would have to go when so many bytes of output are stored: a line's record is longer than the line.</summary>
+    /// <summary>
+    /// Deletes in advance the segments that storing this much output would displace; a record is always longer than its
+    /// line.
+    /// </summary>
     public void MakeRoomFor(long waitingBytes) => MakeRoom(_length + waitingBytes);
 
     public void Dispose() => _file.Dispose();
@@ -73,7 +76,10 @@ internal sealed class LogWriter : IDisposable
         _positions[(int)stream] = position;
     }
 
-    /// <summary>Can fail at any step, as on a full disk, and be tried again: the segment in use changes only when there is another.</summary>
+    /// <summary>
+    /// May fail at any step, for example on a full disk, and can be retried: the current segment changes only once the
+    /// next exists.
+    /// </summary>
     private void Rotate()
     {
         MakeRoom(_length + _policy.SegmentBytes);
@@ -85,7 +91,7 @@ internal sealed class LogWriter : IDisposable
         MakeRoom(_policy.SegmentBytes); // the limit may have room for one segment only
     }
 
-    /// <summary>Deletes the oldest segments, until the others leave so much of the limit.</summary>
+    /// <summary>Deletes the oldest segments until this many bytes of the limit are free.</summary>
     private void MakeRoom(long bytes)
     {
         while (_older.Count > 0 && _olderBytes + bytes > _policy.TotalBytes)
@@ -95,7 +101,7 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>A segment without its header would lose the positions: it gets its name when it has one.</summary>
+    /// <summary>A segment without a header would lose the positions, so it is renamed only once it has one.</summary>
     private SafeFileHandle Begin(long number)
     {
         File.WriteAllBytes(_directory.Next, LogSegmentHeader.Encode(_positions[0], _positions[1]));
@@ -103,13 +109,13 @@ internal sealed class LogWriter : IDisposable
         return Open(number);
     }
 
-    /// <summary>Finds the end of the last segment, and cuts off what a crash left of a record.</summary>
+    /// <summary>Finds the end of the last segment, and truncates a partial record left by a crash.</summary>
     private SafeFileHandle Recover(long number)
     {
         byte[] bytes = File.ReadAllBytes(_directory.Segment(number));
         if (!LogSegmentHeader.TryDecode(bytes, out _positions[0], out _positions[1])) return Begin(number);
         int end = LogSegmentHeader.Bytes;
-        while (LogRecord.TryRead(bytes.AsSpan(end), out LogEntry entry))
+        while (LogRecord.TryRead(bytes.AsSpan(end), out LogRecordHeader entry))
         {
             _positions[(int)entry.Stream] = entry.Position;
             end += entry.RecordBytes;

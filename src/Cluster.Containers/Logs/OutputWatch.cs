@@ -4,20 +4,22 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// Knows which of many quiet directories something was written in, without looking at each: the kernel tells it, once for each time that it was asked
-/// to (inotify). Used by one thread, but for
-/// <see cref="Wake"/>.
+/// Detects which of many idle directories were written to, without polling each, through one-shot inotify watches. Used
+/// by one thread, except for <see cref="Wake"/>.
 /// </summary>
 internal sealed class OutputWatch : IDisposable
 {
-    /// <summary>Of an event; a name follows, whose length is its last field.</summary>
+    /// <summary>The size of an event's header. Its last field is the length of the name that follows.</summary>
     private const int HeaderBytes = 16;
 
     private readonly SafeFileHandle? _events = Interop.TryOpenWatch();
     private readonly Dictionary<int, TaskId> _quiet = [];
     private readonly byte[] _buffer = new byte[16 * 1024];
 
-    /// <summary>The next write to a file in the task's directory is news. False where the kernel does not tell: too many ask, say.</summary>
+    /// <summary>
+    /// Watches for the next write to a file in the task's directory. Returns false if the kernel refuses, for example
+    /// because there are too many watches.
+    /// </summary>
     public bool TryExpect(TaskId taskId, string directory)
     {
         int number = _events is null ? -1 : Interop.WatchOnce(_events, directory);
@@ -25,19 +27,19 @@ internal sealed class OutputWatch : IDisposable
         return number >= 0;
     }
 
-    /// <summary>Sleeps until there is news, or somebody wakes it.</summary>
+    /// <summary>Sleeps until an event arrives or <see cref="Wake"/> is called.</summary>
     public void Wait(TimeSpan limit)
     {
         if (_events is not null) Interop.WaitForWatch(_events, limit);
     }
 
-    /// <summary>From any thread: there is something else to do. The end of a watch is an event too.</summary>
+    /// <summary>Wakes the waiting thread by removing a watch, which also produces an event. Thread-safe.</summary>
     public void Wake()
     {
         if (_events is not null) Interop.EndWatch(_events, Interop.WatchOnce(_events, "/"));
     }
 
-    /// <summary>The tasks with news since the last call.</summary>
+    /// <summary>Returns the tasks that have written since the last call.</summary>
     public List<TaskId> TakeNews()
     {
         List<TaskId> news = [];
@@ -56,7 +58,7 @@ internal sealed class OutputWatch : IDisposable
 
     public void Dispose() => _events?.Dispose();
 
-    /// <summary>There were more events than the kernel keeps.</summary>
+    /// <summary>Handles an overflow of the kernel's event queue.</summary>
     private void TakeAll(List<TaskId> news)
     {
         news.AddRange(_quiet.Values);

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Logs;
 
 /// <summary>
-/// The file that the shim appends a container's output to. What has been taken over is given back to the file system: the file keeps its
-/// size, but not its blocks.
+/// The file that the shim appends a container's output to. The blocks of collected output are freed, while the file
+/// keeps its size.
 /// </summary>
 internal sealed class RawOutput : IDisposable
 {
@@ -25,7 +25,9 @@ internal sealed class RawOutput : IDisposable
 
     public int Read(Span<byte> target, long position) => RandomAccess.Read(_file, target, position);
 
-    /// <summary>Where the first line after this position begins; the position itself where none ends soon.</summary>
+    /// <summary>
+    /// Returns the start of the first line after this position, or the position itself if no line ends soon.
+    /// </summary>
     public long LineAfter(long position)
     {
         byte[] start = new byte[LogRecord.MaxLineBytes];

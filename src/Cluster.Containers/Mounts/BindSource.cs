@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Cluster.Containers.Mounts;
 
-/// <summary>Looks after the files and directories of the node that a container is to have.</summary>
+/// <summary>Prepares and checks the host paths of a container's bind mounts.</summary>
 internal static class BindSource
 {
-    /// <summary>Those that are wanted although they are not there yet.</summary>
+    /// <summary>Creates the missing source directories of mounts that ask for that.</summary>
     public static void MakeMissing(IEnumerable<Mount> mounts)
     {
         foreach (Mount mount in mounts.Where(static mount => mount.CreatesSource && !Path.Exists(mount.Source)))
@@ -16,12 +16,15 @@ internal static class BindSource
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                throw new RuntimeException($"the directory {mount.Source} is missing, and cannot be made: {e.Message}", IsTemporary: false, e);
+                throw new RuntimeException($"the directory {mount.Source} is missing, and cannot be created: {e.Message}", IsTemporary: false, e);
             }
         }
     }
 
-    /// <summary>Mounts pass between node and container only where the node's own mount is shared. Docker refuses others, too.</summary>
+    /// <summary>
+    /// Mounts propagate between node and container only if the node's own mount is shared. Docker rejects other cases
+    /// too.
+    /// </summary>
     public static void CheckShared(IEnumerable<Mount> mounts)
     {
         foreach (string source in mounts.Where(static mount => mount.Propagation is "shared" or "rshared").Select(static mount => mount.Source))
@@ -36,6 +39,6 @@ internal static class BindSource
         }
     }
 
-    /// <summary>A field that says with whom it is shared.</summary>
+    /// <summary>Returns whether the mountinfo field names a shared peer group.</summary>
     private static bool IsPeer(string field) => field.StartsWith("shared:", StringComparison.Ordinal);
 }

@@ -3,22 +3,26 @@ using System.Diagnostics;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// Whole directories, by the system's own programs: they keep owners, modes, links and attributes, and know names that are not UTF-8, which the
-/// framework does not find again.
+/// Copies, moves and deletes directory trees with the system's own programs. They preserve owners, modes, links and
+/// attributes, and handle non-UTF-8 names, which .NET cannot reopen.
 /// </summary>
 internal static class FileTrees
 {
-    /// <summary>A directory with all that is in it, its owner and mode, too; <paramref name="destination"/> may be there already.</summary>
+    /// <summary>
+    /// Copies a directory recursively, including its owner and mode. <paramref name="destination"/> may already exist.
+    /// </summary>
     public static void Copy(string source, string destination) => Run("cp", "-a", "--", source + "/.", destination + "/");
 
     /// <summary>
-    /// Moves what is in a directory into another one of the same file system, which programs may use meanwhile: each entry comes whole. What they
-    /// have by the same name stays, and the other one where it is.
+    /// Moves a directory's contents into another directory on the same file system, which may be in use; each entry
+    /// moves atomically. If a name exists in both, both entries stay where they are.
     /// </summary>
     public static void MoveContent(string source, string destination) =>
         Run("find", source, "-mindepth", "1", "-maxdepth", "1", "-exec", "mv", "--no-clobber", "-t", destination, "--", "{}", ";");
 
-    /// <summary>But nothing that is mounted there. None is success.</summary>
+    /// <summary>
+    /// Deletes a directory recursively, except anything mounted in it. Succeeds if it does not exist.
+    /// </summary>
     public static void Delete(string directory)
     {
         if (Directory.Exists(directory)) Run("rm", "-rf", "--one-file-system", "--", directory);

@@ -3,10 +3,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Mounts;
 
-/// <summary>What an image has in a directory, for volumes that are mounted there.</summary>
+/// <summary>Copies an image's directory into a volume that is mounted at that path.</summary>
 internal static class ImageContent
 {
-    /// <summary>With the directory's own owner and mode. Where the image has no such directory, nothing is made.</summary>
+    /// <summary>
+    /// Also copies the directory's own owner and mode. Creates nothing if the image has no such directory.
+    /// </summary>
     /// <param name="place">Names the destination in an error.</param>
     public static async Task CopyAsync(OverlayMount overlay, string mountPoint, string target, string destination, string place)
     {

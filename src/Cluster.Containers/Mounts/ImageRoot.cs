@@ -3,15 +3,17 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// Looks into an image's file system. The image is mounted in a mount namespace of a thread of its own, which ends with the work: nobody
-/// else sees the mount, and it cannot be left behind, not even by a crash. Its device nodes cannot be opened: an image can name any of the host's.
+/// Gives temporary access to an image's file system. The image is mounted in the private mount namespace of a thread
+/// that exits with the work, so the mount is invisible to others and cannot leak, even after a crash. Device nodes
+/// cannot be opened, since an image could name any host device.
 /// </summary>
 internal static class ImageRoot
 {
-    /// <param name="mountPoint">A directory that exists; only the thread sees something in it.</param>
-    /// <param name="work">Gets the root directory. Runs on a thread that is in another mount namespace: no thread pool inside.</param>
+    /// <param name="mountPoint">An existing directory. Only the thread sees the mount on it.</param>
+    /// <param name="work">Receives the root directory. It runs on a thread in another mount namespace, and must not use
+    /// the thread pool.</param>
     public static Task<T> VisitAsync<T>(OverlayMount overlay, string mountPoint, Func<SafeFileHandle, T> work) =>
-        OwnThread.RunAsync("image root", () =>
+        MountThread.RunAsync("image root", () =>
         {
             Interop.LeaveMountNamespace();
             overlay.MountAt(mountPoint, Interop.MsReadOnly | Interop.MsNoSetId | Interop.MsNoDevices | Interop.MsNoExec);

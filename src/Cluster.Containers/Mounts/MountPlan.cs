@@ -5,48 +5,61 @@ using Cluster.Model.States;
 
 namespace Cluster.Containers.Mounts;
 
-/// <summary>Where a volume goes: <paramref name="Name"/> of the store to <paramref name="Target"/> in the container.</summary>
+/// <summary>
+/// A volume mount: the store's volume <paramref name="Name"/> at <paramref name="Target"/> in the container.
+/// </summary>
 internal sealed record VolumeUse(string Name, string Target, bool IsReadOnly, bool Copies)
 {
-    /// <summary>The part of it that the container gets; empty: all.</summary>
+    /// <summary>The part of the volume to mount. Empty means all of it.</summary>
     public string Subpath { get; init; } = "";
 
-    /// <summary>It is not made here.</summary>
+    /// <summary>The volume must already exist, and is not created here.</summary>
     public bool IsExternal { get; init; }
 
-    /// <summary>Of the volume when it is new, or its own stack has changed them.</summary>
+    /// <summary>The labels to apply if the volume is new, or if its own stack has changed them.</summary>
     public Labels Labels { get; init; } = Labels.Empty;
+
+    /// <summary>
+    /// An existing volume is filled from the image again when it is empty. This excludes anonymous volumes, which their
+    /// own container may have emptied.
+    /// </summary>
+    public bool IsFilledAgain => Copies && VolumeStore.IsName(Name) && !AnonymousVolume.Is(Labels);
 }
 
-/// <summary>Where the files of an image go, or those of <paramref name="Subpath"/> in it.</summary>
+/// <summary>
+/// An image mount: the image's files, or those under <paramref name="Subpath"/>, at a target in the container.
+/// </summary>
 internal sealed record ImageUse(string Image, string Target, string Subpath);
 
 /// <summary>
-/// A container's binds and tmpfs ready for its specification, and the volumes and images that must be made ready for it. Pure, apart from
-/// looking whether sources exist.
+/// A container's bind and tmpfs mounts, ready for its OCI spec, and the volumes and images that must still be prepared.
+/// Pure, except for checking that sources exist.
 /// </summary>
 internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<VolumeUse> Volumes, IReadOnlyList<ImageUse> Images)
 {
     private static readonly string[] Propagations = ["rprivate", "private", "rshared", "shared", "rslave", "slave"];
 
-    /// <summary>Directories of the node that are volumes: one that is empty gets what the image has at the target, as a new volume does.</summary>
+    /// <summary>
+    /// Host directories used as volumes. An empty one is filled with the image's content at the target, like a new
+    /// volume.
+    /// </summary>
     public IReadOnlyList<(string Directory, string Target)> Filled { get; init; } = [];
 
     public static MountPlan Of(ContainerPlan plan, ImageConfig image) => Of(plan.TaskId, plan.Container, image, Path.Exists, plan.SharedMounts);
 
-    /// <summary>What others may have of this container.</summary>
+    /// <summary>Returns the mounts that other containers can share.</summary>
     public static ValueList<Mount> SharedOf(ContainerPlan plan, ImageConfig image) =>
     [
         .. plan.Container.Mounts.Concat(plan.SharedMounts).Where(static mount => mount.Type == MountType.Bind || mount.Storage is not null),
         .. Of(plan.TaskId, plan.Container, image, static _ => true, plan.SharedMounts).Volumes.Select(static volume => new Mount
         {
             Type = MountType.Volume, Source = volume.Name, Target = volume.Target, ReadOnly = volume.IsReadOnly, NoCopy = !volume.Copies,
-            Subpath = volume.Subpath, IsExternal = volume.IsExternal,
+            Subpath = volume.Subpath, IsExternal = volume.IsExternal, VolumeLabels = volume.Labels,
         }),
     ];
 
-    /// <param name="exists">Whether a path of the host is there.</param>
-    /// <param name="shared">Of other containers: these may have volumes without a name.</param>
+    /// <param name="exists">Returns whether a host path exists.</param>
+    /// <param name="shared">Mounts from other containers, which may include anonymous volumes.</param>
     public static MountPlan Of(
         TaskId taskId, ContainerSpec container, ImageConfig image, Func<string, bool> exists, ValueList<Mount> shared = default)
     {
@@ -92,20 +105,24 @@ internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<V
         if (!exists(mount.Source)) throw Wrong($"invalid mount config for type \"bind\": bind source path does not exist: {mount.Source}");
         string propagation = mount.Propagation is { Length: > 0 } given ? given : "rprivate";
         if (!Propagations.Contains(propagation, StringComparer.Ordinal))
-            throw Wrong($"the bind propagation '{propagation}' is none of {string.Join(", ", Propagations)}");
+            throw Wrong($"the bind propagation '{propagation}' is not one of {string.Join(", ", Propagations)}");
         return new OciMount(target, "bind", mount.Source, ["rbind", propagation, mount.ReadOnly ? "ro" : "rw"]);
     }
 
     private static OciMount Tmpfs(Mount mount, string target)
     {
         List<string> options = ["noexec", "nosuid", "nodev"];
+        options.RemoveAll(option => mount.TmpfsOptions.Contains(option[2..]));
+        options.AddRange(mount.TmpfsOptions);
         if (mount.ReadOnly) options.Add("ro");
         if (mount.TmpfsSizeBytes > 0) options.Add(string.Create(CultureInfo.InvariantCulture, $"size={mount.TmpfsSizeBytes}"));
         options.Add("mode=" + (mount.TmpfsMode is { } mode ? Convert.ToString(mode, 8) : "1777"));
         return new OciMount(target, "tmpfs", "tmpfs", options);
     }
 
-    /// <summary>What the image has at the target is not what belongs into a volume of which that is a part.</summary>
+    /// <summary>
+    /// A subpath mount is not filled from the image: the content at the target does not belong at the volume's root.
+    /// </summary>
     private static VolumeUse Volume(TaskId taskId, Mount mount, string target, int index, bool isShared)
     {
         if (mount.Source.Length > 0 && !isShared && !VolumeStore.IsName(mount.Source))

@@ -1,7 +1,10 @@
 namespace Cluster.Containers.Mounts;
 
-/// <summary>Work that changes what its thread sees of the machine's files: the thread ends with it, and never goes back to a pool.</summary>
-internal static class OwnThread
+/// <summary>
+/// Runs work that changes a thread's view of the file system. The thread exits with the work, and never returns to a
+/// pool.
+/// </summary>
+internal static class MountThread
 {
     public static Task<T> RunAsync<T>(string name, Func<T> work)
     {

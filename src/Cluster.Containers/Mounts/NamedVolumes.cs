@@ -6,20 +6,26 @@ using Grpc.Core;
 
 namespace Cluster.Containers.Mounts;
 
-/// <summary>The volumes of this node for people. What a container has stays.</summary>
+/// <summary>
+/// The user-facing store of this node's volumes, in which each has a name. Volumes that a container uses cannot be
+/// removed.
+/// </summary>
 internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, Func<IEnumerable<ContainerNeeds>> needs) : IVolumeStore
 {
+    /// <summary>Volumes with snapshots are not pruned, and only the managers remove those that they copy or move.</summary>
+    public Snapshots.VolumeSnapshots? Snapshots { get; init; }
+
     public async Task<IReadOnlyList<VolumeInfo>> ListAsync(bool withSize, CancellationToken ct)
     {
         IReadOnlyList<Container> containers = await GuardAsync(client.ListContainersAsync(ct), ct);
-        return await Task.Run(() => store.Named().Select(Describe).ToList(), ct);
+        return await Task.Run(() => All().Select(Describe).ToList(), ct);
 
         VolumeInfo Describe(DirectoryInfo volume) => new(
-            volume.Name, volume.FullName, Interop.BirthOf(volume.FullName) ?? volume.CreationTimeUtc,
+            NameOf(volume), volume.FullName, Interop.BirthOf(volume.FullName) ?? volume.CreationTimeUtc,
             UsersOf(volume.FullName, containers, needs()),
             withSize ? SizeOf(volume) : null)
         {
-            Settings = store.SettingsOf(volume.Name),
+            Settings = SettingsOf(volume),
         };
     }
 
@@ -30,8 +36,11 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
 
     public async Task RemoveAsync(string name, CancellationToken ct)
     {
-        if (store.Named().All(volume => volume.Name != name)) throw new RuntimeException($"No such volume on this node: {name}", IsTemporary: false);
-        IReadOnlyList<string> users = await store.RemoveAsync(name, path => UsersAsync(path, ct), ct);
+        DirectoryInfo volume = All().FirstOrDefault(volume => NameOf(volume) == name)
+            ?? throw new RuntimeException($"No such volume on this node: {name}", IsTemporary: false);
+        if (Snapshots?.IsCopied(name) == true)
+            throw new RuntimeException($"volume {name} has copies or is moving: run 'cluster volume rm' on a manager", IsTemporary: false);
+        IReadOnlyList<string> users = await store.RemoveAsync(volume.Name, path => UsersAsync(path, ct), ct);
         if (users.Count > 0)
             throw new RuntimeException($"volume {name} is in use by {string.Join(", ", users)}: remove its service first", IsTemporary: false);
     }
@@ -39,10 +48,21 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
     public async Task<IReadOnlyList<string>> PruneAsync(Func<Labels, bool> isMeant, CancellationToken ct)
     {
         List<string> removed = [];
-        foreach (DirectoryInfo volume in store.Named().Where(volume => isMeant(store.SettingsOf(volume.Name).Labels)).ToList())
-            if ((await store.RemoveAsync(volume.Name, path => UsersAsync(path, ct), ct)).Count == 0) removed.Add(volume.Name);
+        foreach (DirectoryInfo volume in All().Where(volume => isMeant(SettingsOf(volume).Labels) && Snapshots?.HasAny(volume.Name) != true).ToList())
+            if ((await store.RemoveAsync(volume.Name, path => UsersAsync(path, ct), ct)).Count == 0) removed.Add(NameOf(volume));
         return removed;
     }
+
+    /// <summary>Returns the containers of containerd that have the volume, whether they run or not.</summary>
+    public async Task<IReadOnlyList<string>> ContainersAsync(string name, CancellationToken ct) =>
+        UsersOf(store.PathOf(name), await GuardAsync(client.ListContainersAsync(ct), ct), []);
+
+    private IEnumerable<DirectoryInfo> All() => store.Named().Concat(store.OfTasks());
+
+    private static string NameOf(DirectoryInfo volume) => VolumeStore.IsName(volume.Name) ? volume.Name : AnonymousVolume.NameOf(volume.Name);
+
+    private VolumeSettings SettingsOf(DirectoryInfo volume) =>
+        VolumeStore.IsName(volume.Name) ? store.SettingsOf(volume.Name) : new VolumeSettings(AnonymousVolume.Labels, null);
 
     private async Task<IReadOnlyList<string>> UsersAsync(string path, CancellationToken ct)
     {
@@ -51,12 +71,14 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
         return [.. UsersOf(path, containers, known), .. PossibleUsers(containers, known)];
     }
 
-    /// <summary>Containers of which nothing says what they have: neither what is stored of them, nor containerd.</summary>
+    /// <summary>
+    /// Returns the containers whose volumes are unknown: their record is unreadable, and containerd does not have them.
+    /// </summary>
     internal static IEnumerable<string> PossibleUsers(IEnumerable<Container> containers, IEnumerable<ContainerNeeds> needs) => needs
         .Where(static need => need.IsUnknown).Select(static need => need.TaskId.ToString()).Except(containers.Select(static one => one.Id))
-        .Select(static id => $"container {id}, as far as one can know (what is stored of it cannot be read: see clusterd's log)");
+        .Select(static id => $"container {id}, possibly (its stored state cannot be read: see clusterd's log)");
 
-    /// <summary>By their labels, or the source of their mounts, as it stands in their specifications.</summary>
+    /// <summary>Finds a volume's users by their labels, or by the mount sources in their OCI specs.</summary>
     internal static IReadOnlyList<string> UsersOf(string path, IEnumerable<Container> containers, IEnumerable<ContainerNeeds> needs)
     {
         byte[] source = [.. "\"source\":\""u8, .. JsonEncodedText.Encode(path).EncodedUtf8Bytes, (byte)'"'];

@@ -3,14 +3,17 @@ using WireMount = Cluster.Containers.Wire.Types.Mount;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// A container's root as it is before anything is written to it, from the mounts that the snapshotter gave: one directory, or the layers
-/// of an overlay with the topmost first, relative to <paramref name="Base"/> where that makes them fit into the kernel's page of options.
+/// A container's root without its own changes, derived from the snapshotter's mounts: one directory, or the overlay's
+/// layers, topmost first. Paths are relative to <paramref name="Base"/> where possible, so that they fit in the
+/// kernel's one page of mount options.
 /// </summary>
 internal sealed record OverlayMount(string Base, IReadOnlyList<string> Layers)
 {
     private const string LowerKey = "lowerdir=", UpperKey = "upperdir=", WorkKey = "workdir=";
 
-    /// <summary>The directory with what is written above; without layers below it is the topmost.</summary>
+    /// <summary>
+    /// The directory that holds the container's changes. Without lower layers, it is the topmost one.
+    /// </summary>
     public string Written => Upper.Length > 0 ? Upper : Topmost;
 
     private string Upper { get; init; } = "";
@@ -34,15 +37,15 @@ internal sealed record OverlayMount(string Base, IReadOnlyList<string> Layers)
 
     public string Options => LowerKey + string.Join(':', Layers);
 
-    /// <summary>All of them, and what is written above, are on its file system.</summary>
+    /// <summary>The topmost layer. All layers and the upper directory are on its file system.</summary>
     public string Topmost => Path.Combine(Base, Layers[0]);
 
-    /// <summary>On a thread with a working directory of its own.</summary>
+    /// <summary>Must run on a thread with its own working directory.</summary>
     public void MountAt(string mountPoint, nuint flags)
     {
         if (Layers.Count == 1)
         {
-            // One layer makes no overlay, and a bind takes flags only when it is there.
+            // An overlay needs more than one layer, and a bind mount takes flags only on a remount.
             Interop.Mount(Path.Combine(Base, Layers[0]), mountPoint, "", Interop.MsBind, "");
             Interop.Mount("", mountPoint, "", Interop.MsBind | Interop.MsRemount | flags, "");
             return;
@@ -52,7 +55,10 @@ internal sealed record OverlayMount(string Base, IReadOnlyList<string> Layers)
         Interop.Mount("overlay", mountPoint, "overlay", flags, Options);
     }
 
-    /// <summary>With what the container has written, and to be written to. On a thread with a working directory of its own.</summary>
+    /// <summary>
+    /// Mounts the root writable, including the container's changes. Must run on a thread with its own working
+    /// directory.
+    /// </summary>
     public void MountWritableAt(string mountPoint)
     {
         if (Upper.Length == 0)
@@ -68,7 +74,7 @@ internal sealed record OverlayMount(string Base, IReadOnlyList<string> Layers)
     private static string OptionOf(WireMount mount, string key) =>
         mount.Options.FirstOrDefault(option => option.StartsWith(key, StringComparison.Ordinal))?[key.Length..] ?? "";
 
-    /// <summary>The deepest directory that holds all of them; "/" when there is no other.</summary>
+    /// <summary>Returns the deepest directory that contains all the paths, or "/" if there is no other.</summary>
     private static string CommonDirectory(string[] paths)
     {
         string shared = Path.GetDirectoryName(paths[0]) ?? "/";

@@ -5,8 +5,9 @@ using Cluster.Containers.Spec;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// A volume that is no directory of the node's own. It is mounted in the container alone, by the runtime, and ends with it: nothing stays behind, and
-/// no other container waits for a server that is away.
+/// Builds the mount for a volume that is not one of the node's own directories. The runtime mounts it only inside the
+/// container, and it ends with the container: nothing is left behind, and no other container waits for an unreachable
+/// server.
 /// </summary>
 internal static class StorageMount
 {
@@ -18,7 +19,7 @@ internal static class StorageMount
         if (isReadOnly) options.Add("ro");
         if (storage.IsDirectory) return new OciMount(target, "bind", storage.Device, [.. options, "rprivate"]);
 
-        // The kernel knows no names, and wants to be told an address by itself.
+        // The kernel cannot resolve names, and needs the address as a separate option.
         if (ServerIn(storage) is { Length: > 0 } server && !options.Exists(static option => IsAddress(option))) options.Add(Address + server);
         for (int i = 0; i < options.Count; i++)
             if (options[i].StartsWith(Address, StringComparison.Ordinal)) options[i] = Address + Find(options[i][Address.Length..]);
@@ -28,7 +29,9 @@ internal static class StorageMount
     private static bool IsAddress(string option) =>
         option.StartsWith(Address, StringComparison.Ordinal) || option.StartsWith(OtherAddress, StringComparison.Ordinal);
 
-    /// <summary>That the device names: <c>//server/share</c>, <c>server:/path</c>. Null: none.</summary>
+    /// <summary>
+    /// Returns the server in a device such as <c>//server/share</c> or <c>server:/path</c>. Null if there is none.
+    /// </summary>
     private static string? ServerIn(VolumeStorage storage) => storage.FileSystem switch
     {
         "cifs" or "smb3" => storage.Device.TrimStart('/').Split('/')[0],

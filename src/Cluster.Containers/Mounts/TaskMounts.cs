@@ -4,15 +4,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// Gives what a container is to have of a volume or an image a place of its own on the node, from which the runtime mounts it into the container.
-/// It is there until the container is made. No path is looked up again: a container that has the same volume cannot put a symlink to a file of the
-/// node there in between. What an attempt without an end has left goes with the next one, or with the task.
+/// Mounts the part of a volume or image that a container needs at a private path on the node, from which the runtime
+/// mounts it into the container. The mount exists until the container is created. No path is resolved twice, so a
+/// container that shares the volume cannot swap in a symlink to a host file. The leftovers of an interrupted attempt
+/// are removed by the next one, or with the task.
 /// </summary>
 internal sealed class TaskMounts(string directory)
 {
-    /// <param name="root">Nothing outside is found, whatever symlinks say.</param>
-    /// <param name="path">Of a directory or a file within.</param>
-    /// <returns>Null: there is none.</returns>
+    /// <param name="root">The root, which no symlink can escape.</param>
+    /// <param name="path">The path of a directory or file inside it.</param>
+    /// <returns>The mount point, or null if the path does not exist.</returns>
     public string? MountPart(TaskId taskId, SafeFileHandle root, string path)
     {
         using SafeFileHandle? folder = Interop.OpenInRoot(root, path, Interop.OpenPath | Interop.OpenDirectory);
@@ -24,11 +25,14 @@ internal sealed class TaskMounts(string directory)
         return point;
     }
 
-    /// <summary>The same for an image. Its device nodes cannot be opened: it can name any of the node's.</summary>
+    /// <summary>
+    /// Like <see cref="MountPart"/>, for an image. Device nodes cannot be opened, since an image could name any host
+    /// device.
+    /// </summary>
     public async Task<string?> MountImageAsync(TaskId taskId, OverlayMount image, string path)
     {
         string point = MakePoint(taskId, isFile: false);
-        await OwnThread.RunAsync("image mount", () =>
+        await MountThread.RunAsync("image mount", () =>
         {
             Interop.LeaveWorkingDirectory();
             image.MountAt(point, Interop.MsReadOnly | Interop.MsNoDevices);
@@ -39,7 +43,22 @@ internal sealed class TaskMounts(string directory)
         return MountPart(taskId, root, path);
     }
 
-    /// <summary>Nothing is removed but empty places: a mount that stays is an error, never a loss of what is in it.</summary>
+    /// <summary>
+    /// Mounts a tmpfs with the requested mode. If the runtime mounted it, it would get the mode of the underlying
+    /// directory, which exists from the container's second start on.
+    /// </summary>
+    /// <param name="options">The options, as in tmpfs(5).</param>
+    public string MountMemory(TaskId taskId, string options)
+    {
+        string point = MakePoint(taskId, isFile: false);
+        Interop.Mount("tmpfs", point, "tmpfs", 0, options);
+        Interop.MakePrivate(point);
+        return point;
+    }
+
+    /// <summary>
+    /// Removes only empty mount points: a mount that remains causes an error, never a loss of its contents.
+    /// </summary>
     public void Remove(TaskId taskId)
     {
         string own = PathOf(taskId);

@@ -4,8 +4,8 @@ using Cluster.Containers.Spec;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// Finds <c>user[:group]</c> in an image's /etc/passwd and /etc/group, by Docker's rules: a number need not be in the files, a name must; the
-/// groups that list the user's name are added unless a group is given.
+/// Resolves <c>user[:group]</c> in an image's /etc/passwd and /etc/group by Docker's rules: a number need not be in the
+/// files, but a name must. The groups that list the user are added unless a group is given.
 /// </summary>
 internal sealed class UserDatabase(string passwd, string group)
 {

@@ -5,7 +5,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Mounts;
 
-/// <summary>Resolves users inside images. An image's files never change, so answers are kept, bounded. Safe for any thread.</summary>
+/// <summary>
+/// Resolves users inside images. An image's files never change, so results are kept in a bounded cache. Thread-safe.
+/// </summary>
 internal sealed class UserLookup
 {
     private const int Capacity = 256;
@@ -34,7 +36,10 @@ internal sealed class UserLookup
 
     public static UserDatabase ReadFrom(SafeFileHandle root) => new(Read(root, "etc/passwd"), Read(root, "etc/group"));
 
-    /// <summary>Without a file there are only numbers. What cannot be read as a file counts as none: the image may hold anything.</summary>
+    /// <summary>
+    /// Without the file, only numeric ids work. An unreadable file counts as missing, since an image may contain
+    /// anything.
+    /// </summary>
     private static string Read(SafeFileHandle root, string path)
     {
         try

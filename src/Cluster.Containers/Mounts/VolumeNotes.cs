@@ -4,12 +4,16 @@ using Cluster.Model.Objects;
 
 namespace Cluster.Containers.Mounts;
 
-/// <summary>The settings of volumes: a file for each one that has any, beside its directory. Whoever writes holds the store's lock.</summary>
+/// <summary>
+/// Stores volume settings in a file next to the directory of each volume that has any. Writers must hold the store's
+/// lock.
+/// </summary>
 internal sealed class VolumeNotes(string directory)
 {
     private const string Prefix = ".about-", Unfinished = ".about", Labels = "labels", Options = "options";
 
-    /// <exception cref="RuntimeException">What is there cannot be read: to go on without it would be to give containers another volume.</exception>
+    /// <exception cref="RuntimeException">The file is unreadable. Continuing without it would give containers a
+    /// different volume.</exception>
     public VolumeSettings Read(string name)
     {
         string path = PathOf(name);
@@ -27,14 +31,17 @@ internal sealed class VolumeNotes(string directory)
         }
     }
 
-    /// <summary>Whether the volume's own stack has given it other labels since; those of a volume that is not the stack's stay.</summary>
+    /// <summary>
+    /// Returns whether the volume's own stack has changed its labels. The labels of a volume that does not belong to
+    /// the stack are kept.
+    /// </summary>
     public bool IsOutdated(VolumeUse volume) =>
         volume.Labels.Get(StackRecord.Label) is { } stack && Read(volume.Name).Labels is var known
             && known.Get(StackRecord.Label) == stack && !known.Equals(volume.Labels);
 
     /// <summary>
-    /// Before the volume itself is there, so that no container finds it without them. What was said before is whole until this is: without its
-    /// options, a volume would be another one.
+    /// Must be called before the volume is created, so that no container finds it without its settings. The file is
+    /// replaced atomically, since a volume without its options would be a different one.
     /// </summary>
     public void Write(string name, VolumeSettings settings)
     {

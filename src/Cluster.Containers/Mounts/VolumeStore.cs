@@ -5,19 +5,24 @@ using Cluster.Containers.Files;
 namespace Cluster.Containers.Mounts;
 
 /// <summary>
-/// Local volumes: directories under the state directory. What one gets of an image is copied beside, and comes in when all of it is there.
-/// Anonymous volumes are of one task, and those that others have as well go with the last of them; their names cannot be given by a user.
+/// Stores local volumes as directories under the state directory. Image content is copied next to a volume and moved in
+/// once it is complete. A task's anonymous volumes are named after the task, with names that users cannot choose, and
+/// are removed with it.
 /// </summary>
-/// <param name="directory">Where they are.</param>
-/// <param name="needs">Of containers that are known elsewhere; null: there are none.</param>
-internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNeeds>>? needs = null) : IDisposable
+/// <param name="directory">The directory that holds the volumes.</param>
+internal sealed partial class VolumeStore(string directory) : IDisposable
 {
     private const string AnonymousPrefix = ".anonymous-", UnfinishedPrefix = ".new-", RemovedPrefix = ".removed-";
 
-    /// <summary>Beside a volume that was empty: all that it gets of an image, or the rest of that.</summary>
+    /// <summary>
+    /// The prefix of a directory next to an empty volume that holds the image content still to be moved in.
+    /// </summary>
     private const string ComingPrefix = ".coming-";
 
-    /// <summary>Beside an anonymous volume whose task has gone.</summary>
+    /// <summary>
+    /// The prefix with which earlier versions marked a volume that other containers still used after its own was
+    /// removed.
+    /// </summary>
     private const string LeftPrefix = ".left-";
 
     private const int MaxNameLength = 128;
@@ -25,7 +30,7 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
     private readonly VolumeNotes _notes = new(directory);
     private readonly SemaphoreSlim _making = new(1, 1);
 
-    /// <summary>Of directories that are not the store's own: one may be on a server that does not answer.</summary>
+    /// <summary>One lock per external directory, since any of them may be on an unresponsive server.</summary>
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _filling = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _held = new(StringComparer.Ordinal);
 
@@ -35,7 +40,10 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         name.Length is > 0 and <= MaxNameLength && char.IsAsciiLetterOrDigit(name[0])
             && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-');
 
-    /// <summary>The directory of the volume, with a copy of what the image has at the target as long as it is empty, unless not wanted.</summary>
+    /// <summary>
+    /// Returns the volume's directory. While it is empty, it is filled with the image's content at the target, unless
+    /// copying is disabled.
+    /// </summary>
     public async Task<string> EnsureAsync(VolumeUse volume, OverlayMount overlay, string mountPoint, CancellationToken ct)
     {
         string path = Path.Combine(directory, volume.Name);
@@ -54,11 +62,13 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         }
     }
 
-    /// <summary>An empty one without a name was emptied by its own container: that is not asked for again.</summary>
     private bool IsReady(VolumeUse volume) => Has(volume.Name) && !Has(ComingPrefix + volume.Name)
-        && !(volume.Copies && IsName(volume.Name) && IsEmpty(Path.Combine(directory, volume.Name)));
+        && !(volume.IsFilledAgain && IsEmpty(Path.Combine(directory, volume.Name)));
 
-    /// <summary>Can be repeated after a failure at any point: the image's files are copied beside, and come in when they are whole.</summary>
+    /// <summary>
+    /// Can be repeated after a failure at any point: the image's files are copied next to the volume, and moved in once
+    /// complete.
+    /// </summary>
     private async Task MakeReadyAsync(VolumeUse volume, OverlayMount overlay, string mountPoint, CancellationToken ct)
     {
         string name = volume.Name, path = Path.Combine(directory, name);
@@ -68,7 +78,7 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
             FileTrees.Delete(unfinished);
             if (volume.Copies) await ImageContent.CopyAsync(overlay, mountPoint, volume.Target, unfinished, "volume " + name);
 
-            // Its next name says that all of it is there, after a power failure too.
+            // The rename marks the copy as complete, and that must also hold after a power failure.
             if (Directory.Exists(unfinished) && !IsEmpty(unfinished)) await Task.Run(() => Interop.SyncFileSystem(unfinished), ct);
             if (!Directory.Exists(path))
             {
@@ -93,8 +103,8 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
     }
 
     /// <summary>
-    /// Others may have the volume, so it stays the same directory, and keeps what they have put there meanwhile. The last copy is of an empty one: it
-    /// gives its owner and mode.
+    /// Other containers may use the volume, so it stays the same directory and keeps what they have written meanwhile.
+    /// The final copy of the emptied directory transfers its owner and mode.
     /// </summary>
     private static void Receive(string coming, string path)
     {
@@ -103,20 +113,53 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         FileTrees.Delete(coming);
     }
 
-    /// <summary>There is one more, with a name of its own.</summary>
+    /// <summary>Raised when a named volume is created.</summary>
     public event Action? Changed;
 
-    /// <summary>Those that have a name of their own, by name.</summary>
+    /// <summary>Returns the named volumes, sorted by name.</summary>
     public IEnumerable<DirectoryInfo> Named() => !Directory.Exists(directory) ? []
         : new DirectoryInfo(directory).EnumerateDirectories().Where(volume => IsName(volume.Name))
             .OrderBy(volume => volume.Name, StringComparer.Ordinal);
 
+    /// <summary>Returns the anonymous volumes of tasks.</summary>
+    public IEnumerable<DirectoryInfo> OfTasks() => !Directory.Exists(directory) ? []
+        : new DirectoryInfo(directory).EnumerateDirectories(AnonymousPrefix + "*").OrderBy(volume => volume.Name, StringComparer.Ordinal);
+
+    /// <summary>
+    /// Returns the volumes that services can use, sorted by name, and whether each is backed by external storage.
+    /// Anonymous volumes are left out, since no task depends on them. An unreadable settings file is reported only when
+    /// the volume is mounted. Links into a pool that is not mounted count, so that services keep waiting for this node.
+    /// </summary>
+    public IEnumerable<(string Name, bool IsElsewhere)> OfServices()
+    {
+        if (!Directory.Exists(directory)) yield break;
+        foreach (FileSystemInfo volume in new DirectoryInfo(directory).EnumerateFileSystemInfos()
+            .Where(entry => IsName(entry.Name) && (entry is DirectoryInfo || IsLinked(entry.Name)))
+            .OrderBy(static entry => entry.Name, StringComparer.Ordinal))
+        {
+            VolumeSettings settings = VolumeSettings.None;
+            try
+            {
+                settings = _notes.Read(volume.Name);
+            }
+            catch (RuntimeException)
+            {
+                // The volume exists anyway.
+            }
+
+            if (!AnonymousVolume.Is(settings.Labels)) yield return (volume.Name, settings.Storage is not null);
+        }
+    }
+
     public bool Has(string name) => Directory.Exists(Path.Combine(directory, name));
 
-    /// <summary>What was said of a volume when it was made.</summary>
+    /// <summary>Returns the settings that a volume was created with.</summary>
     public VolumeSettings SettingsOf(string name) => Has(name) ? _notes.Read(name) : VolumeSettings.None;
 
-    /// <summary>Another directory of the node gets what the image has at the target, and its owner, unless there is something in it.</summary>
+    /// <summary>
+    /// Fills an external directory on the node with the image's content and owner at the target, if the directory is
+    /// empty.
+    /// </summary>
     public async Task FillAsync(string path, string target, OverlayMount overlay, string mountPoint, CancellationToken ct)
     {
         SemaphoreSlim filling = _filling.GetOrAdd(path, static _ => new SemaphoreSlim(1, 1));
@@ -133,7 +176,7 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
 
     public static bool IsEmpty(string path) => Directory.Exists(path) && !Directory.EnumerateFileSystemEntries(path).Any();
 
-    /// <summary>An empty one, unless it is there.</summary>
+    /// <summary>Creates an empty volume, unless it exists.</summary>
     public async Task CreateAsync(string name, VolumeSettings settings, CancellationToken ct)
     {
         string path = Path.Combine(directory, name);
@@ -143,7 +186,7 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
             if (Directory.Exists(path))
             {
                 if (settings == VolumeSettings.None || settings == SettingsOf(name)) return;
-                throw new RuntimeException($"volume {name} is there with other labels or options: remove it first", IsTemporary: false);
+                throw new RuntimeException($"volume {name} already exists with other labels or options: remove it first", IsTemporary: false);
             }
 
             PrivateDirectory.Ensure(directory);
@@ -157,12 +200,17 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         }
     }
 
-    /// <summary>Keeps volumes from being removed until the container is there that is to have them.</summary>
+    /// <summary>Prevents the removal of volumes until the container that uses them has been created.</summary>
     public IDisposable Hold(IEnumerable<string> names)
     {
         string[] held = [.. names];
         lock (_held)
-            foreach (string name in held) _held[name] = _held.GetValueOrDefault(name) + 1;
+            foreach (string name in held)
+            {
+                _held[name] = _held.GetValueOrDefault(name) + 1;
+                if (IsName(name)) _uses[name] = _uses.GetValueOrDefault(name) + 1;
+            }
+
         return new Release(() =>
         {
             lock (_held)
@@ -171,11 +219,11 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         });
     }
 
-    /// <summary>It is gone at once, and what was in it soon after.</summary>
-    /// <param name="name">Of a volume that is there.</param>
-    /// <param name="usersAsync">Gives the containers that have the directory.</param>
-    /// <param name="ct">Gives up.</param>
-    /// <returns>Who has it, and so keeps it.</returns>
+    /// <summary>Removes a volume. It disappears at once, and its contents are deleted soon after.</summary>
+    /// <param name="name">The name of an existing volume.</param>
+    /// <param name="usersAsync">Returns the containers that use the directory.</param>
+    /// <param name="ct">Cancels the operation.</param>
+    /// <returns>The containers that use the volume; if there are any, it is not removed.</returns>
     public async Task<IReadOnlyList<string>> RemoveAsync(string name, Func<string, Task<IReadOnlyList<string>>> usersAsync, CancellationToken ct)
     {
         string path = Path.Combine(directory, name);
@@ -184,13 +232,15 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         {
             bool isHeld;
             lock (_held) isHeld = _held.ContainsKey(name);
-            IReadOnlyList<string> users = isHeld ? ["a container that is being made"] : await usersAsync(path);
+            IReadOnlyList<string> users = isHeld ? ["a container that is being created"] : await usersAsync(path);
             if (users.Count > 0) return users;
             string removed = Enumerable.Range(0, int.MaxValue).Select(i => Path.Combine(directory, $"{RemovedPrefix}{i}-{name}"))
-                .First(free => !Directory.Exists(free));
+                .First(free => !Path.Exists(free));
             foreach (string prefix in new[] { UnfinishedPrefix, ComingPrefix }) FileTrees.Delete(Path.Combine(directory, prefix + name));
-            Directory.Move(path, removed);
+            Interop.Rename(path, removed);
+            Interop.Sync(directory); // a half deleted volume must not come back after a power failure
             _notes.Remove(name);
+            lock (_held) _uses.Remove(name);
             await Task.Run(() => DeleteRemoved(removed), CancellationToken.None);
             return [];
         }
@@ -204,51 +254,75 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         }
     }
 
-    /// <summary>With what a crash has left of others, as far as that can be.</summary>
+    /// <summary>Also deletes, where possible, what a crash left of other removed volumes.</summary>
     private void DeleteRemoved(string removed)
     {
-        foreach (string other in Directory.GetDirectories(directory, RemovedPrefix + "*").Where(other => other != removed))
+        foreach (string other in Directory.GetFileSystemEntries(directory, RemovedPrefix + "*").Where(other => other != removed))
         {
             try
             {
-                FileTrees.Delete(other);
+                DeleteTree(other);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // Whoever removed it was told.
+                // The caller that removed that volume has already received the error.
             }
         }
 
-        FileTrees.Delete(removed);
+        DeleteTree(removed);
+    }
+
+    /// <summary>Renames a volume that is named after its task, so that it outlives the task.</summary>
+    /// <returns>The new name, even if the volume has not been created yet.</returns>
+    public async Task<string> KeepAsync(string anonymous, CancellationToken ct)
+    {
+        if (!Has(anonymous)) return AnonymousVolume.NameOf(anonymous);
+        await _making.WaitAsync(ct);
+        try
+        {
+            return Keep(anonymous);
+        }
+        finally
+        {
+            _making.Release();
+        }
+    }
+
+    public async Task KeepAnonymousAsync(TaskId taskId, CancellationToken ct)
+    {
+        foreach (DirectoryInfo volume in OfTasks().Where(volume => IsOf(taskId, volume.Name)).ToList()) await KeepAsync(volume.Name, ct);
+    }
+
+    /// <summary>
+    /// Renames the volumes that earlier versions left to other containers. Must be called before any other use of the
+    /// store.
+    /// </summary>
+    public void KeepLeft()
+    {
+        foreach (string mark in Directory.GetFiles(directory, LeftPrefix + "*"))
+        {
+            Keep(Path.GetFileName(mark)[LeftPrefix.Length..]);
+            File.Delete(mark);
+        }
+    }
+
+    private string Keep(string anonymous)
+    {
+        string name = AnonymousVolume.NameOf(anonymous);
+        if (!Has(anonymous) || Has(name)) return name;
+        _notes.Write(name, new VolumeSettings(AnonymousVolume.Labels, null));
+        Directory.Move(Path.Combine(directory, anonymous), Path.Combine(directory, name));
+        return name;
     }
 
     public void RemoveAnonymous(TaskId taskId)
     {
         if (!Directory.Exists(directory)) return;
-        string prefix = AnonymousPrefix + taskId + "-";
-        ContainerNeeds[] known = [.. needs?.Invoke() ?? []];
-        HashSet<string> needed = [.. known.Where(need => need.TaskId != taskId).SelectMany(static need => need.Volumes)];
-
-        // Tasks share theirs with nobody.
-        bool mayBeNeeded = known.Any(static need => need.IsUnknown), isShareable = known.Any(need => need.TaskId == taskId);
-
-        // Also of a volume that is only to be made, when the other one starts.
-        foreach (string name in needed.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
-            File.WriteAllText(Path.Combine(directory, LeftPrefix + name), "");
-        foreach (string path in Directory.EnumerateDirectories(directory))
+        foreach (string path in Directory.GetDirectories(directory, $"*{AnonymousPrefix}*"))
         {
-            string name = Path.GetFileName(path), left = Path.Combine(directory, LeftPrefix + name);
-            bool isOwn = name.StartsWith(prefix, StringComparison.Ordinal) || name.StartsWith(UnfinishedPrefix + prefix, StringComparison.Ordinal);
-            bool isLeft = File.Exists(left);
-            if ((!isOwn && !isLeft) || needed.Contains(name)) continue;
-            if (mayBeNeeded && (isLeft || isShareable))
-            {
-                File.WriteAllText(left, "");
-                continue;
-            }
-
-            FileTrees.Delete(path);
-            File.Delete(left);
+            string name = Path.GetFileName(path);
+            if (IsOf(taskId, name) || (name.StartsWith(UnfinishedPrefix, StringComparison.Ordinal) && IsOf(taskId, name[UnfinishedPrefix.Length..])))
+                FileTrees.Delete(path);
         }
     }
 
@@ -259,13 +333,14 @@ internal sealed class VolumeStore(string directory, Func<IEnumerable<ContainerNe
         foreach (string path in Directory.EnumerateDirectories(directory))
         {
             string name = Path.GetFileName(path);
-            if (File.Exists(Path.Combine(directory, LeftPrefix + name))) continue;
             if (name.StartsWith(UnfinishedPrefix, StringComparison.Ordinal)) name = name[UnfinishedPrefix.Length..];
             int end = name.LastIndexOf('-');
             if (name.StartsWith(AnonymousPrefix, StringComparison.Ordinal) && end > AnonymousPrefix.Length)
                 yield return name[AnonymousPrefix.Length..end];
         }
     }
+
+    private static bool IsOf(TaskId taskId, string name) => name.StartsWith($"{AnonymousPrefix}{taskId}-", StringComparison.Ordinal);
 
     public void Dispose() => _making.Dispose();
 

@@ -2,12 +2,12 @@ using System.Net;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>A blob on its way to a registry, read while it is sent.</summary>
-/// <param name="size">Of the blob.</param>
-/// <param name="readAsync">Gives its content, in pieces of any size.</param>
+/// <summary>The HTTP content for uploading a blob to a registry. The blob is read while it is sent.</summary>
+/// <param name="size">The blob's size.</param>
+/// <param name="readAsync">Streams its content in chunks of any size.</param>
 internal sealed class BlobContent(long size, Func<Func<ReadOnlyMemory<byte>, Task>, Task> readAsync) : HttpContent
 {
-    /// <summary>Called with each piece that was sent.</summary>
+    /// <summary>Called after each chunk is sent.</summary>
     public Action Progressed { get; set; } = static () => { };
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

@@ -3,22 +3,28 @@ using Cluster.Containers.Images;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>The body of an answer; ends the connection that it comes from. One that stands still has failed.</summary>
+/// <summary>The body of an HTTP response. Disposing it disposes the response, and a stalled read fails.</summary>
 internal sealed class DownloadStream(HttpResponseMessage response, Stream body, TimeProvider timeProvider) : ForwardStream
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    /// <summary>A proxy may send its headers at once, and then fetch or scan the whole layer.</summary>
+    private static readonly TimeSpan FirstTimeout = TimeSpan.FromMinutes(5), LaterTimeout = TimeSpan.FromMinutes(2);
+
+    private TimeSpan _timeout = FirstTimeout;
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        using CancellationTokenSource patience = new(Patience, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using CancellationTokenSource timeout = new(_timeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await body.ReadAsync(buffer, either.Token);
+            int count = await body.ReadAsync(buffer, either.Token);
+            _timeout = LaterTimeout;
+            return count;
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException(string.Create(CultureInfo.InvariantCulture, $"nothing came for {Patience.TotalSeconds} s"), e);
+            throw new IOException(
+                string.Create(CultureInfo.InvariantCulture, $"nothing came for {_timeout.TotalSeconds} s"), e);
         }
     }
 

@@ -5,8 +5,8 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Registries;
 
 /// <summary>
-/// The registry of one image with its mirrors, for one pull: each part comes from the first that has it. What they send is compared with its digest;
-/// but what a tag stands for is theirs to say, so they are trusted as the registry is.
+/// An image's registry with its mirrors, for one pull; each part comes from the first that has it. Content is verified
+/// by digest, but mirrors also resolve tags, so they are trusted like the registry.
 /// </summary>
 internal sealed class MirroredRegistry : IImageSource
 {
@@ -24,15 +24,18 @@ internal sealed class MirroredRegistry : IImageSource
     public Task<(DescriptorDocument Descriptor, byte[] Content)> ManifestAsync(ImageReference image, string? digest, CancellationToken ct) =>
         FirstAsync(image, _mirrors, place => _client.ManifestAsync(place, digest, ct));
 
-    /// <summary>A blob that is asked for again was not sent whole: another one is to send it then.</summary>
+    /// <summary>A blob that is requested again arrived incomplete, so the next mirror is tried.</summary>
     public Task<Stream> BlobAsync(ImageReference image, string digest, long offset, CancellationToken ct) => FirstAsync(
         image, _mirrors.Skip(_asked.AddOrUpdate(digest, 0, static (_, times) => times + 1)), place => _client.BlobAsync(place, digest, offset, ct));
 
-    /// <summary>The digest that the image's tag stands for.</summary>
+    /// <summary>Resolves the image's tag to a digest.</summary>
     public Task<string> DigestAsync(ImageReference image, CancellationToken ct) =>
         FirstAsync(image, _mirrors, place => _client.DigestAsync(place, ct));
 
-    /// <summary>One of them sent something wrong: from now on only the registry itself is asked. False: so it was.</summary>
+    /// <summary>
+    /// Uses only the registry itself from now on, after a mirror sent bad content. Returns false if there were no
+    /// mirrors.
+    /// </summary>
     public bool LeaveMirrors()
     {
         bool hadAny = _mirrors.Length > 0;
@@ -40,9 +43,9 @@ internal sealed class MirroredRegistry : IImageSource
         return hadAny;
     }
 
-    /// <param name="image">With the tag or digest that is meant now.</param>
-    /// <param name="mirrors">To be asked before the registry.</param>
-    /// <param name="read">Asks one of them.</param>
+    /// <param name="image">The image, with the tag or digest to request.</param>
+    /// <param name="mirrors">The mirrors to try before the registry.</param>
+    /// <param name="read">Performs the request against one of them.</param>
     private async Task<T> FirstAsync<T>(ImageReference image, IEnumerable<string> mirrors, Func<ImageReference, Task<T>> read)
     {
         foreach (string mirror in mirrors)
@@ -53,7 +56,8 @@ internal sealed class MirroredRegistry : IImageSource
             }
             catch (Exception e) when (e is RegistryException or ImageFormatException)
             {
-                // The next one may have it, and at last the registry itself says why it is not to be had. One that is away is waited for only once.
+                // Try the next mirror; in the end the registry itself reports the error. An unreachable mirror is
+                // waited for only once.
                 if (e is RegistryException { IsTemporary: true }) _mirrors = [.. _mirrors.Where(other => other != mirror)];
             }
         }

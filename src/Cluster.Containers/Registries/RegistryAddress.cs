@@ -3,28 +3,37 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>Where the registry of an image is.</summary>
+/// <summary>Determines the addresses of an image's registry.</summary>
 internal static class RegistryAddress
 {
     /// <summary>
-    /// What to try, best first. A registry on this machine may speak without TLS, as Docker allows it: nobody is in between.
+    /// Returns the addresses to try, best first. As in Docker, a registry on this machine may use plain HTTP, since the
+    /// traffic cannot be intercepted.
     /// </summary>
     public static IReadOnlyList<Uri> Of(ImageReference image)
     {
-        // Docker's images are not where their names say.
+        // Docker Hub's registry is not at the host in its image names.
         string host = image.IsDockers ? "registry-1." + image.Domain : image.Domain;
         if (!Uri.TryCreate($"https://{host}/v2/{image.Path}/", UriKind.Absolute, out Uri? secure))
             throw new RegistryException($"'{host}' is not the address of a registry", IsTemporary: false);
-        return IsHere(secure) ? [secure, new UriBuilder(secure) { Scheme = Uri.UriSchemeHttp, Port = PlainPort(host, secure) }.Uri] : [secure];
+        return IsHere(secure) ? [secure, WithoutTls(image, secure)] : [secure];
     }
 
+    /// <summary>The same place over HTTP: port 80, unless the name of the image has a port.</summary>
+    public static Uri WithoutTls(ImageReference image, Uri secure) =>
+        new UriBuilder(secure) { Scheme = Uri.UriSchemeHttp, Port = PlainPort(image.Domain, secure) }.Uri;
+
     /// <summary>The registry itself, rather than a place that it sends people to: only it may see who asks.</summary>
-    public static bool IsOf(ImageReference image, Uri address) =>
-        Of(image).Any(own => own.GetLeftPart(UriPartial.Authority) == address.GetLeftPart(UriPartial.Authority));
+    /// <param name="image">Names the registry.</param>
+    /// <param name="registry">The address by which it is reached now, which is without TLS for an insecure one.</param>
+    /// <param name="address">The place in question.</param>
+    public static bool IsOf(ImageReference image, Uri registry, Uri address) =>
+        Of(image).Append(registry)
+            .Any(own => own.GetLeftPart(UriPartial.Authority) == address.GetLeftPart(UriPartial.Authority));
 
     /// <summary>
-    /// Where the registry sends people to. One behind a proxy often says http where it is asked by https: nothing goes over the line unprotected for
-    /// that.
+    /// Resolves a location that the registry returned. A registry behind a proxy often answers an https request with an
+    /// http location; that must never cause unencrypted traffic.
     /// </summary>
     public static Uri Follow(Uri registry, string path)
     {
@@ -32,10 +41,10 @@ internal static class RegistryAddress
         if (registry.Scheme != Uri.UriSchemeHttps || next.Scheme == Uri.UriSchemeHttps) return next;
         return next.Host == registry.Host
             ? new UriBuilder(next) { Scheme = registry.Scheme, Port = registry.Port }.Uri
-            : throw new RegistryException($"{registry.Host} sends to {next.Host}, which is not protected by TLS", IsTemporary: false);
+            : throw new RegistryException($"{registry.Host} redirects to {next.Host}, which is not protected by TLS", IsTemporary: false);
     }
 
-    /// <summary>On this machine.</summary>
+    /// <summary>Returns whether the address is on this machine.</summary>
     public static bool IsHere(Uri address) =>
         address.Host == "localhost" || (IPAddress.TryParse(address.Host.Trim('[', ']'), out IPAddress? ip) && IPAddress.IsLoopback(ip));
 

@@ -3,13 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>What a registry wants to be shown: a token from <paramref name="Realm"/>.</summary>
-/// <param name="Realm">Who gives it.</param>
-/// <param name="Service">What the registry is called there.</param>
-/// <param name="Scope">What the token is to allow.</param>
+/// <summary>A registry's authentication challenge: it requires a token from <paramref name="Realm"/>.</summary>
+/// <param name="Realm">The token server.</param>
+/// <param name="Service">The registry's name at that server.</param>
+/// <param name="Scope">The access that the token must grant.</param>
 internal sealed partial record RegistryChallenge(Uri Realm, string Service, string Scope)
 {
-    /// <summary>Of the header <c>WWW-Authenticate: Bearer realm="…",service="…",scope="…"</c>; null: there is none that can be met.</summary>
+    /// <summary>
+    /// Parses the header <c>WWW-Authenticate: Bearer realm="…",service="…",scope="…"</c>. Returns null if there is no
+    /// usable challenge.
+    /// </summary>
     public static RegistryChallenge? Of(HttpHeaderValueCollection<AuthenticationHeaderValue> headers)
     {
         string? text = headers.FirstOrDefault(header => header.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase))?.Parameter;

@@ -10,14 +10,22 @@ using Cluster.Rpc;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>Reads images from registries, by the OCI distribution specification.</summary>
+/// <summary>Reads images from registries, following the OCI distribution specification.</summary>
 internal sealed class RegistryClient : IImageSource, IDisposable
 {
-    private const int MaxErrorBytes = 64 * 1024;
+    /// <summary>The text in .NET's error when the reply to a TLS handshake was not TLS.</summary>
+    private const string NoTls = "frame size";
+
+    private const int MaxErrorBytes = 64 * 1024, MaxRedirects = 5, MaxPauses = 3;
+
+    /// <summary>A longer <c>Retry-After</c> is reported instead of waited for.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10), AnswerTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>For what a registry was sent: it may bring that to a store of its own before it answers.</summary>
+    /// <summary>
+    /// Before it answers, a registry may store what it was sent, and a proxy may fetch a whole layer.
+    /// </summary>
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromMinutes(5);
 
     private static readonly string[] ManifestTypes =
@@ -31,8 +39,8 @@ internal sealed class RegistryClient : IImageSource, IDisposable
     private readonly RegistryTokens _tokens;
     private readonly TimeProvider _timeProvider;
 
-    /// <param name="find">Gives what the cluster knows of a registry; null: nothing.</param>
-    /// <param name="timeProvider">For how long tokens count, and others are waited for.</param>
+    /// <param name="find">Returns the cluster's record for a registry, or null if there is none.</param>
+    /// <param name="timeProvider">The clock for token expiry and timeouts.</param>
     public RegistryClient(Func<string, CancellationToken, Task<Registry?>> find, TimeProvider timeProvider)
         : this(Handler, find, timeProvider)
     {
@@ -51,7 +59,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
 
     public string NameFor(ImageReference image) => image.Domain;
 
-    /// <summary>Other registries that have copies of what the image's own has.</summary>
+    /// <summary>Returns the mirrors of the image's registry.</summary>
     public async Task<ValueList<string>> MirrorsAsync(ImageReference image, CancellationToken ct) =>
         (await FindAsync(image, ct)).Known?.Mirrors ?? [];
 
@@ -68,7 +76,10 @@ internal sealed class RegistryClient : IImageSource, IDisposable
             : throw new ImageFormatException($"{image.Domain} answered {digest} with {descriptor.Digest}");
     }
 
-    /// <summary>The digest that the image's tag stands for now. Some registries count how many manifests somebody gets: this is none.</summary>
+    /// <summary>
+    /// Resolves the image's tag to its current digest. Uses HEAD, which does not count towards the manifest download
+    /// limits of some registries.
+    /// </summary>
     public async Task<string> DigestAsync(ImageReference image, CancellationToken ct)
     {
         using HttpResponseMessage response = await SendAsync(HttpMethod.Head, image, "manifests/" + image.Tag, AcceptManifests, ct);
@@ -76,7 +87,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
             && BlobDigest.IsValid(digest) ? digest : (await ManifestAsync(image, digest: null, ct)).Descriptor.Digest!;
     }
 
-    /// <summary>Returns when the registry lets in whoever has what is known of it.</summary>
+    /// <summary>Verifies that the registry accepts the known credentials.</summary>
     public async Task EnterAsync(string registry, CancellationToken ct)
     {
         ImageReference any = ImageReference.Parse(registry + "/any").Value;
@@ -114,68 +125,111 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         foreach (string type in ManifestTypes) request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(type));
     }
 
-    /// <param name="method">Of the request.</param>
-    /// <param name="image">Whose repository is meant.</param>
-    /// <param name="path">Below the repository, or an address that the registry has given.</param>
-    /// <param name="prepare">Makes the request whole. Called for each attempt.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="method">The HTTP method.</param>
+    /// <param name="image">Identifies the repository.</param>
+    /// <param name="path">A path below the repository, or a location that the registry returned.</param>
+    /// <param name="prepare">Completes the request. Called for each attempt.</param>
+    /// <param name="ct">Cancels the request.</param>
     internal async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, ImageReference image, string path, Action<HttpRequestMessage> prepare, CancellationToken ct)
     {
         IReadOnlyList<Uri> addresses = RegistryAddress.Of(image);
-        for (int i = 0; ;)
+        for (Uri registry = addresses[0]; ;)
         {
             HttpClient client = _connections.Of(image.Domain);
             try
             {
-                return await SendAsync(client, method, image, RegistryAddress.Follow(addresses[i], path), prepare, ct);
+                return await SendAsync(client, method, image, registry, path, prepare, ct);
             }
             catch (HttpRequestException e)
             {
                 bool isDistrusted = e.HttpRequestError == HttpRequestError.SecureConnectionError;
                 if (isDistrusted && await FindAsync(image, ct) is (Registry known, _) && _connections.TryTrust(known, client)) continue;
-                if (++i < addresses.Count) continue; // without TLS, then
-                throw new RegistryException($"{image.Domain} cannot be reached: {ReasonOf(e)}", IsTemporary: true, e);
+                bool lacksTls = e.HttpRequestError == HttpRequestError.ConnectionError || AnswersWithoutTls(e);
+                bool hasNext = addresses.Count > 1 && registry == addresses[0]; // it is on this machine
+                if (!hasNext && !(lacksTls && await MayOmitTlsAsync(registry)))
+                {
+                    string how = e.HttpRequestError == HttpRequestError.NameResolutionError ? "" : " cannot be reached";
+                    throw new RegistryException($"{image.Domain}{how}: {ReasonOf(image, e)}", IsTemporary: true, e);
+                }
+
+                registry = RegistryAddress.WithoutTls(image, registry);
             }
             catch (OperationCanceledException e) when (!ct.IsCancellationRequested)
             {
-                throw new RegistryException($"{image.Domain} does not answer", IsTemporary: true, e);
+                // A firewall may drop connections to port 443 of a registry that has only port 80.
+                if (e.InnerException is not TimeoutException || !await MayOmitTlsAsync(registry))
+                    throw new RegistryException($"{image.Domain} does not answer", IsTemporary: true, e);
+                registry = RegistryAddress.WithoutTls(image, registry);
             }
         }
+
+        async Task<bool> MayOmitTlsAsync(Uri tried) =>
+            tried.Scheme == Uri.UriSchemeHttps && await FindAsync(image, ct) is ({ IsInsecure: true }, _);
     }
 
     private async Task<HttpResponseMessage> SendAsync(
-        HttpClient client, HttpMethod method, ImageReference image, Uri address, Action<HttpRequestMessage> prepare, CancellationToken ct)
+        HttpClient client, HttpMethod method, ImageReference image, Uri registry, string path,
+        Action<HttpRequestMessage> prepare, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(AnswerTimeout, _timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource timeout = new(AnswerTimeout, _timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        Uri address = RegistryAddress.Follow(registry, path);
+        bool isDownload = method == HttpMethod.Get && path.StartsWith("blobs/", StringComparison.Ordinal);
+        bool isRenewed = false;
         Registry? known = null;
         string? problem = null;
-        for (bool isRenewed = false; ; isRenewed = true)
+        for (int redirects = 0, pauses = 0; ;)
         {
             using HttpRequestMessage request = new(method, address);
-            request.Headers.Authorization = RegistryAddress.IsOf(image, address) ? _tokens.Get(image) : null;
+            request.Headers.Authorization = RegistryAddress.IsOf(image, registry, address) ? _tokens.Get(image) : null;
             prepare(request);
-            patience.CancelAfter(request.Content is null ? AnswerTimeout : StoreTimeout);
-            if (request.Content is BlobContent blob) blob.Progressed = () => patience.CancelAfter(StoreTimeout);
+            timeout.CancelAfter(request.Content is null && !isDownload ? AnswerTimeout : StoreTimeout);
+            if (request.Content is BlobContent blob) blob.Progressed = () => timeout.CancelAfter(StoreTimeout);
             HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             if (response.IsSuccessStatusCode) return response;
             using (response)
             {
-                if (!isRenewed && response.StatusCode == HttpStatusCode.Unauthorized && RegistryAddress.IsOf(image, address))
+                // The framework follows redirects and drops the login. Within the registry, the login is shown again.
+                Uri last = request.RequestUri!;
+                if (response.StatusCode == HttpStatusCode.Unauthorized && RegistryAddress.IsOf(image, registry, last))
                 {
-                    (known, problem) = await FindAsync(image, ct);
-                    patience.CancelAfter(AnswerTimeout);
-                    if (await _tokens.RenewAsync(client, image, response, known, either.Token)) continue;
+                    if (last != address && request.Method == method && redirects++ < MaxRedirects)
+                    {
+                        address = last;
+                        continue;
+                    }
+
+                    if (!isRenewed)
+                    {
+                        isRenewed = true;
+                        (known, problem) = await FindAsync(image, ct);
+                        timeout.CancelAfter(AnswerTimeout);
+                        bool isPlain = registry.Scheme == Uri.UriSchemeHttp && known is { IsInsecure: true };
+                        if (await _tokens.RenewAsync(client, image, response, known, isPlain, either.Token)) continue;
+                    }
                 }
 
-                string who = known is { User.Length: > 0 } ? known.User : $"everybody: {problem ?? "see 'cluster registry login'"}";
+                if (PauseOf(response) is { } pause && pause <= LongestPause && pauses++ < MaxPauses)
+                {
+                    timeout.CancelAfter(Timeout.InfiniteTimeSpan);
+                    await Task.Delay(pause, _timeProvider, ct);
+                    isRenewed = false; // a token may have expired meanwhile
+                    continue;
+                }
+
+                string who = known is { User: Registry.IdentityTokenUser } ? "this identity token"
+                    : known is { User.Length: > 0 } ? known.User
+                    : $"everybody: {problem ?? "see 'cluster registry login'"}";
                 throw await RefusalAsync(image, response, who, ct);
             }
         }
     }
 
-    /// <summary>What the cluster knows of the image's registry, or why nobody says. Most images need neither.</summary>
+    /// <summary>
+    /// Returns the cluster's record for the image's registry, or the reason why it is unavailable. Most images need
+    /// neither.
+    /// </summary>
     private async Task<(Registry? Known, string? Problem)> FindAsync(ImageReference image, CancellationToken ct)
     {
         try
@@ -188,17 +242,34 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         }
     }
 
-    private static string ReasonOf(HttpRequestException e) => e.HttpRequestError switch
+    private static bool AnswersWithoutTls(HttpRequestException e) =>
+        e.HttpRequestError == HttpRequestError.SecureConnectionError
+        && e.InnerException?.Message.Contains(NoTls, StringComparison.Ordinal) == true;
+
+    /// <summary>How long a busy registry asks to be left alone; null: it is not busy, or does not say.</summary>
+    private TimeSpan? PauseOf(HttpResponseMessage response)
     {
-        HttpRequestError.NameResolutionError => "its name is not known here",
-        HttpRequestError.SecureConnectionError => $"{(e.InnerException ?? e).Message}; 'cluster registry login --ca-cert' has nodes trust it",
+        if (response.StatusCode is not (HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable))
+            return null;
+        TimeSpan? pause = response.Headers.RetryAfter?.Delta
+            ?? response.Headers.RetryAfter?.Date - (response.Headers.Date ?? _timeProvider.GetUtcNow());
+        return pause < TimeSpan.Zero ? TimeSpan.Zero : pause;
+    }
+
+    private static string ReasonOf(ImageReference image, HttpRequestException e) => e.HttpRequestError switch
+    {
+        HttpRequestError.NameResolutionError => "no DNS answer",
+        _ when AnswersWithoutTls(e) =>
+            $"it answers HTTP, not HTTPS; "
+                + $"'cluster registry login --insecure {image.Domain}' has nodes use it without TLS",
+        HttpRequestError.SecureConnectionError => $"{(e.InnerException ?? e).Message}; 'cluster registry login --ca-cert' makes nodes trust it",
         _ => (e.InnerException ?? e).Message,
     };
 
-    /// <param name="image">That was asked for.</param>
-    /// <param name="response">The answer.</param>
-    /// <param name="who">Who has asked.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="image">The requested image.</param>
+    /// <param name="response">The error response.</param>
+    /// <param name="who">The user that made the request.</param>
+    /// <param name="ct">Cancels the operation.</param>
     private async Task<RegistryException> RefusalAsync(ImageReference image, HttpResponseMessage response, string who, CancellationToken ct)
     {
         int status = (int)response.StatusCode;
@@ -208,11 +279,17 @@ internal sealed class RegistryClient : IImageSource, IDisposable
             HttpStatusCode.NotFound => new RegistryException($"{image.Domain} does not have it{said}", IsTemporary: false) { IsMissing = true },
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new RegistryException(
                 $"{image.Domain} does not have it, or not for {who}{said}", IsTemporary: false) { IsForbidden = true },
+            _ when PauseOf(response) is { } pause => new RegistryException(
+                $"{image.Domain} answers {status}{said}, and asks to try again in {(long)pause.TotalSeconds} s",
+                IsTemporary: true)
+            {
+                AsksForPause = true,
+            },
             _ => new RegistryException($"{image.Domain} answers {status}{said}", IsTemporary: status is 408 or 429 or >= 500),
         };
     }
 
-    /// <summary>What the registry says itself.</summary>
+    /// <summary>Returns the registry's own error message.</summary>
     private async Task<string?> ErrorAsync(HttpContent content, CancellationToken ct)
     {
         try
@@ -228,11 +305,11 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         }
     }
 
-    /// <summary>Who sends the head of an answer may take its time with the rest.</summary>
+    /// <summary>Buffers the body with a timeout: a server may stall after sending the headers.</summary>
     private async Task LoadAsync(HttpContent content, int maxBytes, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(AnswerTimeout, _timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource timeout = new(AnswerTimeout, _timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         await content.LoadIntoBufferAsync(maxBytes, either.Token);
     }
 

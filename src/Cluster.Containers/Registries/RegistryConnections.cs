@@ -4,8 +4,11 @@ using Cluster.Model.Objects;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>HTTP to registries. One that the cluster has certificates for is trusted by these, too. Safe for any thread.</summary>
-/// <param name="open">Makes a client that trusts what the machine does, or these certificates instead.</param>
+/// <summary>
+/// The HTTP clients for registries. A registry for which the cluster has CA certificates is also trusted through those.
+/// Thread-safe.
+/// </summary>
+/// <param name="open">Creates a client that trusts the machine's CAs, or the given certificates instead.</param>
 internal sealed class RegistryConnections(Func<X509Certificate2Collection?, HttpClient> open) : IDisposable
 {
     private readonly HttpClient _usual = open(null);
@@ -13,9 +16,11 @@ internal sealed class RegistryConnections(Func<X509Certificate2Collection?, Http
 
     public HttpClient Of(string registry) => _special.TryGetValue(registry, out var special) ? special.Client : _usual;
 
-    /// <summary>After a connection could not be trusted. False: nothing else vouches for the registry.</summary>
-    /// <param name="registry">What the cluster knows of it.</param>
-    /// <param name="distrusting">The client that made the connection.</param>
+    /// <summary>
+    /// Adds the registry's CA certificates after a TLS failure. Returns false if there are no others to try.
+    /// </summary>
+    /// <param name="registry">The cluster's record for the registry.</param>
+    /// <param name="distrusting">The client whose connection failed.</param>
     public bool TryTrust(Registry registry, HttpClient distrusting)
     {
         if (registry.Roots.Length == 0) return false;
@@ -23,11 +28,11 @@ internal sealed class RegistryConnections(Func<X509Certificate2Collection?, Http
         X509Certificate2Collection roots = [];
         roots.ImportFromPem(registry.Roots);
 
-        // It may send on to others for the content, or for a token.
+        // The registry may redirect to other hosts for content or tokens.
         using X509Store machine = new(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
         roots.AddRange(machine.Certificates);
 
-        // What was there before may be in use, and ends with its connections.
+        // The previous client may still be in use; it ends with its connections.
         _special[registry.Name] = (registry.Roots, open(roots));
         return true;
     }

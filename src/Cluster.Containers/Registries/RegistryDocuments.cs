@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>What registries answer beside images, as far as it is read.</summary>
+/// <summary>A registry's error response, with only the fields that are read.</summary>
 internal sealed record ErrorsDocument
 {
     public IReadOnlyList<ErrorDocument>? Errors { get; init; }
@@ -15,7 +15,7 @@ internal sealed record ErrorDocument
     public string? Message { get; init; }
 }
 
-/// <summary>Some call it <c>token</c>, some <c>access_token</c>, some give both.</summary>
+/// <summary>A token response. Servers send the token as <c>token</c>, as <c>access_token</c>, or both.</summary>
 internal sealed record TokenDocument
 {
     public string? Token { get; init; }

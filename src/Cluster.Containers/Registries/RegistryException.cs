@@ -1,18 +1,21 @@
 namespace Cluster.Containers.Registries;
 
-/// <summary>A registry did not give what it was asked for; the text is for whoever named the image.</summary>
-/// <param name="IsTemporary">It may do so soon.</param>
+/// <summary>A registry request failed. The message is for the user who named the image.</summary>
+/// <param name="IsTemporary">A retry may succeed soon.</param>
 internal sealed class RegistryException(string message, bool IsTemporary, Exception? cause = null) : Exception(message, cause)
 {
     public bool IsTemporary { get; } = IsTemporary;
 
-    /// <summary>There is no such thing.</summary>
+    /// <summary>The requested object does not exist.</summary>
     public bool IsMissing { get; init; }
 
-    /// <summary>It would do so for somebody else.</summary>
+    /// <summary>The registry denied access to this user.</summary>
     public bool IsForbidden { get; init; }
 
-    /// <summary>The same, with what was tried before the registry.</summary>
+    /// <summary>The registry is busy, and has said when to try again: earlier attempts are of no use.</summary>
+    public bool AsksForPause { get; init; }
+
+    /// <summary>Returns the same error, extended with what was tried before the registry.</summary>
     public RegistryException Beside(string other) =>
         new($"{Message}; {other}", IsTemporary, this) { IsMissing = IsMissing, IsForbidden = IsForbidden };
 }

@@ -4,17 +4,22 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Registries;
 
-/// <summary>Writes images to registries, by the OCI distribution specification. What a registry has already is not sent again.</summary>
+/// <summary>
+/// Writes images to registries, following the OCI distribution specification. Blobs that a registry already has are not
+/// sent again.
+/// </summary>
 internal sealed class RegistryUpload(RegistryClient client)
 {
     private const string Binary = "application/octet-stream";
 
-    /// <summary>In one go, as Docker does: some registries take no parts, and others none that is small.</summary>
-    /// <param name="image">Whose repository gets it.</param>
-    /// <param name="digest">Of the blob.</param>
-    /// <param name="size">Of the blob.</param>
-    /// <param name="readAsync">Gives its content, in pieces of any size; again from the beginning when the registry wants it again.</param>
-    /// <param name="ct">Gives it up.</param>
+    /// <summary>
+    /// Uploads a blob in one piece, as Docker does: some registries accept no chunks, and others no small ones.
+    /// </summary>
+    /// <param name="image">Identifies the repository.</param>
+    /// <param name="digest">The blob's digest.</param>
+    /// <param name="size">The blob's size.</param>
+    /// <param name="readAsync">Streams its content in chunks of any size, from the beginning on each retry.</param>
+    /// <param name="ct">Cancels the upload.</param>
     public async Task PutBlobAsync(
         ImageReference image, string digest, long size, Func<Func<ReadOnlyMemory<byte>, Task>, Task> readAsync, CancellationToken ct)
     {
@@ -30,7 +35,7 @@ internal sealed class RegistryUpload(RegistryClient client)
             await client.SendAsync(HttpMethod.Put, image, end, static request => request.Content = new ByteArrayContent([]), ct);
     }
 
-    /// <summary>From now on the image's tag stands for this.</summary>
+    /// <summary>Uploads the manifest, and points the image's tag at it.</summary>
     public async Task PutManifestAsync(ImageReference image, string mediaType, byte[] manifest, CancellationToken ct)
     {
         using HttpResponseMessage response = await client.SendAsync(HttpMethod.Put, image, "manifests/" + image.Tag, request =>
@@ -53,12 +58,12 @@ internal sealed class RegistryUpload(RegistryClient client)
         }
     }
 
-    /// <summary>Where the registry wants the next part.</summary>
+    /// <summary>Sends a request, and returns the location for the next step of the upload.</summary>
     private async Task<string> LocationAsync(
         ImageReference image, HttpMethod method, string path, Action<HttpRequestMessage> prepare, CancellationToken ct)
     {
         using HttpResponseMessage response = await client.SendAsync(method, image, path, prepare, ct);
         return response.Headers.Location?.OriginalString
-            ?? throw new RegistryException($"{image.Domain} does not say where it takes images", IsTemporary: false);
+            ?? throw new RegistryException($"{image.Domain} did not send an upload location", IsTemporary: false);
     }
 }

@@ -3,29 +3,64 @@ using System.Globalization;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>The cgroups of this node's containers, in one unified hierarchy (v2) or one per controller (v1).</summary>
-internal sealed class Cgroups(string containerNamespace, bool isV2)
+internal sealed class Cgroups(string containerNamespace, bool isV2, string mountPoint = "/sys/fs/cgroup")
 {
-    private const string MountPoint = "/sys/fs/cgroup";
+    private readonly Lock _reserving = new();
 
     public bool IsV2 => isV2;
 
+    public Snapshots.FreezeGate Gate { get; } = new();
+
     public string PathOf(TaskId taskId) => $"/cluster/{containerNamespace}/{taskId}";
 
-    /// <summary>Whether the kernel has killed a process of the container at its memory limit.</summary>
-    public bool WasOutOfMemory(TaskId taskId)
+    /// <summary>
+    /// Whether the kernel has killed a process of the container for lack of memory, and whether the node's memory ran
+    /// out. <c>oom_kill</c> counts both kinds; <c>oom</c> counts only at the cgroup's limit, and only in version 2.
+    /// </summary>
+    public (bool WasKilled, bool WasNodeFull) ReadOutOfMemory(TaskId taskId)
     {
-        string file = isV2 ? MountPoint + PathOf(taskId) + "/memory.events" : MountPoint + "/memory" + PathOf(taskId) + "/memory.oom_control";
+        const long noLimit = 1L << 62;
+        string path = mountPoint + (isV2 ? "" : "/memory") + PathOf(taskId);
         try
         {
-            return CountOf("oom_kill", File.ReadLines(file)) > 0;
+            string[] events = File.ReadAllLines(path + (isV2 ? "/memory.events" : "/memory.oom_control"));
+            if (CountOf("oom_kill", events) == 0) return default;
+            return (true, isV2 ? CountOf("oom", events) == 0 : BytesIn(path + "/memory.limit_in_bytes") >= noLimit);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false; // the cgroup is gone, or has no memory controller
+            return default; // the cgroup is gone, or has no memory controller
         }
     }
 
-    /// <summary>Whether the process is one of the container's.</summary>
+    /// <summary>
+    /// The <c>memory.low</c> of a container protects only as much as that of all cgroups above it, so these get the sum
+    /// of their children. With "max" the kernel would share the rest among containers without a reservation.
+    /// </summary>
+    public void SumReservations()
+    {
+        if (!isV2) return; // a soft limit of version 1 counts by itself
+        string all = mountPoint + "/cluster";
+        try
+        {
+            lock (_reserving)
+            {
+                foreach (string parent in (string[])[$"{all}/{containerNamespace}", all])
+                {
+                    long sum = Directory.EnumerateDirectories(parent)
+                        .Sum(static child => BytesIn(child + "/memory.low"));
+                    if (sum != BytesIn(parent + "/memory.low"))
+                        File.WriteAllText(parent + "/memory.low", sum.ToString(CultureInfo.InvariantCulture));
+                }
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or OverflowException)
+        {
+            // No container has run yet, or the kernel has no memory controller.
+        }
+    }
+
+    /// <summary>Returns whether the process belongs to the container.</summary>
     public bool Holds(TaskId taskId, int pid)
     {
         try
@@ -38,7 +73,11 @@ internal sealed class Cgroups(string containerNamespace, bool isV2)
         }
     }
 
-    /// <summary>All that run in the container, whoever started them.</summary>
+    /// <summary>Returns the directories that contain the cgroups of the tasks.</summary>
+    public IEnumerable<string> Parents() =>
+        Hierarchies().Select(hierarchy => $"{hierarchy}/cluster/{containerNamespace}");
+
+    /// <summary>Returns all processes in the container, however they were started.</summary>
     public IReadOnlyCollection<int> Processes(TaskId taskId)
     {
         HashSet<int> processes = [];
@@ -53,13 +92,30 @@ internal sealed class Cgroups(string containerNamespace, bool isV2)
         return processes;
     }
 
-    /// <summary>Removes what is left of the task's cgroups; what still holds processes stays.</summary>
+    /// <summary>Returns the file that freezes a container, or null if the container has no processes.</summary>
+    public string? FreezerOf(string containerId)
+    {
+        string path = $"{mountPoint}{(isV2 ? "" : "/freezer")}/cluster/{containerNamespace}/{containerId}";
+        try
+        {
+            bool isRunning = Directory.EnumerateFiles(path, "cgroup.procs", SearchOption.AllDirectories)
+                .Any(static list => File.ReadLines(list).Any());
+            return isRunning ? path + (isV2 ? "/cgroup.freeze" : "/freezer.state") : null;
+        }
+        catch (IOException) when (!Directory.Exists(path))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Removes the task's remaining cgroups, except those that still hold processes.</summary>
     public void Remove(TaskId taskId)
     {
         foreach (string hierarchy in Hierarchies()) RemoveTree(hierarchy + PathOf(taskId));
+        SumReservations();
     }
 
-    /// <summary>Removes this node's cgroups, and the directory of all nodes when this was the last.</summary>
+    /// <summary>Removes this node's cgroups, and the parent directory of all nodes if this node was the last.</summary>
     public void RemoveAll()
     {
         foreach (string hierarchy in Hierarchies())
@@ -81,7 +137,21 @@ internal sealed class Cgroups(string containerNamespace, bool isV2)
         return 0;
     }
 
-    private string[] Hierarchies() => isV2 ? [MountPoint] : Directory.Exists(MountPoint) ? Directory.GetDirectories(MountPoint) : [];
+    /// <summary>Reads a file with one number of bytes; "max", and a cgroup that has just gone, count as 0.</summary>
+    private static long BytesIn(string file)
+    {
+        try
+        {
+            return long.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out long bytes) ? bytes : 0;
+        }
+        catch (IOException)
+        {
+            return 0;
+        }
+    }
+
+    private string[] Hierarchies() =>
+        isV2 ? [mountPoint] : Directory.Exists(mountPoint) ? Directory.GetDirectories(mountPoint) : [];
 
     private static void RemoveTree(string path)
     {
@@ -92,7 +162,7 @@ internal sealed class Cgroups(string containerNamespace, bool isV2)
 
     private static void RemoveEmpty(string path)
     {
-        // The files in a cgroup are no obstacle; .NET's removal would try to delete them.
+        // The files in a cgroup do not prevent rmdir, but .NET's removal would try to delete them.
         if (Directory.Exists(path)) Interop.RemoveDirectory(path);
     }
 }

@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// What a health check writes: a plain file that the shim appends to, so that nothing blocks. Only its end matters, so a long one is cut
-/// off from time to time.
+/// Captures a health check's output in a plain file that the shim appends to, so that nothing blocks. Only the end
+/// matters, so a long file is truncated periodically.
 /// </summary>
 internal sealed class CheckOutput : IDisposable
 {
@@ -24,12 +24,12 @@ internal sealed class CheckOutput : IDisposable
     public string Path { get; }
 
     /// <summary>
-    /// The same file, for errors. By another name, since the shim closes a file that both outputs have as soon as one of them ends, and what the
-    /// other had to say is lost.
+    /// Another path to the same file, for stderr. If both outputs have the same path, the shim closes the file as soon
+    /// as one ends, and the other's remaining output is lost.
     /// </summary>
     public string ErrorPath => System.IO.Path.Join(System.IO.Path.GetDirectoryName(Path), ".", System.IO.Path.GetFileName(Path));
 
-    /// <summary>Gives back the space of all but the end.</summary>
+    /// <summary>Frees the space of everything except the end.</summary>
     public void Trim()
     {
         if (RandomAccess.GetLength(_file) <= LongestFile) return;
@@ -37,7 +37,7 @@ internal sealed class CheckOutput : IDisposable
         RandomAccess.SetLength(_file, 0);
     }
 
-    /// <summary>The end in one line, fit for a table.</summary>
+    /// <summary>Returns the end of the output as one line, suitable for a table.</summary>
     public string LastPart() => InOneLine([.. _cut, .. ReadEnd()]);
 
     public void Dispose()

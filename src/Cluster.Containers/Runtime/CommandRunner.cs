@@ -5,37 +5,38 @@ using Cluster.Containers.Files;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
 using Cluster.Containers.Wire.Tasks;
+using Cluster.Model.States;
 using Grpc.Core;
 using Microsoft.Win32.SafeHandles;
 using Status = Cluster.Containers.Wire.Tasks.Status;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Runs commands for people in containers, beside what runs there.</summary>
-internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, TaskFiles files, Cgroups cgroups, TimeProvider timeProvider)
+/// <summary>Runs users' exec commands in running containers.</summary>
+internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, TimeProvider timeProvider)
 {
-    /// <summary>What shells say of a program that is not there, and of one that cannot be run.</summary>
-    private const int NotFound = 127, NotRunnable = 126;
-
     private const uint HangUp = 1;
     private const int PartBytes = 32 * 1024;
 
-    /// <summary>For a command that nobody wants any more, after it was told to end.</summary>
+    /// <summary>How long a cancelled command has to exit after it was signalled.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
-    /// <summary>After its end, for what others still print that it has started: so long is nothing new awaited.</summary>
+    /// <summary>How long to wait after the command's exit for further output from processes that it started.</summary>
     private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(1);
 
     public async Task<int> RunAsync(TaskId taskId, ExecPlan plan, IExecClient person, CancellationToken ct)
     {
-        string name = TaskFiles.CommandPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true);
+        string name = EtcFiles.CommandPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true);
         ExtraProcess process = new(client, tasks, cgroups, timeProvider, taskId, name);
         if (await tasks.GetAsync(taskId.ToString(), ct) is not { Status: Status.Running } container || await process.FirstAsync(ct) is not { } first)
-            throw new RuntimeException($"the container of task {taskId} does not run", IsTemporary: true);
+            throw new RuntimeException($"the container of task {taskId} is not running", IsTemporary: true);
 
         if (plan.ListsProcesses)
         {
-            foreach (byte[] part in Encoding.UTF8.GetBytes(ProcessTable.Read(cgroups.Processes(taskId))).Chunk(PartBytes))
+            string table = plan.Command.IsEmpty
+                ? ProcessTable.Read(cgroups.Processes(taskId))
+                : await ProcessTable.ReadByPsAsync(plan.Command, cgroups.Processes(taskId), ct);
+            foreach (byte[] part in Encoding.UTF8.GetBytes(table).Chunk(PartBytes))
                 await person.WriteAsync(ContainerStream.Stdout, part, ct);
             return 0;
         }
@@ -52,7 +53,7 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
             if (await process.EndAsync(mayRun: true)) pipes.Delete();
             string reason = ContainerdFailure.Essence(e.Status.Detail);
             await person.WriteAsync(ContainerStream.Stderr, Encoding.UTF8.GetBytes(reason + "\n"), ct);
-            return reason.Contains("permission denied", StringComparison.Ordinal) ? NotRunnable : NotFound;
+            return ProgramExit.OfFailedProgram(reason);
         }
 
         pipes.Connected();
@@ -67,7 +68,9 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
         }
     }
 
-    /// <summary>The commands that an agent which was killed ran for people: nobody can have them any more.</summary>
+    /// <summary>
+    /// Terminates the exec commands left by an agent that was killed; no client can reach them any more.
+    /// </summary>
     public async Task EndLeftAsync(TaskId taskId)
     {
         foreach (string name in files.CommandsWithPipes(taskId))
@@ -96,7 +99,7 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
         };
     }
 
-    /// <summary>Until it has ended, and all that it printed was taken.</summary>
+    /// <summary>Serves the command until it has exited and all its output is delivered.</summary>
     private async Task<int> ServeAsync(ExtraProcess process, ProcessPipes pipes, ExecPlan plan, IExecClient person, CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
@@ -123,7 +126,9 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
         }
     }
 
-    /// <summary>A short command may have ended before: it has printed and exited all the same.</summary>
+    /// <summary>
+    /// Ignores failure: a short command may already have exited, and its output and exit code are still valid.
+    /// </summary>
     private static async Task ResizeAsync(ExtraProcess process, TerminalSize size, CancellationToken ct)
     {
         try
@@ -132,7 +137,7 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
-            // If it is containerd that has gone, to wait for the command says so.
+            // If containerd is down, waiting for the command reports that.
         }
     }
 
@@ -141,10 +146,10 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
         if (mayRun)
         {
             process.SignalFamily(pid, HangUp);
-            using CancellationTokenSource patience = new(Grace, timeProvider);
+            using CancellationTokenSource timeout = new(Grace, timeProvider);
             try
             {
-                await process.WaitAsync(patience.Token);
+                await process.WaitAsync(timeout.Token);
             }
             catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
             {
@@ -155,7 +160,7 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
         if (await process.EndAsync(mayRun)) pipes.Delete();
     }
 
-    /// <summary>Knows whether something was printed lately, or is still on its way.</summary>
+    /// <summary>Copies output, and tracks whether any was written recently or is still in transit.</summary>
     private sealed class Printing(IExecClient person)
     {
         private int _busy, _parts, _seen = -1;
@@ -172,7 +177,7 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Ta
             }
         }
 
-        /// <summary>Since it was asked last.</summary>
+        /// <summary>Returns whether there has been output since the last call.</summary>
         public bool HasMore()
         {
             int parts = Volatile.Read(ref _parts);

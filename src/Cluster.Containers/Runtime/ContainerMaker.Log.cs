@@ -4,6 +4,6 @@ namespace Cluster.Containers.Runtime;
 
 internal sealed partial class ContainerMaker
 {
-    [LoggerMessage(LogLevel.Warning, "task {TaskId}: this node cannot give all that was asked for: {Limit}")]
+    [LoggerMessage(LogLevel.Warning, "task {TaskId}: the limits of this node reduce {Limit}")]
     private partial void LogClamped(TaskId taskId, string limit);
 }

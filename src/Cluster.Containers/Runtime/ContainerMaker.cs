@@ -21,28 +21,28 @@ using WireMount = Cluster.Containers.Wire.Types.Mount;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Makes everything up to a created task, step by step; every step accepts what an earlier, interrupted run has left. The snapshot hangs on
-/// a lease of the task until the task is removed.
+/// Creates a container step by step, up to a created containerd task. Every step tolerates the leftovers of an
+/// interrupted attempt. A lease of the task holds the snapshot until the task is removed.
 /// </summary>
 internal sealed partial class ContainerMaker(
-    ContainerdPaths paths, ContainerdClient client, ImageStore images, TaskSnapshots snapshots, MountMaker mountMaker, TaskFiles files,
-    MemoryFiles secrets, LogKeeper logs, LogForwarders forwarders, ContainerStreams streams, Cgroups cgroups, HostFacts host,
+    ContainerdPaths paths, ContainerdClient client, ImageStore images, TaskSnapshots snapshots, MountMaker mountMaker, EtcFiles files,
+    SecretsTmpfs secrets, LogCollector logs, LogForwarders forwarders, ContainerStreams streams, Cgroups cgroups, HostFacts host,
     TimeProvider timeProvider, ILogger<ContainerMaker> logger)
 {
     private const string SpecType = "types.containerd.io/opencontainers/runtime-spec/1/Spec", Nowhere = "/dev/null";
 
     private readonly UserLookup _users = new();
 
-    /// <summary>It was made before.</summary>
+    /// <summary>Returns whether the container's snapshot already exists.</summary>
     public Task<bool> HasFilesAsync(TaskId taskId, CancellationToken ct) => snapshots.IsThereAsync(taskId.ToString(), ct);
 
-    public async Task<HealthPlan?> MakeAsync(ContainerPlan plan, CancellationToken ct)
+    public async Task<HealthCheckConfig?> MakeAsync(ContainerPlan plan, CancellationToken ct)
     {
         LogPolicy? logPolicy = LogPolicy.Of(plan.LogDriver);
         forwarders.Check(plan);
         AppArmor.Check(plan.Container.Privileges.AppArmorProfile);
         ImageLayers image = await images.FindAsync(plan.Container.Image, ct);
-        HealthPlan? health = HealthPlan.Of(plan.Container.HealthCheck, image.Config.HealthCheck, image.Config.Shell);
+        HealthCheckConfig? health = HealthCheckConfig.Of(plan.Container.HealthCheck, image.Config.HealthCheck, image.Config.Shell);
         MountPlan mountPlan = await PlanMountsAsync(plan, image.Config, ct);
         RepeatedField<WireMount> root = await snapshots.PrepareAsync(plan.TaskId, plan.TaskId.ToString(), image, ct);
         if (plan.IsKept) await snapshots.KeepAsync(plan.TaskId, ImageReference.Parse(plan.Container.Image).Value.Digest!, ct);
@@ -56,12 +56,12 @@ internal sealed partial class ContainerMaker(
             Host = host,
             CgroupsPath = cgroups.PathOf(plan.TaskId),
             Mounts = [],
-            Devices = DeviceFinder.Find(plan.Container.Privileges),
+            Devices = plan.BlockVolumes.Aggregate(DeviceFinder.Find(plan.Container.Privileges), DeviceFinder.Add),
             DeviceRates = DeviceRates.Find(plan.Cgroup),
         };
         using IDisposable held = mountMaker.Hold(mountPlan);
-        List<OciMount> mounts = await mountMaker.MakeAsync(plan.TaskId, mountPlan, overlay, ct);
-        FileLayout layout = FileLayout.Of(plan.Files, secrets.PathOf(plan.TaskId), mounts);
+        List<OciMount> mounts = mountMaker.MakeMemory(plan.TaskId, await mountMaker.MakeAsync(plan.TaskId, mountPlan, overlay, ct));
+        SecretLayout layout = SecretLayout.Of(plan.Secrets, secrets.PathOf(plan.TaskId), mounts);
         secrets.Write(plan.TaskId, layout);
         mounts.AddRange(layout.Mounts);
         IReadOnlyList<OciMount> own = files.Write(plan, OciSpecBuilder.Hostname(plan, host));
@@ -71,12 +71,12 @@ internal sealed partial class ContainerMaker(
         ReportClamped(plan);
         await CreateContainerAsync(plan, image, logPolicy, health, spec, mountPlan.Volumes, ct);
         if (logPolicy is not null) logs.Describe(plan.TaskId, LogDetails.Of(plan.LogDriver, plan.Container.Labels, spec.Process.Env));
-        await ContainerPatience.MakeAsync(mounts, token => CreateTaskAsync(plan, logPolicy, spec.Process.Env, root, token), timeProvider, ct);
+        await ContainerTimeout.MakeAsync(mounts, token => CreateTaskAsync(plan, logPolicy, spec.Process.Env, root, token), timeProvider, ct);
         mountMaker.Finish(plan.TaskId);
         return health;
     }
 
-    /// <summary>Looks for files of the node, which may be on a server that does not answer.</summary>
+    /// <summary>Runs with a timeout, because it checks host paths that may be on an unresponsive server.</summary>
     private async Task<MountPlan> PlanMountsAsync(ContainerPlan plan, ImageConfig image, CancellationToken ct)
     {
         Task<MountPlan> planning = Task.Run(() =>
@@ -86,7 +86,7 @@ internal sealed partial class ContainerMaker(
             BindSource.CheckShared(plan.Container.Mounts.Concat(plan.SharedMounts));
             return mounts with { Filled = [.. mounts.Filled.Where(static volume => VolumeStore.IsEmpty(volume.Directory))] };
         }, CancellationToken.None);
-        await ContainerPatience.MakeAsync([], token => planning.WaitAsync(token), timeProvider, ct);
+        await ContainerTimeout.MakeAsync([], token => planning.WaitAsync(token), timeProvider, ct);
         return await planning;
     }
 
@@ -103,7 +103,7 @@ internal sealed partial class ContainerMaker(
     }
 
     private async Task CreateContainerAsync(
-        ContainerPlan plan, ImageLayers image, LogPolicy? logPolicy, HealthPlan? health, OciSpec spec, IReadOnlyList<VolumeUse> volumes,
+        ContainerPlan plan, ImageLayers image, LogPolicy? logPolicy, HealthCheckConfig? health, OciSpec spec, IReadOnlyList<VolumeUse> volumes,
         CancellationToken ct)
     {
         string id = plan.TaskId.ToString();
@@ -141,7 +141,8 @@ internal sealed partial class ContainerMaker(
         }
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
-            // Of a run that ended before it had a task (the caller looked): its specification may be of another boot.
+            // An earlier attempt ended before it created a task (the caller has checked). Its spec may be from another
+            // boot.
             await client.Containers.DeleteAsync(new DeleteContainerRequest { Id = id }, cancellationToken: ct);
             await client.Containers.CreateAsync(new CreateContainerRequest { Container = container }, cancellationToken: ct);
         }
@@ -170,14 +171,14 @@ internal sealed partial class ContainerMaker(
             if (logPolicy is null) (request.Stdout, request.Stderr) = (Nowhere, Nowhere); // a shim that has one opens all three
         }
 
-        using LingeringToken lingering = new(timeProvider, ct);
+        using GraceCancellation lingering = new(timeProvider, ct);
         try
         {
             await client.Tasks.CreateAsync(request, cancellationToken: lingering.Token);
         }
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
-            // Made by a call whose answer was lost.
+            // An earlier call created the task, but its response was lost.
         }
     }
 

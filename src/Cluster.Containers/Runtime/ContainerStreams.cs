@@ -6,18 +6,19 @@ using Cluster.Containers.Logs;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// What people and first processes of containers say to each other, by pipes. What is printed is added to the output that <see cref="LogKeeper"/>
-/// takes over, as shims do it for other containers, before anybody sees it. The pipes outlive this process: who prints waits until it is there again.
+/// Carries input and output between attached clients and containers' first processes, through pipes. Before a client
+/// sees output, it is appended to the files that <see cref="LogCollector"/> collects, as shims do for other containers.
+/// The pipes outlive this process; a writing container blocks until the process is back.
 /// </summary>
 internal sealed class ContainerStreams(
-    ContainerdClient client, TaskCalls tasks, TaskFiles files, LogKeeper logs, Cgroups cgroups, TimeProvider timeProvider) : IDisposable
+    ContainerdClient client, TaskCalls tasks, EtcFiles files, LogCollector logs, Cgroups cgroups, TimeProvider timeProvider) : IDisposable
 {
     private const string Name = "attached";
     private const int PartBytes = 32 * 1024;
 
     private readonly ConcurrentDictionary<TaskId, Run> _runs = new();
 
-    /// <summary>For the container's task, which is still to be made.</summary>
+    /// <summary>Creates the pipes for a container whose task has not been created yet.</summary>
     public ProcessPipes Open(ContainerPlan plan)
     {
         if (_runs.TryRemove(plan.TaskId, out Run? earlier)) earlier.Pipes.Dispose();
@@ -26,16 +27,16 @@ internal sealed class ContainerStreams(
         return pipes;
     }
 
-    /// <summary>The container's outputs go by pipes.</summary>
-    public bool IsOpen(TaskId taskId) => File.Exists(files.Pipes(taskId, Name) + TaskFiles.OutputPipe);
+    /// <summary>Returns whether the container's output goes through pipes.</summary>
+    public bool IsOpen(TaskId taskId) => File.Exists(files.Pipes(taskId, Name) + EtcFiles.OutputPipe);
 
-    /// <summary>The container runs: from now on its outputs end with it.</summary>
+    /// <summary>Called once the container runs. From now on its output streams end when it exits.</summary>
     public void Started(TaskId taskId)
     {
         if (_runs.TryGetValue(taskId, out Run? run)) run.Pipes.Connected();
     }
 
-    /// <summary>Until all is said. After a cancellation again.</summary>
+    /// <summary>Forwards until the output ends. May be called again after a cancellation.</summary>
     public async Task CarryAsync(TaskId taskId, IExecClient people, CancellationToken ct)
     {
         Run run = _runs.GetOrAdd(taskId, OpenAgain);
@@ -58,7 +59,7 @@ internal sealed class ContainerStreams(
         }
     }
 
-    /// <summary>The container's task is gone: what it has said last is on its way, and is waited for.</summary>
+    /// <summary>Waits for the last output of a container whose task is gone.</summary>
     public async Task EndAsync(TaskId taskId, CancellationToken ct)
     {
         if (_runs.TryGetValue(taskId, out Run? run))
@@ -87,7 +88,7 @@ internal sealed class ContainerStreams(
 
     internal static async Task CopyAsync(Stream from, string log, ContainerStream stream, IExecClient people, CancellationToken ct)
     {
-        // Without a log there is no file.
+        // The file does not exist if the container has no log.
         await using FileStream? stored =
             File.Exists(log) ? new FileStream(log, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0) : null;
         byte[] part = new byte[PartBytes];
@@ -99,7 +100,8 @@ internal sealed class ContainerStreams(
             }
             catch (IOException)
             {
-                // Such as a full disk, of which the keeper of logs tells: the log lacks this part, and the program goes on.
+                // For example a full disk, which the log collector reports. The log lacks this part, and the program
+                // continues.
             }
 
             await people.WriteAsync(stream, part.AsMemory(0, count), ct);
@@ -110,7 +112,7 @@ internal sealed class ContainerStreams(
     {
         public ProcessPipes Pipes => pipes;
 
-        /// <summary>Completes with the newest call that carries; null: nobody has called.</summary>
+        /// <summary>Completes with the latest forwarding call. Null if there has been none.</summary>
         public TaskCompletionSource? Carrying { get; set; }
     }
 }

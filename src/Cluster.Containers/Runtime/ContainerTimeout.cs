@@ -4,18 +4,18 @@ using Grpc.Core;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// An end to making, starting and ending a container. The kernel waits for a file server that does not answer, as long as that takes, and the runtime
-/// waits with it. Images are there by then, however slowly they came, so nothing that gets on takes so long. The task fails, and its place is free;
-/// one that is to end is tried again.
+/// Limits the time for creating, starting and stopping a container. The kernel waits indefinitely for an unresponsive
+/// file server, and the runtime waits with it. Images are already pulled at that point, so no healthy operation takes
+/// this long. On timeout the task fails and frees its place; a stop is retried.
 /// </summary>
-internal static class ContainerPatience
+internal static class ContainerTimeout
 {
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
 
-    /// <param name="mounts">That the container is to have.</param>
-    /// <param name="create">Makes it.</param>
-    /// <param name="time">The time.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="mounts">The container's mounts.</param>
+    /// <param name="create">Creates the container.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public static Task MakeAsync(IEnumerable<OciMount> mounts, Func<CancellationToken, Task> create, TimeProvider time, CancellationToken ct) =>
         KeepAsync("made", () => Reason(mounts), isTemporary: false, create, time, ct);
 
@@ -28,13 +28,13 @@ internal static class ContainerPatience
     private static async Task KeepAsync(
         string done, Func<string> reason, bool isTemporary, Func<CancellationToken, Task> work, TimeProvider time, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(Longest, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, patience.Token);
+        using CancellationTokenSource timeout = new(Longest, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
             await work(either.Token);
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException && patience.IsCancellationRequested && !ct.IsCancellationRequested)
+        catch (Exception e) when (e is RpcException or OperationCanceledException && timeout.IsCancellationRequested && !ct.IsCancellationRequested)
         {
             throw new RuntimeException(
                 $"the container was not {done} within {Longest.TotalMinutes:0} minutes: {reason()}", isTemporary, e);

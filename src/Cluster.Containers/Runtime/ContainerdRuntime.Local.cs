@@ -1,10 +1,11 @@
 using Cluster.Containers.Devices;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
+using Cluster.Model.States;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>What only people on this machine ask for.</summary>
+/// <summary>The operations that only standalone containers need.</summary>
 internal sealed partial class ContainerdRuntime
 {
     public Task PauseAsync(TaskId taskId, CancellationToken ct) => GuardAsync("pause a container", () => tasks.PauseAsync(taskId.ToString(), ct), ct);
@@ -13,8 +14,13 @@ internal sealed partial class ContainerdRuntime
         GuardAsync("resume a container", () => tasks.ResumeAsync(taskId.ToString(), ct), ct);
 
     public Task LimitAsync(TaskId taskId, ResourceRequirements resources, CgroupLimits cgroup, CancellationToken ct) =>
-        GuardAsync("change a container's limits", () =>
-            tasks.UpdateAsync(taskId.ToString(), ResourceLimits.Changed(resources, cgroup, DeviceRates.Find(cgroup), host), ct), ct);
+        GuardAsync("change a container's limits", async () =>
+        {
+            OciResources changed = ResourceLimits.Changed(resources, cgroup, DeviceRates.Find(cgroup), host);
+            await tasks.UpdateAsync(taskId.ToString(), changed, ct);
+            cgroups.SumReservations();
+            return true;
+        }, ct);
 
     public Task<ValueList<string>> ReadPortsAsync(string image, CancellationToken ct) =>
         GuardAsync("read an image's ports", async () => (await images.FindAsync(image, ct)).Config.Ports.ToValueList(), ct);
@@ -26,6 +32,22 @@ internal sealed partial class ContainerdRuntime
     public Task<ValueList<Mount>> ReadMountsAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("read a container's mounts", async () =>
         MountPlan.SharedOf(plan, (await images.FindAsync(plan.Container.Image, ct)).Config), ct);
 
+    public Task<ValueList<Mount>> NameVolumesAsync(ContainerPlan plan, CancellationToken ct) =>
+        GuardAsync("name a container's volumes", async () =>
+        {
+            List<Mount> named = [];
+            foreach (Mount mount in MountPlan.SharedOf(plan, (await images.FindAsync(plan.Container.Image, ct)).Config)
+                .Where(static mount => mount is { Type: MountType.Volume, Storage: null } && !VolumeStore.IsName(mount.Source)))
+                named.Add(mount with { Source = await volumes.KeepAsync(mount.Source, ct), VolumeLabels = AnonymousVolume.Labels });
+            return named.ToValueList();
+        }, ct);
+
+    public Task KeepVolumesAsync(TaskId taskId, CancellationToken ct) => GuardAsync("keep a container's volumes", async () =>
+    {
+        await volumes.KeepAnonymousAsync(taskId, ct);
+        return true;
+    }, ct);
+
     public Task RefreshNetworkAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("tell a container of its network", () =>
     {
         taskFiles.Refresh(plan, host);
@@ -34,6 +56,9 @@ internal sealed partial class ContainerdRuntime
 
     public Task<IContainerFiles> OpenFilesAsync(ContainerPlan plan, CancellationToken ct) =>
         GuardAsync("open a container's files", () => roots.OpenAsync(plan, ct), ct);
+
+    public Task<ContainerSize> MeasureFilesAsync(TaskId taskId, CancellationToken ct) =>
+        GuardAsync("measure a container's files", () => roots.MeasureAsync(taskId, ct), ct);
 
     public Task<IReadOnlyList<FileChange>> CompareFilesAsync(ContainerPlan plan, CancellationToken ct) =>
         GuardAsync("compare a container's files", () => roots.CompareAsync(plan, ct), ct);

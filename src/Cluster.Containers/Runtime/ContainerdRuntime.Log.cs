@@ -4,15 +4,15 @@ namespace Cluster.Containers.Runtime;
 
 internal sealed partial class ContainerdRuntime
 {
-    [LoggerMessage(LogLevel.Warning, "task {TaskId}: its container is gone without a record of its end; taken as killed")]
+    [LoggerMessage(LogLevel.Warning, "the container of task {TaskId} is gone, and its exit code is unknown: it counts as killed")]
     private partial void LogRecordLost(TaskId taskId);
 
-    [LoggerMessage(LogLevel.Warning, "task {TaskId}: the shim of its container does not answer; it is killed, and the container with it")]
+    [LoggerMessage(LogLevel.Warning, "the containerd shim of task {TaskId} does not answer: clusterd kills it and its container")]
     private partial void LogShimHangs(TaskId taskId);
 
-    [LoggerMessage(LogLevel.Information, "the machine shuts down: {Count} containers are stopped")]
+    [LoggerMessage(LogLevel.Information, "the machine shuts down: clusterd stops {Count} containers")]
     private partial void LogShutdown(int count);
 
-    [LoggerMessage(LogLevel.Warning, "the machine shuts down, and does not stop containers in order ({Containers}): {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "the machine shuts down, and clusterd could not stop its containers first ({Containers}): {Reason}")]
     private partial void LogNoShutdown(string containers, string reason);
 }

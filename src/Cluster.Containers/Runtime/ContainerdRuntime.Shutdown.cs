@@ -2,15 +2,16 @@ using Cluster.Containers.Wire.Tasks;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>The last that is done for containers before their machine goes off.</summary>
+/// <summary>Stops the containers before their machine shuts down.</summary>
 internal sealed partial class ContainerdRuntime
 {
-    /// <summary>Each needs a runc several times, of some MB.</summary>
+    /// <summary>Each stop runs runc several times, at a few MB per process.</summary>
     private const int StopsAtOnce = 100;
 
     /// <summary>
-    /// Stops all containers, many at once, each by its own rules, and takes their last words into their logs. Only when nobody looks after them any
-    /// more: who does so next finds them gone, as after a power failure, and starts again what is to run. Never throws.
+    /// Stops all containers concurrently, each with its own signal and grace period, and collects their last output.
+    /// Call it only once their controllers have stopped. After the next start they are found missing, as after a power
+    /// failure, and are restarted as needed. Never throws.
     /// </summary>
     public async Task StopAllAsync(CancellationToken ct)
     {
@@ -33,7 +34,7 @@ internal sealed partial class ContainerdRuntime
         try
         {
             TimeSpan grace = ContainerLabels.GraceOf(await GuardAsync("find a container", () => ContainerAsync(id, ct), ct));
-            Task carrying = streams.IsOpen(taskId) ? CarryAsync(taskId, new Nobody(), ct) : Task.CompletedTask;
+            Task carrying = streams.IsOpen(taskId) ? CarryAsync(taskId, new NullExecClient(), ct) : Task.CompletedTask;
             await StopAsync(taskId, new StopOptions(Signal: null, grace), ct); // the signal stands beside the grace period
             await FinishAsync(taskId, ct);
             await carrying;

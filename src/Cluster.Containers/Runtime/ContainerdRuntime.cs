@@ -20,27 +20,29 @@ using Status = Cluster.Containers.Wire.Tasks.Status;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// <see cref="ILocalRuntime"/> on containerd. Keeps nothing in memory that it needs: containers, snapshots, leases and files are found
-/// again by the task's id. Safe for use by any thread, with one operation per task at a time.
+/// Implements <see cref="ILocalRuntime"/> on containerd. It depends on no in-memory state: containers, snapshots,
+/// leases and files are found by the task's id. Thread-safe, with one operation per task at a time.
 /// </summary>
 internal sealed partial class ContainerdRuntime(
     ContainerdClient client, ImageStore images, ContainerMaker maker, MountMaker mountMaker, TaskCalls tasks, HealthChecker checker,
-    CommandRunner commands, TaskInventory inventory, VolumeStore volumes, TaskFiles taskFiles, MemoryFiles secrets, LogKeeper logs,
-    LogForwarders forwarders, ContainerStreams streams, Cgroups cgroups, ContainerRoots roots, Action<TaskId> killShim, HostFacts host,
-    int parallelStarts, TimeProvider timeProvider, ILogger<ContainerdRuntime> logger)
+    CommandRunner commands, TaskInventory inventory, VolumeStore volumes, EtcFiles taskFiles, SecretsTmpfs secrets, LogCollector logs,
+    LogForwarders forwarders, ContainerStreams streams, OutputRescue rescue, Cgroups cgroups, ContainerRoots roots,
+    Action<TaskId> killShim, HostFacts host, int parallelStarts, TimeProvider timeProvider, ILogger<ContainerdRuntime> logger)
     : ILocalRuntime, IDisposable
 {
-    /// <summary>What Docker reports of a process that was ended by SIGKILL: all that is known when the record of its end is lost.</summary>
+    /// <summary>
+    /// Docker's exit code for a process killed by SIGKILL. It is used when the record of the exit is lost.
+    /// </summary>
     private const int KilledExitCode = 137;
 
     private const int TerminateSignal = 15;
 
-    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(250), LastWordsTimeout = TimeSpan.FromSeconds(2);
 
     private readonly UsageReader _usage = new(cgroups, timeProvider);
     private readonly SemaphoreSlim _starts = new(parallelStarts, parallelStarts), _makes = new(parallelStarts, parallelStarts);
 
-    public Task<HealthPlan?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("prepare a container", async () =>
+    public Task<HealthCheckConfig?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("prepare a container", async () =>
     {
         string id = plan.TaskId.ToString();
         if (await tasks.GetAsync(id, ct) is not null) return await ContainerAsync(id, ct) is { } made ? HealthNote.Read(made) : null;
@@ -69,12 +71,13 @@ internal sealed partial class ContainerdRuntime(
         try
         {
             uint pid = 0;
-            await ContainerPatience.StartAsync(async token =>
+            await ContainerTimeout.StartAsync(async token =>
             {
-                using LingeringToken lingering = new(timeProvider, token);
+                using GraceCancellation lingering = new(timeProvider, token);
                 pid = (await client.Tasks.StartAsync(new StartRequest { ContainerId = id }, cancellationToken: lingering.Token)).Pid;
             }, timeProvider, ct);
             streams.Started(taskId);
+            cgroups.SumReservations();
             return (int)pid;
         }
         finally
@@ -83,7 +86,7 @@ internal sealed partial class ContainerdRuntime(
         }
     }, ct);
 
-    /// <summary>Goes on waiting while containerd restarts.</summary>
+    /// <summary>Keeps waiting while containerd restarts.</summary>
     public async Task<ContainerExit> WaitAsync(TaskId taskId, CancellationToken ct)
     {
         while (true)
@@ -94,7 +97,8 @@ internal sealed partial class ContainerdRuntime(
                 if (ended is not null)
                 {
                     DateTimeOffset at = TaskCalls.TimeOf(ended.ExitedAt, timeProvider);
-                    return new ContainerExit((int)ended.ExitStatus, at, cgroups.WasOutOfMemory(taskId));
+                    (bool wasKilled, bool wasNodeFull) = cgroups.ReadOutOfMemory(taskId);
+                    return new ContainerExit((int)ended.ExitStatus, at, wasKilled, wasNodeFull);
                 }
 
                 LogRecordLost(taskId);
@@ -112,7 +116,7 @@ internal sealed partial class ContainerdRuntime(
         }
     }
 
-    public Task<HealthResult> CheckHealthAsync(TaskId taskId, HealthPlan plan, CancellationToken ct) =>
+    public Task<HealthResult> CheckHealthAsync(TaskId taskId, HealthCheckConfig plan, CancellationToken ct) =>
         GuardAsync("check a container's health", () => checker.CheckAsync(taskId, plan, ct), ct);
 
     public Task<int> ExecAsync(TaskId taskId, ExecPlan plan, IExecClient client, CancellationToken ct) =>
@@ -124,17 +128,17 @@ internal sealed partial class ContainerdRuntime(
         return true;
     }, ct);
 
-    public Task RefreshFilesAsync(TaskId taskId, ValueList<ContainerFile> files, CancellationToken ct) =>
+    public Task ReloadSecretsAsync(TaskId taskId, ValueList<ContainerSecret> files, CancellationToken ct) =>
         GuardAsync("exchange secrets and configs of a container", async () =>
         {
             using SafeFileHandle mounts = await OpenMountsAsync(taskId, ct);
-            foreach (string signal in await secrets.ExchangeAsync(taskId, FileLayout.Of(files, secrets.PathOf(taskId), others: []), mounts))
+            foreach (string signal in await secrets.ExchangeAsync(taskId, SecretLayout.Of(files, secrets.PathOf(taskId), others: []), mounts))
                 await tasks.KillAsync(taskId.ToString(), SignalOrTerminate(signal), all: false, ct);
             secrets.Signalled(taskId);
             return true;
         }, ct);
 
-    /// <summary>The mount namespace of a container that runs.</summary>
+    /// <summary>Opens the mount namespace of a running container.</summary>
     private async Task<SafeFileHandle> OpenMountsAsync(TaskId taskId, CancellationToken ct)
     {
         if (await tasks.GetAsync(taskId.ToString(), ct) is { Pid: > 0 } process)
@@ -157,9 +161,9 @@ internal sealed partial class ContainerdRuntime(
         Task<WaitResponse?> ended = tasks.WaitAsync(id, leaving.Token);
         try
         {
-            // Before it is started there is nobody to take a signal kindly.
+            // A container that has not started has no process to handle a stop signal.
             bool isAsked = process.Status != Status.Created;
-            if (isAsked) await ContainerPatience.EndAsync(async token => isAsked = await AskToEndAsync(id, options, token), timeProvider, ct);
+            if (isAsked) await ContainerTimeout.EndAsync(async token => isAsked = await AskToEndAsync(id, options, token), timeProvider, ct);
             if (isAsked && await Task.WhenAny(ended, Task.Delay(options.Grace, timeProvider, leaving.Token)) == ended)
             {
                 await ended; // a wait that failed, as when containerd restarts, does not say that the container has ended
@@ -167,7 +171,7 @@ internal sealed partial class ContainerdRuntime(
             }
 
             ct.ThrowIfCancellationRequested();
-            await ContainerPatience.EndAsync(async token =>
+            await ContainerTimeout.EndAsync(async token =>
             {
                 await tasks.KillAsync(id, TaskCalls.KillSignal, all: true, token);
                 await ended.WaitAsync(token);
@@ -226,13 +230,36 @@ internal sealed partial class ContainerdRuntime(
 
     public async IAsyncEnumerable<ContainerLogLine> ReadLogsAsync(TaskId taskId, LogQuery query, [EnumeratorCancellation] CancellationToken ct)
     {
+        if (!query.Follow) await CatchUpAsync(taskId, ct);
         LogReader reader = new(logs.Files(taskId), () => logs.Running(taskId));
         string? details = null; // there with the first line
         await foreach (ContainerLogLine line in reader.ReadAsync(query, ct))
             yield return (details ??= logs.DetailsOf(taskId)).Length == 0 ? line : line with { Details = details };
     }
 
-    /// <summary>Takes up the logs of the containers that outlived the last agent, and ends what that ran in them for people.</summary>
+    /// <summary>
+    /// Collects everything that the container has printed so far. If it has just exited, its shim may still hold the
+    /// last output, which is available once the run is finished.
+    /// </summary>
+    private async Task CatchUpAsync(TaskId taskId, CancellationToken ct)
+    {
+        if (logs.Running(taskId) is not { } tail) return;
+        try
+        {
+            if (await tasks.GetAsync(taskId.ToString(), ct).WaitAsync(LastWordsTimeout, timeProvider, ct) is { Status: Status.Stopped })
+                await tail.Ended.WaitAsync(LastWordsTimeout, timeProvider, ct);
+        }
+        catch (Exception e) when (e is TimeoutException || (e is RpcException && !ct.IsCancellationRequested))
+        {
+            // Read whatever is available.
+        }
+
+        await Task.Run(() => logs.CatchUp(taskId), ct);
+    }
+
+    /// <summary>
+    /// Resumes the logs of containers that outlived the previous agent, and terminates that agent's exec commands.
+    /// </summary>
     public Task AdoptAsync(CancellationToken ct) => GuardAsync("adopt containers", async () =>
     {
         HashSet<string> begun = [.. (await tasks.ListAsync(ct)).Select(static process => process.Id)];
@@ -253,7 +280,10 @@ internal sealed partial class ContainerdRuntime(
         _makes.Dispose();
     }
 
-    /// <summary>What is asked of a shim that hangs has no end. When the time to end in order is over it is killed, with its container.</summary>
+    /// <summary>
+    /// Calls to a hung shim never return. Once the grace period is over, the shim is killed together with its
+    /// container.
+    /// </summary>
     private async Task<Process?> FindToEndAsync(TaskId taskId, TimeSpan grace, CancellationToken ct)
     {
         string id = taskId.ToString();
@@ -272,8 +302,9 @@ internal sealed partial class ContainerdRuntime(
     {
         LogPolicy logPolicy = await LogPolicyAsync(taskId.ToString(), ct) ?? LogPolicy.Default;
         await FindToEndAsync(taskId, TimeSpan.Zero, ct);
-        await ContainerPatience.EndAsync(token => tasks.RemoveAsync(taskId.ToString(), token), timeProvider, ct);
+        await ContainerTimeout.EndAsync(token => tasks.RemoveAsync(taskId.ToString(), token), timeProvider, ct);
         await streams.EndAsync(taskId, ct);
+        await rescue.EndAsync(taskId, ct);
         logs.Complete(taskId, logPolicy);
         mountMaker.Finish(taskId);
     }
@@ -286,7 +317,7 @@ internal sealed partial class ContainerdRuntime(
         return await tasks.KillAsync(id, SignalOrTerminate(signal), all: false, ct);
     }
 
-    /// <summary>An image can name what is no signal; its container must be stoppable all the same.</summary>
+    /// <summary>An image can name an invalid signal, and its container must still be stoppable.</summary>
     private static uint SignalOrTerminate(string? signal) => (uint)(SignalName.NumberOf(signal ?? "") ?? TerminateSignal);
 
     private async Task<LogPolicy?> LogPolicyAsync(string id, CancellationToken ct) =>
@@ -316,11 +347,14 @@ internal sealed partial class ContainerdRuntime(
         }
         catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
         {
-            // Gone already.
+            // The object is already gone.
         }
     }
 
-    /// <summary>The edge: what comes out is a RuntimeException that says whose fault it is, or a cancellation.</summary>
+    /// <summary>
+    /// The error boundary: failures leave as a cancellation, or as a RuntimeException that indicates whether they are
+    /// temporary.
+    /// </summary>
     private static async Task<T> GuardAsync<T>(string operation, Func<Task<T>> body, CancellationToken ct)
     {
         try

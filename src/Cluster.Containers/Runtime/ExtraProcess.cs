@@ -9,18 +9,22 @@ using Grpc.Core;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>A further process of a container, by a name that only one of them has. Errors of the connection pass through as RpcException.</summary>
+/// <summary>
+/// An additional process in a container, identified by a name that is unique there. Connection errors pass through as
+/// RpcException.
+/// </summary>
 internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgroups cgroups, TimeProvider timeProvider, TaskId taskId, string name)
 {
     private const string SpecType = "types.containerd.io/opencontainers/runtime-spec/1/Process";
 
-    /// <summary>The shim waits up to 10 s for others that hold its output.</summary>
-    private static readonly TimeSpan EndingPatience = TimeSpan.FromSeconds(15);
+    /// <summary>The shim waits up to 10 s for other processes that hold the output open.</summary>
+    private static readonly TimeSpan EndingTimeout = TimeSpan.FromSeconds(15);
 
     private readonly string _containerId = taskId.ToString();
 
     /// <summary>
-    /// What the container's first process was made of, and the groups that every user has there; null when there is no container.
+    /// Returns the spec of the container's first process, and the groups added to every user. Null if there is no
+    /// container.
     /// </summary>
     public async Task<(OciProcess Process, IReadOnlyList<string> Groups)?> FirstAsync(CancellationToken ct)
     {
@@ -39,12 +43,14 @@ internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgr
         }
     }
 
-    /// <summary>Starts it and gives its pid. What an agent left behind that was killed ends before.</summary>
-    /// <param name="process">What it is.</param>
-    /// <param name="stdin">A file or pipe, like the others; empty: none.</param>
-    /// <param name="stdout">With a terminal: for all that it prints.</param>
-    /// <param name="stderr">Else for its errors.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>
+    /// Starts the process and returns its pid. A process of the same name left by a killed agent is terminated first.
+    /// </summary>
+    /// <param name="process">The process's spec.</param>
+    /// <param name="stdin">A file or pipe, like the other streams. Empty if there is none.</param>
+    /// <param name="stdout">Standard output; with a terminal, all output.</param>
+    /// <param name="stderr">Standard error, if there is no terminal.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public async Task<int> StartAsync(OciProcess process, string stdin, string stdout, string stderr, CancellationToken ct)
     {
         ExecProcessRequest request = new()
@@ -52,7 +58,7 @@ internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgr
             ContainerId = _containerId, ExecId = name, Stdin = stdin, Stdout = stdout, Stderr = stderr, Terminal = process.Terminal,
             Spec = new Any { TypeUrl = SpecType, Value = UnsafeByteOperations.UnsafeWrap(process.ToJson()) },
         };
-        using LingeringToken lingering = new(timeProvider, ct);
+        using GraceCancellation lingering = new(timeProvider, ct);
         try
         {
             await client.Tasks.ExecAsync(request, cancellationToken: lingering.Token);
@@ -64,10 +70,12 @@ internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgr
         }
 
         StartRequest start = new() { ContainerId = _containerId, ExecId = name };
-        return (int)(await client.Tasks.StartAsync(start, cancellationToken: lingering.Token)).Pid;
+        return (int)(await cgroups.Gate.StartAsync(
+            _containerId, () => client.Tasks.StartAsync(start, cancellationToken: lingering.Token).ResponseAsync,
+            lingering.Token)).Pid;
     }
 
-    /// <summary>Its exit code, when it has ended.</summary>
+    /// <summary>Waits for the process to exit, and returns its exit code.</summary>
     public async Task<int> WaitAsync(CancellationToken ct) =>
         (int)(await client.Tasks.WaitAsync(new WaitRequest { ContainerId = _containerId, ExecId = name }, cancellationToken: ct)).ExitStatus;
 
@@ -77,29 +85,31 @@ internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgr
         await client.Tasks.ResizePtyAsync(request, cancellationToken: ct);
     }
 
-    /// <summary>The shim holds its input open until then.</summary>
+    /// <summary>The shim keeps the process's input open until this is called.</summary>
     public async Task CloseInputAsync(CancellationToken ct) =>
         await client.Tasks.CloseIOAsync(new CloseIORequest { ContainerId = _containerId, ExecId = name, Stdin = true }, cancellationToken: ct);
 
     /// <summary>
-    /// Signals it with all that it has started: it leads a group of its own. Only if it is found in the task's cgroup, since a containerd in another
-    /// pid namespace has other numbers.
+    /// Signals the process and its children, as it leads its own process group. Does so only if the pid is in the
+    /// task's cgroup, since a containerd in another pid namespace reports different pids.
     /// </summary>
     public void SignalFamily(int pid, uint signal)
     {
         if (pid > 1 && cgroups.Holds(taskId, pid)) Interop.Kill(-pid, (int)signal);
     }
 
-    /// <summary>Ends it and removes what containerd knows of it. False: containerd does not answer.</summary>
+    /// <summary>
+    /// Terminates the process and deletes it from containerd. Returns false if containerd does not answer.
+    /// </summary>
     public async Task<bool> EndAsync(bool mayRun)
     {
-        using CancellationTokenSource patience = new(EndingPatience, timeProvider);
+        using CancellationTokenSource timeout = new(EndingTimeout, timeProvider);
         try
         {
             KillRequest kill = new() { ContainerId = _containerId, ExecId = name, Signal = TaskCalls.KillSignal };
-            if (mayRun && await tasks.KillAsync(kill, patience.Token)) await WaitAsync(patience.Token);
+            if (mayRun && await tasks.KillAsync(kill, timeout.Token)) await WaitAsync(timeout.Token);
             await client.Tasks.DeleteProcessAsync(
-                new DeleteProcessRequest { ContainerId = _containerId, ExecId = name }, cancellationToken: patience.Token);
+                new DeleteProcessRequest { ContainerId = _containerId, ExecId = name }, cancellationToken: timeout.Token);
             return true;
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)

@@ -8,24 +8,27 @@ using Status = Cluster.Containers.Wire.Tasks.Status;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Runs a check as a further process of a container. The process has the same name each time, so that at most one per container can be left
-/// behind by a crash, and the next check finds and ends it.
+/// Runs a health check as an additional process in a container. The process always has the same name, so a crash can
+/// leave at most one per container, which the next check finds and terminates.
 /// </summary>
 internal sealed class HealthChecker(
-    ContainerdClient client, TaskCalls tasks, TaskFiles files, Cgroups cgroups, int parallelStarts, TimeProvider timeProvider)
+    ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, int parallelStarts, TimeProvider timeProvider)
     : IDisposable
 {
     private const string Name = "health";
 
-    /// <summary>For making the process, which is no part of the check's own time. It never ends when the shim hangs, or a file server.</summary>
-    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(1);
+    /// <summary>
+    /// The timeout for creating the process, which does not count towards the check's own timeout. Creation never
+    /// returns if the shim or a file server hangs.
+    /// </summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>How often a check that still runs is looked at.</summary>
+    /// <summary>How often a running check is polled.</summary>
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250);
 
     private readonly SemaphoreSlim _starts = new(parallelStarts, parallelStarts);
 
-    public async Task<HealthResult> CheckAsync(TaskId taskId, HealthPlan plan, CancellationToken ct)
+    public async Task<HealthResult> CheckAsync(TaskId taskId, HealthCheckConfig plan, CancellationToken ct)
     {
         ExtraProcess process = new(client, tasks, cgroups, timeProvider, taskId, Name);
         (OciProcess first, _) = await process.FirstAsync(ct) ?? throw NotRunning(taskId);
@@ -62,8 +65,8 @@ internal sealed class HealthChecker(
     private async Task<int> StartAsync(ExtraProcess process, OciProcess check, CheckOutput output, CancellationToken ct)
     {
         await _starts.WaitAsync(ct);
-        using CancellationTokenSource patience = new(StartPatience, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, patience.Token);
+        using CancellationTokenSource timeout = new(StartTimeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
             return await process.StartAsync(check, "", output.Path, output.ErrorPath, either.Token);
@@ -74,7 +77,9 @@ internal sealed class HealthChecker(
         }
     }
 
-    /// <summary>The exit code; null when it has not ended in time. The time counts from the start of the process, not of making it.</summary>
+    /// <summary>
+    /// Returns the exit code, or null on timeout. The timeout counts from the process's start, not from its creation.
+    /// </summary>
     private async Task<int?> WaitAsync(ExtraProcess process, TimeSpan timeout, CheckOutput output, CancellationToken ct)
     {
         using CancellationTokenSource leaving = CancellationTokenSource.CreateLinkedTokenSource(ct);
@@ -98,12 +103,15 @@ internal sealed class HealthChecker(
         }
     }
 
-    /// <summary>A failed check says nothing about a container that has ended meanwhile. One whose shim is silent has not.</summary>
+    /// <summary>
+    /// A failed check is meaningless if the container has exited meanwhile. A container whose shim does not answer
+    /// counts as running.
+    /// </summary>
     private async Task RequireRunningAsync(TaskId taskId, CancellationToken ct)
     {
         if (await tasks.GetAsync(taskId.ToString(), ct) is not { Status: Status.Running or Status.Unknown }) throw NotRunning(taskId);
     }
 
     private static RuntimeException NotRunning(TaskId taskId) =>
-        new($"check a container's health: the container of task {taskId} does not run", IsTemporary: true);
+        new($"check a container's health: the container of task {taskId} is not running", IsTemporary: true);
 }

@@ -6,12 +6,15 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Notes on a container how its health is checked, for the next agent. A test can be longer than the 4096 bytes of a label.</summary>
+/// <summary>
+/// Stores the health check on the container for the next agent. It is an extension, because a test can exceed a label's
+/// 4096 bytes.
+/// </summary>
 internal static class HealthNote
 {
     private const string Key = "cluster/health";
 
-    public static void Write(Container container, HealthPlan plan)
+    public static void Write(Container container, HealthCheckConfig plan)
     {
         HealthNoteDocument document = new(
             plan.Command.Items, plan.Interval.Ticks, plan.Timeout.Ticks, plan.Retries, plan.StartPeriod.Ticks, plan.StartInterval.Ticks);
@@ -19,12 +22,12 @@ internal static class HealthNote
         container.Extensions[Key] = new Any { TypeUrl = Key, Value = UnsafeByteOperations.UnsafeWrap(json) };
     }
 
-    /// <summary>Null: its health is not checked.</summary>
-    public static HealthPlan? Read(Container container)
+    /// <summary>Returns null if the container has no health check.</summary>
+    public static HealthCheckConfig? Read(Container container)
     {
         if (!container.Extensions.TryGetValue(Key, out Any? note)) return null;
         HealthNoteDocument? document = JsonSerializer.Deserialize(note.Value.Span, HealthNoteContext.Default.HealthNoteDocument);
-        return document is null ? null : new HealthPlan
+        return document is null ? null : new HealthCheckConfig
         {
             Command = document.Command.ToValueList(),
             Interval = new TimeSpan(document.Interval),

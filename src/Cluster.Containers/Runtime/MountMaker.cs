@@ -6,13 +6,21 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Makes ready what a container mounts: volumes, and parts of them and of images.</summary>
-internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSnapshots snapshots, TaskMounts parts, TaskFiles files)
+/// <summary>Prepares a container's mounts: volumes, images, and subpaths of them.</summary>
+internal sealed class MountMaker(
+    VolumeStore volumes, Snapshots.VolumeSnapshots views, ImageStore images, TaskSnapshots snapshots, TaskMounts parts, EtcFiles files)
 {
-    /// <summary>Keeps the volumes from being removed until the container is there.</summary>
+    private const string Memory = "tmpfs";
+
+    /// <summary>
+    /// The tmpfs(5) options that have no value. All other options without a value are generic mount options.
+    /// </summary>
+    private static readonly string[] MemoryWords = ["noswap", "inode32", "inode64"];
+
+    /// <summary>Prevents the removal of the volumes until the container has been created.</summary>
     public IDisposable Hold(MountPlan plan) => volumes.Hold(plan.Volumes.Select(static volume => volume.Name));
 
-    /// <param name="root">Of the container: a new volume gets what is there.</param>
+    /// <param name="root">The container's root, from which a new volume is filled.</param>
     public async Task<List<OciMount>> MakeAsync(TaskId taskId, MountPlan plan, OverlayMount root, CancellationToken ct)
     {
         parts.Remove(taskId);
@@ -24,19 +32,23 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
         return mounts;
     }
 
-    /// <summary>The container has its mounts.</summary>
+    /// <summary>Creates the tmpfs mounts of a container that is being started.</summary>
+    public List<OciMount> MakeMemory(TaskId taskId, IEnumerable<OciMount> mounts) =>
+        [.. mounts.Select(mount => mount.Type == Memory ? MakeMemory(taskId, mount) : mount)];
+
+    /// <summary>Removes the temporary mounts once the container has its own.</summary>
     public void Finish(TaskId taskId) => parts.Remove(taskId);
 
     private async Task<OciMount> MakeAsync(TaskId taskId, VolumeUse volume, OverlayMount root, CancellationToken ct)
     {
         if (volume.IsExternal && !volumes.Has(volume.Name))
-            throw new RuntimeException($"there is no volume {volume.Name} on this node, and it is external: make it first", IsTemporary: false);
+            throw new RuntimeException($"there is no volume {volume.Name} on this node, and it is external: create it first", IsTemporary: false);
         if (volumes.SettingsOf(volume.Name).Storage is { } storage)
         {
             if (volume.Subpath.Length > 0)
             {
                 throw new RuntimeException(
-                    $"volume {volume.Name} has options on this node, so its device says which part of it is meant, and no volume-subpath",
+                    $"volume {volume.Name} has options on this node, so volume-subpath is not allowed: put the path in its device option",
                     IsTemporary: false);
             }
 
@@ -44,11 +56,20 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
             return StorageMount.Of(storage, volume.Target, volume.IsReadOnly);
         }
 
+        if (volume.Subpath == VolumeSnapshotNames.Subpath) return MountPlan.Of(volume, await views.ViewAsync(volume.Name, taskId, ct));
         string path = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
         if (volume.Subpath.Length == 0) return MountPlan.Of(volume, path);
         using SafeFileHandle directory = Interop.OpenDirectoryPath(path);
         return MountPlan.Of(volume, parts.MountPart(taskId, directory, volume.Subpath)
-            ?? throw new RuntimeException($"there is no {volume.Subpath} in volume {volume.Name} of this node: make it first", IsTemporary: false));
+            ?? throw new RuntimeException($"there is no {volume.Subpath} in volume {volume.Name} of this node: create it first", IsTemporary: false));
+    }
+
+    private OciMount MakeMemory(TaskId taskId, OciMount mount)
+    {
+        ILookup<bool, string> options = mount.Options.ToLookup(
+            static option => option.Contains('=', StringComparison.Ordinal) || MemoryWords.Contains(option));
+        string source = parts.MountMemory(taskId, string.Join(',', options[true]));
+        return new OciMount(mount.Destination, "bind", source, ["rbind", "rprivate", .. options[false]]);
     }
 
     private async Task<OciMount> MakeAsync(TaskId taskId, ImageUse use, string key, CancellationToken ct)

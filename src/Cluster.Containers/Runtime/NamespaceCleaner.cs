@@ -7,11 +7,14 @@ using Grpc.Core;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Removes all that a node has in containerd and on disk, images and volumes too. A node that leaves its cluster keeps those.</summary>
+/// <summary>
+/// Removes everything that a node has in containerd and on disk, including images and volumes. A node that only leaves
+/// its cluster keeps those.
+/// </summary>
 internal sealed class NamespaceCleaner(
     ContainerdPaths paths, ContainerdClient client, ContainerdRuntime runtime, TaskInventory inventory, Cgroups cgroups)
 {
-    /// <summary>What is in containerd: tasks first, then what nothing refers to any more.</summary>
+    /// <summary>Cleans containerd: tasks first, then everything that is no longer referenced.</summary>
     public async Task CleanAsync(CancellationToken ct)
     {
         foreach (RuntimeTask task in await runtime.ListAsync(ct))
@@ -37,7 +40,8 @@ internal sealed class NamespaceCleaner(
         }
         catch (RpcException e) when (ContainerdFailure.IsNotFound(e) || e.StatusCode == StatusCode.FailedPrecondition)
         {
-            // The namespace is not empty while its blobs are being collected, or was never used: it costs nothing.
+            // The namespace was never used, or is not empty while its blobs are being collected. Leaving it is
+            // harmless.
         }
         catch (RpcException e)
         {
@@ -48,7 +52,10 @@ internal sealed class NamespaceCleaner(
         cgroups.RemoveAll();
     }
 
-    /// <summary>What is on disk; of containerd's own files only after it has ended, and not of one that is not ours.</summary>
+    /// <summary>
+    /// Cleans the disk. containerd's own files are removed only after it has exited, and never those of an external
+    /// one.
+    /// </summary>
     public void RemoveDirectories()
     {
         List<string> directories = [paths.Tasks, paths.Secrets, paths.TaskLogs, paths.Volumes, paths.Builds];
@@ -59,7 +66,10 @@ internal sealed class NamespaceCleaner(
         }
     }
 
-    /// <summary>Children go before their parents: a snapshot with children refuses, so again until none is left or nothing helps.</summary>
+    /// <summary>
+    /// A snapshot with children cannot be removed, so this removes leaves repeatedly until none is left or there is no
+    /// progress.
+    /// </summary>
     private async Task RemoveSnapshotsAsync(CancellationToken ct)
     {
         int before = int.MaxValue;

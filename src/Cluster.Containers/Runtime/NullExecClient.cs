@@ -1,7 +1,9 @@
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Stands for the people of a container when nobody serves them any more: what it prints goes on into its log.</summary>
-internal sealed class Nobody : IExecClient
+/// <summary>
+/// Stands in for a container's attached clients when none is served any more, so that its output still reaches its log.
+/// </summary>
+internal sealed class NullExecClient : IExecClient
 {
     public IAsyncEnumerable<ExecInput> ReadAsync(CancellationToken ct) => AsyncEnumerable.Empty<ExecInput>();
 

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
@@ -11,14 +13,19 @@ using Status = Cluster.Containers.Wire.Tasks.Status;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Keeps containers from hanging after a full disk. What a shim cannot store is the last that it takes of an output (containerd's issue 12462): when
-/// the pipe behind it is full, the program waits for ever. So cat(1) takes the shim's place there, until the container ends, or the disk is full
-/// again. It needs nobody, and is found again by its command line.
+/// Keeps containers from hanging after a full disk. A shim stops reading an output once it fails to store it
+/// (containerd issue 12462), and the program blocks forever when the pipe fills. cat(1) then replaces the shim as the
+/// reader, until the container exits or the disk is full again. It needs no supervision, and is found again by its
+/// command line.
 /// </summary>
-internal sealed partial class AbandonedOutput(
-    ShimProcesses shims, TaskCalls tasks, ContainerStreams streams, LogKeeper logs, TimeProvider timeProvider, ILogger<AbandonedOutput> logger)
+internal sealed partial class OutputRescue(
+    ShimProcesses shims, TaskCalls tasks, ContainerStreams streams, LogCollector logs, TimeProvider timeProvider, ILogger<OutputRescue> logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(20), Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The pipes of each task that cat(1) reads or has read.</summary>
+    private readonly ConcurrentDictionary<TaskId, ImmutableHashSet<string>> _taken = new();
 
     public async Task RunAsync(CancellationToken ct)
     {
@@ -31,7 +38,7 @@ internal sealed partial class AbandonedOutput(
             }
             catch (RpcException) when (!ct.IsCancellationRequested)
             {
-                // containerd is away: which containers run is not known.
+                // containerd is down, so the running containers are unknown.
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or Win32Exception)
             {
@@ -40,11 +47,11 @@ internal sealed partial class AbandonedOutput(
         }
     }
 
-    /// <summary>Looks once at all containers.</summary>
+    /// <summary>Checks all containers once.</summary>
     internal async Task SweepAsync(CancellationToken ct)
     {
         ILookup<TaskId, int> pids = shims.List().ToLookup(static shim => shim.TaskId, static shim => shim.Pid);
-        List<(string Pipe, string Log)> abandoned = [];
+        List<(TaskId TaskId, string Pipe, string Log)> abandoned = [];
         foreach (ContainerProcess process in await tasks.ListAsync(ct))
         {
             if (process.Status != Status.Running || !TaskId.TryParse(process.Id, out TaskId taskId) || logs.Running(taskId) is null) continue;
@@ -53,20 +60,41 @@ internal sealed partial class AbandonedOutput(
             foreach (int shim in pids[taskId])
             {
                 foreach ((int output, string log) in new[] { (1, files.Stdout), (2, files.Stderr) })
-                    if (FindAbandoned(shim, process.Pid, output, log) is { } pipe) abandoned.Add((pipe, log));
+                    if (FindAbandoned(shim, process.Pid, output, log) is { } pipe) abandoned.Add((taskId, pipe, log));
             }
         }
 
         if (abandoned.Count == 0) return;
-        HashSet<string> running = [.. CommandLines.Read().Select(static process => process.CommandLine)];
-        abandoned.RemoveAll(output => running.Contains($"cat\0{output.Pipe}\0"));
-        foreach ((string pipe, string log) in abandoned) Take(pipe, log);
+        foreach ((TaskId taskId, string pipe, _) in abandoned)
+            _taken.AddOrUpdate(taskId, [pipe], (_, pipes) => pipes.Add(pipe));
+        HashSet<string> running = FindTaken(abandoned.Select(static output => output.Pipe));
+        abandoned.RemoveAll(output => running.Contains(output.Pipe));
+        foreach ((_, string pipe, string log) in abandoned) Take(pipe, log);
         if (abandoned.Count > 0) LogTaken(abandoned.Count);
     }
 
     /// <summary>
-    /// The shim's end of the pipe that the container prints to, when the shim no longer has the file. Only what the shim itself has is ever opened: a
-    /// container may have anything there, and call it as it likes. Most pipes are empty, and that is soon seen: there may be thousands.
+    /// Waits for the last output of a container that is gone; on a busy machine it may still be in transit.
+    /// </summary>
+    public async Task EndAsync(TaskId taskId, CancellationToken ct)
+    {
+        if (!_taken.TryRemove(taskId, out ImmutableHashSet<string>? pipes)) return;
+        long since = timeProvider.GetTimestamp();
+        while (FindTaken(pipes).Count > 0 && timeProvider.GetElapsedTime(since) < Timeout)
+            await Task.Delay(RetryPeriod, timeProvider, ct);
+    }
+
+    /// <summary>Returns the pipes that cat(1) reads, or is about to read.</summary>
+    private static HashSet<string> FindTaken(IEnumerable<string> pipes)
+    {
+        string[] running = [.. CommandLines.Read().Select(static process => process.CommandLine)];
+        return [.. pipes.Where(pipe => running.Any(line => line.Contains($"\0{pipe}\0", StringComparison.Ordinal)))];
+    }
+
+    /// <summary>
+    /// Returns the shim's end of the container's output pipe, if the shim no longer has the log file open. Only the
+    /// shim's own descriptors are opened, since a container can put anything in its own, under any name. Empty pipes,
+    /// the usual case, are skipped quickly: there may be thousands.
     /// </summary>
     private static string? FindAbandoned(int shim, uint process, int output, string log)
     {
@@ -76,7 +104,7 @@ internal sealed partial class AbandonedOutput(
             if (pipe?.StartsWith("pipe:", StringComparison.Ordinal) != true) return null; // a file's name begins with a slash
             string? end = Directory.EnumerateFileSystemEntries($"/proc/{shim}/fd").FirstOrDefault(file => LinkOf(file) == pipe);
             return end is not null && Interop.HasUnread(end)
-                && !LogDuty.HasOpen(shim, Path.Combine(Interop.RealPath(Path.GetDirectoryName(log)!), Path.GetFileName(log))) ? end : null;
+                && !LogCollectorLock.HasOpen(shim, Path.Combine(Interop.RealPath(Path.GetDirectoryName(log)!), Path.GetFileName(log))) ? end : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -86,15 +114,19 @@ internal sealed partial class AbandonedOutput(
 
     private static string? LinkOf(string file) => new FileInfo(file).LinkTarget;
 
-    private static void Take(string pipe, string log)
+    /// <summary>
+    /// The lock on the pipe keeps a second reader away, which would mix up the order of the output. The list of
+    /// processes cannot: one that is just starting another program has no command line.
+    /// </summary>
+    internal static void Take(string pipe, string log)
     {
-        const string script = "exec setsid cat \"$0\" </dev/null >>\"$1\" 2>/dev/null";
+        const string script = "exec setsid flock --nonblock --no-fork \"$0\" cat \"$0\" </dev/null >>\"$1\" 2>/dev/null";
         using Process? process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", script, pipe, log]) { WorkingDirectory = "/" });
     }
 
-    [LoggerMessage(LogLevel.Warning, "{Count} outputs of containers were no longer taken, as after a full disk: they go on, but not whole")]
+    [LoggerMessage(LogLevel.Warning, "the logs of {Count} container outputs had stopped, as after a full disk; they continue, but lines are missing")]
     private partial void LogTaken(int count);
 
-    [LoggerMessage(LogLevel.Warning, "containers may wait with their output since the disk was full; it is tried again")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not read the output of containers after a full disk, and tries again; they may hang until then")]
     private partial void LogNotTaken(Exception exception);
 }

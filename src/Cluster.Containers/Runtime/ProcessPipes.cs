@@ -6,8 +6,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Named pipes between this process and the shim that has another one: for what is typed, and what is printed. Until the shim has opened its ends, a
-/// second writer keeps the readers here from taking that for the end. Pipes that are there are opened again.
+/// The named pipes for a process's input and output, between this process and the shim. Until the shim has opened its
+/// ends, a second writer keeps the readers here from seeing end of file. Existing pipes are reopened.
 /// </summary>
 internal sealed class ProcessPipes : IDisposable
 {
@@ -16,14 +16,14 @@ internal sealed class ProcessPipes : IDisposable
     private readonly List<string> _paths = [];
     private readonly List<SafePipeHandle> _holders = [];
 
-    /// <param name="prefix">Of their paths.</param>
-    /// <param name="hasInput">Somebody may type.</param>
-    /// <param name="hasErrors">They come on a way of their own.</param>
+    /// <param name="prefix">The prefix of the pipes' paths.</param>
+    /// <param name="hasInput">The client may send input.</param>
+    /// <param name="hasErrors">Standard error has its own pipe.</param>
     public ProcessPipes(string prefix, bool hasInput, bool hasErrors)
     {
         try
         {
-            (StdoutPath, Stdout) = MakeOutput(prefix + TaskFiles.OutputPipe);
+            (StdoutPath, Stdout) = MakeOutput(prefix + EtcFiles.OutputPipe);
             if (hasErrors) (StderrPath, Stderr) = MakeOutput(prefix + ErrorPipe);
             if (!hasInput) return;
             StdinPath = Make(prefix + InputPipe);
@@ -37,7 +37,7 @@ internal sealed class ProcessPipes : IDisposable
         }
     }
 
-    /// <summary>Empty where there is none.</summary>
+    /// <summary>Empty if there is none.</summary>
     public string StdinPath { get; } = "";
 
     public string StdoutPath { get; }
@@ -50,11 +50,12 @@ internal sealed class ProcessPipes : IDisposable
 
     public Stream? Stderr { get; }
 
-    /// <summary>As they were made before, by a process that has ended.</summary>
+    /// <summary>Reopens the pipes that an earlier daemon process created.</summary>
     public static ProcessPipes OpenAgain(string prefix) => new(prefix, File.Exists(prefix + InputPipe), File.Exists(prefix + ErrorPipe));
 
     /// <summary>
-    /// Gives the process what a person types. Never throws: one that takes no input goes on, and where the person has gone, whoever called ends it.
+    /// Forwards a client's input to the process. Never throws: a process that accepts no input keeps running, and if
+    /// the client disconnects, the caller terminates the process.
     /// </summary>
     public async Task TypeAsync(ExtraProcess process, IExecClient person, CancellationToken ct)
     {
@@ -75,18 +76,22 @@ internal sealed class ProcessPipes : IDisposable
         }
         catch (Exception e) when (e is IOException or RpcException or OperationCanceledException or InvalidOperationException)
         {
-            // One of the two has gone.
+            // The client or the process is gone.
         }
     }
 
-    /// <summary>The shim has its ends: from now on the outputs end with the command.</summary>
+    /// <summary>
+    /// Called once the shim has opened its ends. From now on the output streams end with the command.
+    /// </summary>
     public void Connected()
     {
         foreach (SafePipeHandle holder in _holders) holder.Dispose();
         _holders.Clear();
     }
 
-    /// <summary>As long as the files are there, somebody may have to end the command.</summary>
+    /// <summary>
+    /// Deletes the pipes. While they exist, they show that the command may still need to be terminated.
+    /// </summary>
     public void Delete()
     {
         foreach (string path in _paths) File.Delete(path);

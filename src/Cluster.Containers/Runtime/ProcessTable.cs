@@ -1,18 +1,20 @@
+using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Processes of this machine as <c>ps -ef</c> shows them, which is what Docker shows.</summary>
+/// <summary>Formats processes of this machine like <c>ps -ef</c>, as Docker does.</summary>
 internal static class ProcessTable
 {
-    /// <summary>What the kernel counts processor time in, for programs.</summary>
+    /// <summary>The unit in which the kernel reports CPU time to user space.</summary>
     private const int TicksPerSecond = 100;
 
-    /// <summary>Of /proc/PID/stat, counted behind the name, which may have blanks.</summary>
+    /// <summary>Field indexes in /proc/PID/stat, counted after the name, which may contain spaces.</summary>
     private const int Parent = 1, UserTicks = 11, SystemTicks = 12, StartTicks = 19;
 
-    /// <summary>A container can have as many processes as it likes, each with megabytes of arguments.</summary>
+    /// <summary>A container can have any number of processes, each with megabytes of arguments.</summary>
     private const int MaxProcesses = 1000, MaxArguments = 400;
 
     public static string Read(IEnumerable<int> processes)
@@ -34,6 +36,41 @@ internal static class ProcessTable
         }
 
         return table.ToString();
+    }
+
+    /// <summary>Runs the machine's ps with these arguments, as Docker does, and keeps the container's rows.</summary>
+    public static async Task<string> ReadByPsAsync(
+        IEnumerable<string> arguments, IEnumerable<int> processes, CancellationToken ct)
+    {
+        ProcessStartInfo start = new("ps", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        try
+        {
+            using Process ps = Process.Start(start)!;
+            Task<string> errors = ps.StandardError.ReadToEndAsync(ct);
+            string table = await ps.StandardOutput.ReadToEndAsync(ct), problem = await errors;
+            return table.Length > 0
+                ? RowsOf(table, processes)
+                : throw new RuntimeException($"ps: {problem.Split('\n')[0]}", IsTemporary: false);
+        }
+        catch (Win32Exception e)
+        {
+            throw new RuntimeException(
+                "arguments of top need ps on the node: install procps, or leave them out", IsTemporary: false, e);
+        }
+    }
+
+    /// <summary>The heading of a table of ps, and the rows of these processes.</summary>
+    internal static string RowsOf(string table, IEnumerable<int> processes)
+    {
+        string[] lines = table.Split('\n');
+        int column = Array.IndexOf(Cells(lines[0]), "PID");
+        if (column < 0)
+            throw new RuntimeException("the output of ps has no column PID: add -o pid", IsTemporary: false);
+        HashSet<string?> wanted = [.. processes.Select(static pid => pid.ToString(CultureInfo.InvariantCulture))];
+        IEnumerable<string> rows = lines.Where(line => wanted.Contains(Cells(line).ElementAtOrDefault(column)));
+        return string.Join('\n', rows.Take(MaxProcesses).Prepend(lines[0])) + "\n";
+
+        static string[] Cells(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
     internal static string Row(int pid, string user, string stat, string arguments, DateTimeOffset boot, double uptimeSeconds)

@@ -2,7 +2,10 @@ using Cluster.Containers.Containerd;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>The shims of this node's containers, as /proc has them: containerd does not say their pids, nor know all of them.</summary>
+/// <summary>
+/// Finds the shims of this node's containers in /proc: containerd does not report their pids, and does not know all of
+/// them.
+/// </summary>
 internal sealed class ShimProcesses(ContainerdPaths paths, string containerNamespace)
 {
     private const int KillSignal = 9;
@@ -15,13 +18,15 @@ internal sealed class ShimProcesses(ContainerdPaths paths, string containerNames
         return shims;
     }
 
-    /// <summary>containerd takes its container for ended then, and clears up behind it.</summary>
+    /// <summary>Kills the task's shim. containerd then treats the container as exited, and cleans up.</summary>
     public void Kill(TaskId taskId)
     {
         foreach ((_, int pid) in List().Where(shim => shim.TaskId == taskId)) Interop.Kill(pid, KillSignal);
     }
 
-    /// <summary>The task of a shim of this node, from its command line as /proc has it; null for any other process.</summary>
+    /// <summary>
+    /// Returns the task of one of this node's shims, given its command line from /proc. Null for any other process.
+    /// </summary>
     internal static TaskId? TaskOf(string commandLine, string containerNamespace, string socket)
     {
         string[] arguments = commandLine.Split('\0');

@@ -5,9 +5,10 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Finds shims that containerd has lost, as when the making of a container was cut off on a busy machine, and ends them with all that they hold;
-/// and what is left of those that were killed with containerd. A task has a snapshot before it has a shim, and keeps it for longer: a shim without
-/// one is nobody's. It must be so in two looks, since one that ends in order is there for a moment.
+/// Finds shims that containerd has lost track of, for example after a cancelled container creation on a busy machine,
+/// and kills them with everything they hold. Also removes the remains of shims that were killed with containerd. A
+/// task's snapshot exists before and after its shim, so a shim without one is an orphan. That must hold in two sweeps,
+/// since a shim that exits normally lingers briefly.
 /// </summary>
 internal sealed partial class StrayShims(
     ContainerdPaths paths, string containerNamespace, ShimProcesses processes, TaskInventory inventory, Cgroups cgroups, TimeProvider timeProvider,
@@ -31,7 +32,7 @@ internal sealed partial class StrayShims(
             }
             catch (RpcException) when (!ct.IsCancellationRequested)
             {
-                // containerd is away: what it has is not known.
+                // containerd is down, so its state is unknown.
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -40,10 +41,12 @@ internal sealed partial class StrayShims(
         }
     }
 
-    /// <summary>Looks once: ends the strays that were <paramref name="suspects"/> before, and gives the new ones.</summary>
+    /// <summary>
+    /// Sweeps once: kills the strays that were already <paramref name="suspects"/>, and returns the new ones.
+    /// </summary>
     internal async Task<IReadOnlySet<TaskId>> SweepAsync(IReadOnlySet<TaskId> suspects, CancellationToken ct)
     {
-        // The shims first: what is made in between has its snapshot.
+        // List the shims first: one that is created in between already has its snapshot.
         Dictionary<TaskId, int?> shims = Bundles().ToDictionary(static taskId => taskId, static _ => (int?)null);
         foreach ((TaskId taskId, int pid) in processes.List()) shims[taskId] = pid;
         if (shims.Count == 0) return new HashSet<TaskId>();
@@ -58,7 +61,7 @@ internal sealed partial class StrayShims(
         return strays;
     }
 
-    /// <summary>The tasks for which containerd and shims have, or had, a directory.</summary>
+    /// <summary>Returns the tasks that have a bundle directory.</summary>
     private IEnumerable<TaskId> Bundles()
     {
         string directory = paths.BundleOf(containerNamespace, "");
@@ -67,10 +70,13 @@ internal sealed partial class StrayShims(
             if (TaskId.TryParse(Path.GetFileName(bundle), out TaskId taskId)) yield return taskId;
     }
 
-    /// <summary>Again and again, since what is killed may just be starting something. What no signal ends is left to the kernel.</summary>
-    /// <param name="taskId">Whose it was.</param>
-    /// <param name="shim">Null: it runs no more.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>
+    /// Kills repeatedly, since a process may be forking at that moment. Processes that no signal ends are left to the
+    /// kernel.
+    /// </summary>
+    /// <param name="taskId">The shim's task.</param>
+    /// <param name="shim">The shim's pid. Null if it is no longer running.</param>
+    /// <param name="ct">Cancels the operation.</param>
     private async Task EndAsync(TaskId taskId, int? shim, CancellationToken ct)
     {
         if (shim is { } running)
@@ -94,9 +100,9 @@ internal sealed partial class StrayShims(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "ended the shim {Pid} of task {TaskId}, which containerd did not know any more")]
+    [LoggerMessage(LogLevel.Warning, "clusterd killed the shim {Pid} of task {TaskId}, which containerd no longer knew")]
     private partial void LogStray(TaskId taskId, int pid);
 
-    [LoggerMessage(LogLevel.Warning, "what is left of lost containers cannot be removed now; it is tried again")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not remove what lost containers left behind, and tries again")]
     private partial void LogNotSwept(Exception exception);
 }

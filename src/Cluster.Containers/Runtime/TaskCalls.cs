@@ -8,36 +8,41 @@ using Status = Cluster.Containers.Wire.Tasks.Status;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>containerd's tasks, with answers instead of errors for what is expected. Errors of the connection pass through as RpcException.</summary>
+/// <summary>
+/// Wraps containerd's task service, returning results instead of errors for expected cases. Connection errors pass
+/// through as RpcException.
+/// </summary>
 internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvider)
 {
     public const uint KillSignal = 9;
 
     /// <summary>
-    /// containerd waits 2 s for a shim and then calls its container's state unknown. A shim on a busy machine may need longer, and its container
-    /// must not be taken for one that is gone.
+    /// containerd waits 2 s for a shim and then reports the container's state as unknown. A shim on a busy machine may
+    /// need longer, and its container must not be treated as gone.
     /// </summary>
-    private static readonly TimeSpan ShimPatience = TimeSpan.FromSeconds(30), ShimPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ShimTimeout = TimeSpan.FromSeconds(30), ShimPause = TimeSpan.FromMilliseconds(250);
 
     private const string ResourcesType = "types.containerd.io/opencontainers/runtime-spec/1/LinuxResources";
 
-    /// <summary>Null when there is no such task. Unknown only when its shim has been silent for long.</summary>
+    /// <summary>
+    /// Returns null if there is no such task. The status is Unknown only if its shim has not answered for a long time.
+    /// </summary>
     public async Task<Process?> GetAsync(string id, CancellationToken ct)
     {
         long since = timeProvider.GetTimestamp();
         while (true)
         {
             Process? process = await GetOnceAsync(id, ct);
-            if (process is not { Status: Status.Unknown } || timeProvider.GetElapsedTime(since) > ShimPatience) return process;
+            if (process is not { Status: Status.Unknown } || timeProvider.GetElapsedTime(since) > ShimTimeout) return process;
             await Task.Delay(ShimPause, timeProvider, ct);
         }
     }
 
-    /// <summary>False when there was nothing to signal any more.</summary>
+    /// <summary>Returns false if the process has already exited.</summary>
     public Task<bool> KillAsync(string id, uint signal, bool all, CancellationToken ct) =>
         KillAsync(new KillRequest { ContainerId = id, Signal = signal, All = all }, ct);
 
-    /// <summary>False when there was nothing to signal any more.</summary>
+    /// <summary>Returns false if the process has already exited.</summary>
     public async Task<bool> KillAsync(KillRequest request, CancellationToken ct)
     {
         try
@@ -51,7 +56,7 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
         }
     }
 
-    /// <summary>Null when there is no such task.</summary>
+    /// <summary>Returns null if there is no such task.</summary>
     public async Task<WaitResponse?> WaitAsync(string id, CancellationToken ct)
     {
         try
@@ -77,7 +82,7 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
         return true;
     }
 
-    /// <summary>A paused process hears no signal.</summary>
+    /// <summary>Resumes a paused process, which could not otherwise receive a signal.</summary>
     public async Task WakeAsync(string id, Process process, CancellationToken ct)
     {
         if (process.Status is Status.Paused or Status.Pausing)
@@ -91,7 +96,9 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
         return true;
     }
 
-    /// <summary>Ends what still runs in the container and deletes the task with its shim, mount and cgroup.</summary>
+    /// <summary>
+    /// Kills the container's remaining processes, and deletes the task with its shim, mount and cgroup.
+    /// </summary>
     public async Task RemoveAsync(string id, CancellationToken ct)
     {
         if (await GetAsync(id, ct) is not { } process) return;
@@ -112,11 +119,11 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
         }
     }
 
-    /// <summary>As containerd has them at once.</summary>
+    /// <summary>Returns containerd's immediate answer, without waiting for slow shims.</summary>
     public async Task<IReadOnlyList<Process>> ListAsync(CancellationToken ct) =>
         (await client.Tasks.ListAsync(new ListTasksRequest(), cancellationToken: ct)).Tasks;
 
-    /// <summary>With the patience of <see cref="GetAsync"/>.</summary>
+    /// <summary>Waits for slow shims, as <see cref="GetAsync"/> does.</summary>
     public async Task<IReadOnlyList<Process>> ListPatientlyAsync(CancellationToken ct)
     {
         Process?[] settled = await Task.WhenAll((await ListAsync(ct)).Select(
@@ -147,7 +154,9 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
         }
     }
 
-    /// <summary>How shim and runc say that the process had ended before the signal came.</summary>
+    /// <summary>
+    /// Recognizes the errors by which the shim and runc report that the process exited before the signal.
+    /// </summary>
     private static bool IsEnded(RpcException e) =>
         e.StatusCode is StatusCode.FailedPrecondition
         || e.Status.Detail.Contains("process already finished", StringComparison.Ordinal)

@@ -11,14 +11,14 @@ using Grpc.Core;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>Finds everything that tasks have on this machine, in containerd's namespace and in the node's directories.</summary>
-internal sealed class TaskInventory(ContainerdClient client, TaskCalls tasks, VolumeStore volumes, TaskFiles files, LogKeeper logs)
+internal sealed class TaskInventory(ContainerdClient client, TaskCalls tasks, VolumeStore volumes, EtcFiles files, LogCollector logs)
 {
     public async Task<IReadOnlyList<RuntimeTask>> ListAsync(CancellationToken ct)
     {
         SortedDictionary<TaskId, RuntimeTask> found = [];
         IReadOnlyList<Container> containers = await client.ListContainersAsync(ct);
         foreach (string name in await NamesAsync(containers, ct)) Note(found, name);
-        Dictionary<string, HealthPlan?> health = containers.ToDictionary(container => container.Id, HealthNote.Read, StringComparer.Ordinal);
+        Dictionary<string, HealthCheckConfig?> health = containers.ToDictionary(container => container.Id, HealthNote.Read, StringComparer.Ordinal);
         foreach (Process process in await tasks.ListPatientlyAsync(ct))
         {
             // The container's id is in Id here; ContainerId is empty in containerd's answer.

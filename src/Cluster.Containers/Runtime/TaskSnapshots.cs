@@ -8,13 +8,16 @@ using WireMount = Cluster.Containers.Wire.Types.Mount;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>What a task has of images: each snapshot hangs on a lease of the task until that is removed, and keeps the image's layers.</summary>
+/// <summary>
+/// Manages tasks' snapshots. A lease of the task holds each snapshot until the task is removed, and the snapshot keeps
+/// the image's layers.
+/// </summary>
 internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images)
 {
     public const string LeasePrefix = "task-";
 
-    /// <summary>One that an earlier run has made is taken as it is.</summary>
-    /// <param name="key">Names it.</param>
+    /// <summary>Reuses a snapshot from an earlier run.</summary>
+    /// <param name="key">The snapshot's name.</param>
     public async Task<RepeatedField<WireMount>> PrepareAsync(TaskId taskId, string key, ImageLayers image, CancellationToken ct)
     {
         string lease = LeasePrefix + taskId;
@@ -24,7 +27,7 @@ internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images)
         }
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
-            // Of an earlier run, or another snapshot.
+            // The lease exists from an earlier run, or for another snapshot.
         }
 
         try
@@ -52,7 +55,31 @@ internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images)
         }
     }
 
-    /// <summary>The image stays as long as the task, also when its name goes.</summary>
+    /// <summary>Returns the size of a snapshot's own changes, and of all its parents.</summary>
+    public async Task<ContainerSize> MeasureAsync(string key, CancellationToken ct)
+    {
+        (long written, long below) = (0, 0);
+        try
+        {
+            for (string at = key; at.Length > 0;)
+            {
+                UsageRequest usage = new() { Snapshotter = ContainerdClient.Snapshotter, Key = at };
+                long size = (await client.Snapshots.UsageAsync(usage, cancellationToken: ct)).Size;
+                if (at == key) written = size;
+                else below += size;
+                StatSnapshotRequest stat = new() { Snapshotter = ContainerdClient.Snapshotter, Key = at };
+                at = (await client.Snapshots.StatAsync(stat, cancellationToken: ct)).Info.Parent;
+            }
+        }
+        catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
+        {
+            // The container never ran, or has just been removed.
+        }
+
+        return new ContainerSize(written, below);
+    }
+
+    /// <summary>Keeps the image as long as the task exists, even if its name is removed.</summary>
     public async Task KeepAsync(TaskId taskId, string digest, CancellationToken ct)
     {
         AddResourceRequest kept = new() { Id = LeasePrefix + taskId, Resource = new Resource { Id = digest, Type = "content" } };

@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Cluster.Containers.Runtime;
 
-/// <summary>Reads what containers use, from the files of their cgroups and network namespaces.</summary>
+/// <summary>Reads containers' resource usage from the files of their cgroups and network namespaces.</summary>
 internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
 {
     private const string MountPoint = "/sys/fs/cgroup", LoopbackDevice = "lo";
 
-    /// <summary>The kernel's way to say that there is no limit, in v1.</summary>
+    /// <summary>The value that means no limit in cgroup v1.</summary>
     private const long NoLimit = long.MaxValue / 4096 * 4096;
 
-    /// <returns>Null when the container has ended.</returns>
+    /// <returns>Null if the container has exited.</returns>
     public TaskUsage? Read(TaskId taskId, int pid)
     {
         try
@@ -25,7 +25,7 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
         }
     }
 
-    /// <summary>The sums over all devices but the loopback.</summary>
+    /// <summary>Sums the counters of all devices except the loopback.</summary>
     internal static (long Received, long Sent) NetworkOf(IEnumerable<string> lines)
     {
         const int receivedColumn = 0, sentColumn = 8;
@@ -42,7 +42,7 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
         return (received, sent);
     }
 
-    /// <summary>Of lines such as <c>8:0 rbytes=4096 wbytes=0 rios=1</c>.</summary>
+    /// <summary>Parses lines such as <c>8:0 rbytes=4096 wbytes=0 rios=1</c>.</summary>
     internal static (long Read, long Written) DisksOfV2(IEnumerable<string> lines)
     {
         string[] counts = [.. lines.SelectMany(line => line.Split(' '))];
@@ -51,7 +51,7 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
         long Sum(string key) => counts.Where(count => count.StartsWith(key, StringComparison.Ordinal)).Sum(count => Number(count[key.Length..]));
     }
 
-    /// <summary>Of lines such as <c>8:0 Read 4096</c>.</summary>
+    /// <summary>Parses lines such as <c>8:0 Read 4096</c>.</summary>
     internal static (long Read, long Written) DisksOfV1(IEnumerable<string> lines)
     {
         string[][] counts = [.. lines.Select(line => line.Split(' ')).Where(words => words.Length == 3)];
@@ -90,12 +90,12 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
         };
     }
 
-    /// <summary>Its counters would be those of the machine.</summary>
+    /// <summary>On the host network, the counters would be those of the whole machine.</summary>
     private static bool UsesHostNetwork(int pid) =>
         File.ResolveLinkTarget($"/proc/{pid}/ns/net", returnFinalTarget: false)?.Name
             == File.ResolveLinkTarget("/proc/self/ns/net", returnFinalTarget: false)?.Name;
 
-    /// <summary>0 for a word, such as <c>max</c>, and where the kernel does not count this.</summary>
+    /// <summary>Returns 0 for a word such as <c>max</c>, and if the kernel does not provide the file.</summary>
     private static long NumberIn(string file) => File.Exists(file) ? Number(File.ReadAllText(file).Trim()) : 0;
 
     private static IEnumerable<string> LinesOf(string file) => File.Exists(file) ? File.ReadLines(file) : [];

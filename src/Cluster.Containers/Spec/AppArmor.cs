@@ -1,9 +1,12 @@
 namespace Cluster.Containers.Spec;
 
-/// <summary>Whether this machine can confine a container as its service wants. Without a profile there is nothing to ask.</summary>
+/// <summary>
+/// Checks that this machine can apply the AppArmor profile that a service requests. Without a profile there is nothing
+/// to check.
+/// </summary>
 internal static class AppArmor
 {
-    /// <param name="profile">Empty: none.</param>
+    /// <param name="profile">The profile's name. Empty if there is none.</param>
     /// <param name="system">The directory /sys.</param>
     public static void Check(string profile, string system = "/sys")
     {

@@ -3,10 +3,10 @@ using Cluster.Model.SystemCalls;
 
 namespace Cluster.Containers.Spec;
 
-/// <summary>What a container gets of the capabilities that its service asks for.</summary>
+/// <summary>Determines a container's capabilities from those that its service requests.</summary>
 internal static class Capabilities
 {
-    /// <summary>Without those that this machine does not have.</summary>
+    /// <summary>Omits the capabilities that this machine does not have.</summary>
     public static IReadOnlyList<string> Of(ContainerSpec container, HostFacts host)
     {
         foreach (string text in container.CapabilityAdd.Concat(container.CapabilityDrop))

@@ -1,11 +1,13 @@
 namespace Cluster.Containers.Spec;
 
-/// <summary>What every container has mounted, with Docker's options (moby: oci/defaults.go).</summary>
+/// <summary>The mounts that every container has, with Docker's options (moby: oci/defaults.go).</summary>
 internal static class DefaultMounts
 {
     private static readonly string[] OfIpc = ["/dev/shm", "/dev/mqueue"], OfKernel = ["/sys", "/sys/fs/cgroup"];
 
-    /// <summary>Who shares the node's memory sees it; who may do everything may write to the kernel's files.</summary>
+    /// <summary>
+    /// A container with host IPC sees the node's shared memory, and a privileged one may write to the kernel's files.
+    /// </summary>
     public static IEnumerable<OciMount> For(Privileges privileges) => All.Select(mount =>
         privileges.HasHostIpc && OfIpc.Contains(mount.Destination, StringComparer.Ordinal)
             ? new OciMount(mount.Destination, "bind", mount.Destination, ["rbind", "rprivate", "nosuid", "noexec", "nodev"])

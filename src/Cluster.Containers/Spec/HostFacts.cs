@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Containers.Spec;
 
-/// <summary>What this machine allows, as far as a container's specification depends on it. Read once, so that building is pure.</summary>
+/// <summary>
+/// The properties of this machine that a container's OCI spec depends on. They are read once, so that building a spec
+/// is pure.
+/// </summary>
 internal sealed record HostFacts
 {
     public required Architecture Architecture { get; init; }
@@ -11,24 +14,24 @@ internal sealed record HostFacts
     /// <summary>The kernel's version.</summary>
     public required Version Kernel { get; init; }
 
-    /// <summary>The unified hierarchy is the only one.</summary>
+    /// <summary>Only the unified cgroup hierarchy exists.</summary>
     public required bool IsCgroupV2 { get; init; }
 
-    /// <summary>Swap can be limited; the kernel refuses the setting otherwise.</summary>
+    /// <summary>Swap can be limited; otherwise the kernel rejects the setting.</summary>
     public required bool CanLimitSwap { get; init; }
 
-    /// <summary>The capabilities that this process may give away.</summary>
+    /// <summary>The capabilities that this process can grant.</summary>
     public required ImmutableSortedSet<string> Capabilities { get; init; }
 
-    /// <summary>Hard limits by OCI name; what is above cannot be given without CAP_SYS_RESOURCE.</summary>
+    /// <summary>The hard limits by OCI name. Higher limits require CAP_SYS_RESOURCE.</summary>
     public required ImmutableSortedDictionary<string, ulong> HardLimits { get; init; }
 
-    /// <summary>The lowest score that this process may give.</summary>
+    /// <summary>The lowest OOM score adjustment that this process can set.</summary>
     public required int LowestOomScoreAdj { get; init; }
 
     public required string Hostname { get; init; }
 
-    /// <summary>The host's path of a static init (tini), null where none is installed.</summary>
+    /// <summary>The host path of a static init (tini). Null if none is installed.</summary>
     public string? InitPath { get; init; }
 
     public bool CanExceedLimits => Capabilities.Contains("CAP_SYS_RESOURCE");

@@ -38,7 +38,7 @@ internal static class HostFactsReader
         };
     }
 
-    /// <summary>The bounding set of <c>/proc/PID/status</c>, as OCI names.</summary>
+    /// <summary>Parses the bounding set in <c>/proc/PID/status</c> into OCI names.</summary>
     internal static ImmutableSortedSet<string> ParseCapabilities(IEnumerable<string> statusLines)
     {
         foreach (string line in statusLines)
@@ -51,7 +51,7 @@ internal static class HostFactsReader
         return ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     }
 
-    /// <summary>The hard limits of <c>/proc/PID/limits</c>, a table with columns of fixed width.</summary>
+    /// <summary>Parses the hard limits in <c>/proc/PID/limits</c>, a table with fixed-width columns.</summary>
     internal static ImmutableSortedDictionary<string, ulong> ParseHardLimits(IEnumerable<string> lines)
     {
         const int nameWidth = 26, softWidth = 21;

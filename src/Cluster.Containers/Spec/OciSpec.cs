@@ -58,7 +58,7 @@ internal sealed record OciUser(uint Uid, uint Gid, IReadOnlyList<uint> Additiona
 internal sealed record OciCapabilities(
     IReadOnlyList<string> Bounding, IReadOnlyList<string>? Effective, IReadOnlyList<string>? Permitted)
 {
-    /// <summary>Only root has them; others can get them back up to the bound.</summary>
+    /// <summary>Only root starts with the capabilities; other users can regain them up to the bounding set.</summary>
     public static OciCapabilities Of(uint uid, IReadOnlyList<string> bound) => uid == 0 ? new(bound, bound, bound) : new(bound, null, null);
 }
 
@@ -76,10 +76,12 @@ internal sealed record OciLinux
 
     public IReadOnlyList<OciDevice>? Devices { get; init; }
 
-    /// <summary>Null: what is mounted in the container stays there, whatever its mounts say.</summary>
+    /// <summary>
+    /// If null, mounts made in the container do not propagate, regardless of the mounts' own options.
+    /// </summary>
     public string? RootfsPropagation { get; init; }
 
-    /// <summary>Null: every system call is allowed.</summary>
+    /// <summary>If null, every system call is allowed.</summary>
     public OciSeccomp? Seccomp { get; init; }
 
     public required IReadOnlyList<string> MaskedPaths { get; init; }
@@ -89,7 +91,7 @@ internal sealed record OciLinux
 
 internal sealed record OciDevice(string Path, string Type, long Major, long Minor, uint FileMode, uint Uid, uint Gid);
 
-/// <summary>Programs of the node that run at some point of a container's life.</summary>
+/// <summary>Host programs that run at given points of a container's lifecycle.</summary>
 internal sealed record OciHooks
 {
     public IReadOnlyList<OciHook>? Prestart { get; init; }

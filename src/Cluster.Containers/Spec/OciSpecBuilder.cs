@@ -5,7 +5,9 @@ using Cluster.Model.SystemCalls;
 
 namespace Cluster.Containers.Spec;
 
-/// <summary>Builds the OCI specification of a task's container with Docker's defaults. Pure; refusals are the task's fault.</summary>
+/// <summary>
+/// Builds the OCI spec of a task's container with Docker's defaults. Pure; any error is the task's fault.
+/// </summary>
 internal static class OciSpecBuilder
 {
     /// <summary>moby: oci/defaults.go.</summary>
@@ -33,7 +35,7 @@ internal static class OciSpecBuilder
             Mounts = mounts,
             Linux = new OciLinux
             {
-                Sysctl = Sysctls.Of(container, input.Plan.Network.Mode),
+                Sysctl = Sysctls.Of(container, input.Plan.Network.Mode, input.Plan.DomainName),
                 Resources = ResourceLimits.With(
                     ResourceLimits.Of(input.Plan.Resources, input.Host, input.Devices.Rules), input.Plan.Cgroup, input.DeviceRates),
                 Devices = input.Devices.Devices.Count > 0 ? input.Devices.Devices : null,
@@ -50,29 +52,33 @@ internal static class OciSpecBuilder
         };
     }
 
-    /// <summary>Docker's: the first 12 digits of the id; on the host's network the host's.</summary>
+    /// <summary>
+    /// As in Docker, the default is the first 12 characters of the id, or the host's name on the host network.
+    /// </summary>
     public static string Hostname(ContainerPlan plan, HostFacts host) =>
         plan.Container.Hostname is { Length: > 0 } given ? given
         : plan.Network.Mode == NetworkMode.Host ? host.Hostname
         : plan.TaskId.ShortText;
 
-    /// <summary>Docker's merge: a command replaces entrypoint and command of the image, arguments only its command.</summary>
+    /// <summary>
+    /// Merges as Docker does: a command replaces the image's entrypoint and command; arguments replace only its
+    /// command.
+    /// </summary>
     internal static IReadOnlyList<string> Arguments(ContainerSpec container, Images.ImageConfig image)
     {
         List<string> arguments = [.. container.Command.IsEmpty ? image.Entrypoint : container.Command];
         if (!container.Args.IsEmpty) arguments.AddRange(container.Args);
         else if (container.Command.IsEmpty) arguments.AddRange(image.Command);
         if (arguments.Count > 0) return arguments;
-        throw new RuntimeException($"no command: neither the service nor the image {container.Image} says what to run", IsTemporary: false);
+        throw new RuntimeException($"no command: neither the service nor the image {container.Image} specifies one", IsTemporary: false);
     }
 
-    /// <summary>As with Docker, a profile of one's own holds for a privileged container, too.</summary>
+    /// <summary>As in Docker, a custom profile also applies to a privileged container.</summary>
     private static OciSeccomp? FilterOf(Privileges privileges, FilterTarget target)
     {
         if (privileges.SeccompProfile.Length == 0)
             return privileges.HasAll || privileges.IsUnconfined ? null : OciSeccomp.Of(DefaultFilter.For(target));
-        Result<SeccompProfile> profile = SeccompProfileReader.Read(privileges.SeccompProfile);
-        return profile.IsOk ? OciSeccomp.Of(profile.Value.For(target)) : throw new RuntimeException(profile.Refusal!.Message, IsTemporary: false);
+        return OciSeccomp.Of(SeccompProfileReader.Read(privileges.SeccompProfile).OrReject().For(target));
     }
 
     private static OciProcess Process(OciSpecInput input, IReadOnlyList<string> capabilities)
@@ -116,7 +122,7 @@ internal static class OciSpecBuilder
     private static string? PathOf(uint? neighbour) =>
         neighbour is { } process ? string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/ns/pid") : null;
 
-    /// <summary>Those of the service take the place of defaults; parents come before what is mounted inside them.</summary>
+    /// <summary>The service's mounts replace the defaults, and parents come before the mounts inside them.</summary>
     private static List<OciMount> Mounts(OciSpecInput input)
     {
         List<OciMount> given = [.. input.Mounts];

@@ -3,7 +3,7 @@ using Cluster.Containers.Images;
 
 namespace Cluster.Containers.Spec;
 
-/// <summary>All that a container's specification is made from; everything that needs I/O has been looked up.</summary>
+/// <summary>All inputs for a container's OCI spec. Everything that needs I/O has already been looked up.</summary>
 internal sealed record OciSpecInput
 {
     public required ContainerPlan Plan { get; init; }
@@ -16,18 +16,20 @@ internal sealed record OciSpecInput
 
     public required string CgroupsPath { get; init; }
 
-    /// <summary>Binds, volumes and tmpfs of the service, and the files over /etc/hosts and the like.</summary>
+    /// <summary>
+    /// The service's bind, volume and tmpfs mounts, and the files mounted over /etc/hosts and the like.
+    /// </summary>
     public required IReadOnlyList<OciMount> Mounts { get; init; }
 
     public DeviceEdits Devices { get; init; } = DeviceEdits.None;
 
-    /// <summary>The process of another container, whose processes this one is with.</summary>
+    /// <summary>The pid of another container's process, whose PID namespace this container joins.</summary>
     public uint? Neighbour { get; init; }
 
     public OciBlockIo? DeviceRates { get; init; }
 }
 
-/// <summary>The user as numbers, looked up in the image.</summary>
+/// <summary>A user's numeric ids, as resolved in the image.</summary>
 internal sealed record ResolvedUser(uint Uid, uint Gid, IReadOnlyList<uint> AdditionalGids)
 {
     public static readonly ResolvedUser Root = new(0, 0, []);

@@ -1,13 +1,13 @@
 namespace Cluster.Containers.Spec;
 
-/// <summary>The environment of a container's first process.</summary>
+/// <summary>Builds the environment of a container's first process.</summary>
 internal static class ProcessEnvironment
 {
     public const string DefaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// <summary>
-    /// As Docker: defaults, then the image's, then the service's; a later one takes the place of an earlier one of the same name, and a
-    /// name without <c>=</c> removes it.
+    /// Merges as Docker does: the defaults, then the image's variables, then the service's. A later entry replaces an
+    /// earlier one of the same name, and a name without <c>=</c> removes it.
     /// </summary>
     public static IReadOnlyList<string> Merge(string hostname, bool hasTerminal, IEnumerable<string> image, IEnumerable<string> service)
     {

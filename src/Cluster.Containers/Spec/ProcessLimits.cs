@@ -1,6 +1,6 @@
 namespace Cluster.Containers.Spec;
 
-/// <summary>Ulimits as OCI rlimits, clamped to what this node can give.</summary>
+/// <summary>Converts ulimits to OCI rlimits, clamped to what this node can grant.</summary>
 internal static class ProcessLimits
 {
     private static readonly string[] Names =
@@ -30,7 +30,7 @@ internal static class ProcessLimits
         return [.. limits.Values];
     }
 
-    /// <summary>What was asked for and cannot be given, for the log.</summary>
+    /// <summary>Returns the requested limits that cannot be granted, for logging.</summary>
     public static IEnumerable<string> Clamped(ValueList<Ulimit> ulimits, HostFacts host)
     {
         if (host.CanExceedLimits) yield break;

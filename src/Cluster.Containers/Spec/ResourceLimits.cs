@@ -1,13 +1,16 @@
 namespace Cluster.Containers.Spec;
 
-/// <summary>Limits and device rules for the container's cgroup.</summary>
+/// <summary>Builds the limits and device rules for a container's cgroup.</summary>
 internal static class ResourceLimits
 {
     private const ulong CpuPeriodMicroseconds = 100_000;
     private const long LeastCpuQuotaMicroseconds = 1_000;
     private const string All = "rwm";
 
-    /// <summary>Only null, zero, full, random, urandom, tty, console, ptmx and pseudo terminals; making nodes is allowed (Docker's rules).</summary>
+    /// <summary>
+    /// Docker's rules: allow only null, zero, full, random, urandom, tty, console, ptmx and pseudo terminals, and allow
+    /// creating device nodes.
+    /// </summary>
     private static readonly OciDeviceRule[] Devices =
     [
         new(false, All),
@@ -16,9 +19,9 @@ internal static class ResourceLimits
         new(true, "m", "c"), new(true, "m", "b"),
     ];
 
-    /// <param name="requirements">Of the service.</param>
-    /// <param name="host">Not every kernel limits swap.</param>
-    /// <param name="devices">Rules for more than what every container has.</param>
+    /// <param name="requirements">The service's resource requirements.</param>
+    /// <param name="host">The host facts; not every kernel can limit swap.</param>
+    /// <param name="devices">Device rules in addition to the defaults.</param>
     public static OciResources Of(ResourceRequirements requirements, HostFacts host, IReadOnlyList<OciDeviceRule> devices)
     {
         long limit = requirements.Limits.MemoryBytes, reservation = requirements.Reservations.MemoryBytes, cpus = requirements.Limits.NanoCpus;
@@ -35,9 +38,9 @@ internal static class ResourceLimits
         };
     }
 
-    /// <param name="resources">What the requirements say.</param>
-    /// <param name="limits">What a container of one machine may say, too.</param>
-    /// <param name="rates">Those of its devices.</param>
+    /// <param name="resources">The resources derived from the requirements.</param>
+    /// <param name="limits">The additional limits that a standalone container may set.</param>
+    /// <param name="rates">Its per-device I/O limits.</param>
     public static OciResources With(OciResources resources, CgroupLimits limits, OciBlockIo? rates)
     {
         if (limits == CgroupLimits.None) return resources;
@@ -52,7 +55,9 @@ internal static class ResourceLimits
         return resources with { Cpu = cpu, BlockIo = limits.IoWeight != 0 ? (rates ?? new OciBlockIo()) with { Weight = limits.IoWeight } : rates };
     }
 
-    /// <summary>For a container that runs: it must be told, too, what has no limit any more.</summary>
+    /// <summary>
+    /// Builds an update for a running container, in which removed limits must be set to unlimited explicitly.
+    /// </summary>
     public static OciResources Changed(ResourceRequirements requirements, CgroupLimits limits, OciBlockIo? rates, HostFacts host)
     {
         const long none = -1;
@@ -70,6 +75,6 @@ internal static class ResourceLimits
         };
     }
 
-    /// <summary>The runtime wants memory and swap together; the same as the memory is no swap.</summary>
+    /// <summary>The runtime expects memory plus swap; a value equal to the memory limit means no swap.</summary>
     private static long WithSwap(long memory, long? swap) => swap is -1 ? -1 : memory + (swap ?? 0);
 }

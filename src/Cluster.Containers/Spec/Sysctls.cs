@@ -2,12 +2,16 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Spec;
 
-/// <summary>Kernel settings of the container. Only those that belong to its own namespaces: any other would change the host.</summary>
+/// <summary>
+/// Builds a container's sysctls. Only namespaced ones are allowed, since any other would change the host.
+/// </summary>
 internal static class Sysctls
 {
-    public static IReadOnlyDictionary<string, string>? Of(ContainerSpec container, NetworkMode network)
+    public static IReadOnlyDictionary<string, string>? Of(
+        ContainerSpec container, NetworkMode network, string domain = "")
     {
         SortedDictionary<string, string> settings = new(StringComparer.Ordinal);
+        if (domain.Length > 0) settings["kernel.domainname"] = domain;
         if (network != NetworkMode.Host)
         {
             // As Docker since 20.10: a user other than root may bind port 80 and ping.
@@ -25,7 +29,7 @@ internal static class Sysctls
             if (!SysctlName.IsOfContainer(name))
             {
                 throw new RuntimeException(
-                    $"sysctl {name} does not belong to a container's own namespaces: it would change the host", IsTemporary: false);
+                    $"sysctl {name} is not namespaced: it would change the host", IsTemporary: false);
             }
 
             settings[name] = value;

@@ -1,10 +1,10 @@
 using Cluster.Model.Addresses;
 
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// The free addresses of a network, each once: from behind the one that was given last to the end, then from the beginning. For one pass or one
-/// command; what is given back meanwhile is found by the next one.
+/// Enumerates the free addresses of a network once each, starting after the last allocated one and wrapping around. An
+/// instance serves one pass or one command; addresses released meanwhile are found by the next instance.
 /// </summary>
 internal sealed class AddressSource
 {
@@ -35,7 +35,7 @@ internal sealed class AddressSource
         }
     }
 
-    /// <summary>Not when it is used up.</summary>
+    /// <summary>Takes the next free address. The source must not be exhausted.</summary>
     public AttachedAddress Take()
     {
         Model.Invariant.Check(!IsUsedUp, "an address is taken where there is one");
@@ -44,7 +44,7 @@ internal sealed class AddressSource
         return new(_network.Id, _last);
     }
 
-    /// <summary>Writes down where to go on, if an address was taken.</summary>
+    /// <summary>Stores the position at which allocation continues, if an address was taken.</summary>
     public void Save(IRowWriter writer)
     {
         if (_last != _network.LastGiven) writer.Put(_network, _network with { LastGiven = _last });
@@ -55,8 +55,9 @@ internal sealed class AddressSource
         : $"network {_network.Spec.Name} has no free address in its ip range {_network.Spec.IpRange}";
 
     /// <summary>
-    /// What nodes have of the subnet themselves. They lead packets for tasks on the ingress network into the mesh, so a node with the address of such
-    /// a task would be cut off from the others. A bridge that takes all of it has to be borne by its node alone.
+    /// Returns the parts of the subnet that nodes use themselves. Nodes route packets for tasks on the ingress network
+    /// into the mesh, so a node with the address of such a task would be cut off from the others. A bridge that covers
+    /// the whole subnet is ignored, and only its own node suffers.
     /// </summary>
     private static Subnet[] NodesWithin(StoreView view, Subnet subnet) =>
     [
@@ -64,4 +65,26 @@ internal sealed class AddressSource
             [new(node.Status.NetworkAddress, 32), new(node.DataPathAddress, 32), node.Description.BridgeSubnet])
             .Where(own => !own.IsNone && own.Overlaps(subnet) && own.PrefixLength > subnet.PrefixLength).Distinct(),
     ];
+}
+
+/// <summary>The address sources of the networks from which one pass allocates.</summary>
+internal sealed class AddressSources(StoreView view)
+{
+    private readonly SortedDictionary<NetworkId, AddressSource> _sources = [];
+
+    /// <summary>The maximum number of records that <see cref="Save"/> writes.</summary>
+    public int Count => _sources.Count;
+
+    /// <summary>Returns null if there is no such network.</summary>
+    public AddressSource? Of(NetworkId id)
+    {
+        if (_sources.TryGetValue(id, out AddressSource? source)) return source;
+        if (view.GetNetwork(id) is not { } network) return null;
+        return _sources[id] = new(view, network);
+    }
+
+    public void Save(IRowWriter writer)
+    {
+        foreach (AddressSource source in _sources.Values) source.Save(writer);
+    }
 }

@@ -1,16 +1,16 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// Addresses of containers that people run on a node. The node's row says who has them: they are taken and given back in the transaction that takes
-/// in what the node says of itself, and given back when it leaves or is removed.
+/// Allocates addresses for standalone containers. The node record holds the assignments. Addresses are allocated and
+/// released in the transaction that stores the node's description, and released when the node leaves or is removed.
 /// </summary>
 internal static class ContainerAddresses
 {
-    /// <param name="node">As it was.</param>
-    /// <param name="wanted">What it says now.</param>
-    /// <returns>That, with what each container got. What it had already stays as it is.</returns>
+    /// <param name="node">The node record before the change.</param>
+    /// <param name="wanted">The attachments that the node reports now.</param>
+    /// <returns>The attachments with their addresses. A container keeps the addresses that it already has.</returns>
     public static ValueList<ContainerAttachment> Allocate(WorkingTransaction transaction, NodeRecord node, ValueList<ContainerAttachment> wanted)
     {
         ValueList<ContainerAttachment> before = node.Description.Attachments;
@@ -28,14 +28,16 @@ internal static class ContainerAddresses
         return known.Select(one => Give(transaction, one, held)).ToValueList();
     }
 
-    /// <summary>The node without any.</summary>
+    /// <summary>Releases the addresses and returns the node without attachments.</summary>
     public static NodeRecord Release(WorkingTransaction transaction, NodeRecord node)
     {
         foreach (AddressClaim claim in ClaimsOf(node)) transaction.Delete(claim);
         return node.Description.Attachments.IsEmpty ? node : node with { Description = node.Description with { Attachments = [] } };
     }
 
-    /// <summary>The containers that keep a network from being removed, in words; null: there is none.</summary>
+    /// <summary>
+    /// Describes a container that prevents the removal of a network, or returns null if there is none.
+    /// </summary>
     public static string? UsersOf(StoreView view, NetworkId network) =>
         view.Nodes.SelectMany(static node => node.Description.Attachments, static (node, container) => (Node: node, Container: container))
             .Where(user => user.Container.Addresses.Any(address => address.NetworkId == network))
@@ -45,40 +47,46 @@ internal static class ContainerAddresses
     private static IEnumerable<AddressClaim> ClaimsOf(NodeRecord node) =>
         node.Description.Attachments.SelectMany(static one => one.Addresses.Select(address => new AddressClaim(address, one.Id.Value)));
 
-    /// <summary>With the ids of those networks that it may be on.</summary>
+    /// <summary>Returns the attachment with the ids of the networks that the container may join.</summary>
     private static ContainerAttachment Resolve(StoreView view, NodeRecord node, ContainerAttachment wanted)
     {
-        Refusal? foreign = IsOfOthers(view, node, wanted.Id)
-            ? Refusal.FailedPrecondition(
-                $"container {wanted.Name} is known from elsewhere in the cluster: remove the node that this machine was before, or create it anew")
+        ClusterError? foreign = IsOfOthers(view, node, wanted.Id)
+            ? ClusterError.FailedPrecondition(
+                $"container {wanted.Name} is registered on another node: remove this machine's former node, or recreate the container")
             : null;
         ContainerAttachment? before = node.Description.Attachments.FirstOrDefault(known => known.Id == wanted.Id);
-        string obstacle = "";
+        string reason = "";
         List<NetworkAttachment> networks = [];
         foreach (NetworkAttachment asked in wanted.Networks)
         {
             Result<NetworkRecord> found = foreign ?? Find(view, asked.Name, before);
             if (found.IsOk && networks.Exists(other => other.Id == found.Value.Id))
-                found = Refusal.Invalid($"network {found.Value.Spec.Name} is given twice");
-            if (found.Refusal is { } refusal) obstacle = refusal.Message;
+                found = ClusterError.Invalid($"network {found.Value.Spec.Name} is given twice");
+            if (found.Error is { } error) reason = error.Message;
             networks.Add(found.IsOk ? asked with { Name = found.Value.Spec.Name, Id = found.Value.Id } : asked with { Id = default });
         }
 
-        return wanted with { Networks = networks.ToValueList(), Addresses = [], Obstacle = obstacle };
+        return wanted with { Networks = networks.ToValueList(), Addresses = [], Obstacle = reason };
     }
 
-    /// <summary>In Docker's words, and what helps. Who is on a network stays there, whatever becomes of the network's options.</summary>
+    /// <summary>
+    /// Errors use Docker's wording and add a hint. An attached container stays attached even if the network's options
+    /// change.
+    /// </summary>
     private static Result<NetworkRecord> Find(StoreView view, string name, ContainerAttachment? before)
     {
         Result<NetworkRecord> found = Lookup.Network(view, name);
-        if (!found.IsOk) return Refusal.NotFound($"network {name} not found: neither this machine has one of that name, nor the cluster");
+        if (!found.IsOk) return ClusterError.NotFound($"network {name} not found on this machine or in the cluster");
         return found.Value.Spec.IsAttachable || before?.Addresses.Any(address => address.NetworkId == found.Value.Id) == true
             ? found
-            : Refusal.FailedPrecondition($"Could not attach to network {name}: network {name} not manually attachable: "
-                + "only services can be on it; 'cluster network create --attachable' makes one for other containers too");
+            : ClusterError.FailedPrecondition($"Could not attach to network {name}: network {name} not manually attachable: "
+                + "only services can use it; 'cluster network create --attachable' creates one for standalone containers too");
     }
 
-    /// <summary>A node chooses these ids itself: it must not stand for a task, a service or a container of another node.</summary>
+    /// <summary>
+    /// A node chooses these ids itself, so it must be kept from impersonating a task, a service or another node's
+    /// container.
+    /// </summary>
     private static bool IsOfOthers(StoreView view, NodeRecord node, TaskId id) =>
         !node.Description.Attachments.Any(known => known.Id == id && !known.Addresses.IsEmpty)
         && (view.GetTask(id) is not null || view.GetService(new ServiceId(id.Value)) is not null

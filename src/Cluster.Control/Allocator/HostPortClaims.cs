@@ -1,8 +1,9 @@
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// A node's host-mode ports as rows: taken in the transaction that chooses the node, given back in the one that ends or deletes
-/// the task. Ports published as 0 get the lowest free one of Swarm's dynamic range.
+/// Stores a node's host-mode ports as records. A port is claimed in the transaction that assigns the node, and released
+/// in the one that terminates or deletes the task. A port published as 0 gets the lowest free port of Swarm's dynamic
+/// range.
 /// </summary>
 internal static class HostPortClaims
 {
@@ -12,7 +13,7 @@ internal static class HostPortClaims
 
     public static IEnumerable<PortSpec> HostPorts(TaskTemplate template) => template.Ports.Where(static p => p.Mode == PublishMode.Host);
 
-    /// <summary>The claims that the task really holds.</summary>
+    /// <summary>Returns the claims that the task actually holds.</summary>
     public static IEnumerable<PortClaim> Of(StoreView view, TaskRecord task)
     {
         if (task.NodeId.IsNone) yield break;
@@ -23,8 +24,8 @@ internal static class HostPortClaims
     }
 
     /// <summary>
-    /// The ports that the template would get on the node, in its order; or null and the first port that is not free (published
-    /// port 0: the dynamic range is used up).
+    /// Returns the ports that the template would get on the node, in template order. On a conflict, returns null and
+    /// the first port that is in use (published port 0 means that the dynamic range is exhausted).
     /// </summary>
     public static ValueList<HostPort>? Choose(StoreView view, NodeId node, IReadOnlyList<PortSpec> wanted, out PortSpec? taken)
     {
@@ -67,7 +68,10 @@ internal static class HostPortClaims
         return new([.. chosen]);
     }
 
-    /// <summary>Whether the port were free on the node without the task. On the node's own network it may be the task that listens.</summary>
+    /// <summary>
+    /// Whether the port would be free on the node without the task. With host networking, the listener may be the task
+    /// itself.
+    /// </summary>
     public static bool IsFreeBut(StoreView view, NodeId node, PortSpec port, TaskId task)
     {
         PortClaim? claim = view.GetPortClaim(new(node, port.Protocol, port.PublishedPort));
@@ -75,7 +79,9 @@ internal static class HostPortClaims
         return view.GetPublishedPort(new(port.Protocol, port.PublishedPort)) is null;
     }
 
-    /// <summary>A port that is published on every node is taken on each; one of the node's own programs stays with it.</summary>
+    /// <summary>
+    /// An ingress port is in use on every node. A port on which one of the node's own programs listens is in use, too.
+    /// </summary>
     private static bool IsTaken(StoreView view, NodeId node, PortProtocol protocol, int port) =>
         view.GetPortClaim(new(node, protocol, port)) is not null || view.GetPublishedPort(new(protocol, port)) is not null
         || view.GetNode(node)?.Description.ListensOn(protocol, port) == true || PublishedPortPool.OwnUseOf(view, port) is not null;

@@ -1,52 +1,52 @@
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// Gives new tasks what does not depend on a node, which is an address on each of their networks, and makes them Pending. Slots
-/// come from the orchestrator and host ports from the scheduler. A task that finds a network full is told so, and looked at again
-/// when an address of that network comes back.
+/// Allocates an address for a new task on each of its networks, which needs no node, and moves the task to Pending. The
+/// orchestrator assigns slots and the scheduler assigns host ports. If a network is exhausted, the task gets an error
+/// and is retried when an address of that network is released.
 /// </summary>
-internal sealed class AllocatorLoop : IControlLoop
+internal sealed class NetworkAllocator : IControlLoop
 {
     private readonly AddressWaiters _waiters = new();
 
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         switch (change)
         {
             case { After: TaskRecord { Status.State: TaskState.New } task }:
-                dirty.Tasks.Add(task.Id);
+                queue.Tasks.Add(task.Id);
                 break;
             case { Row: TaskRecord task } when _waiters.Contains(task.Id):
-                dirty.Tasks.Add(task.Id);
+                queue.Tasks.Add(task.Id);
                 break;
             case { Before: AddressClaim claim, After: null } when _waiters.FirstOn(claim.Key.NetworkId) is not null:
-                dirty.Networks.Add(claim.Key.NetworkId);
+                queue.Networks.Add(claim.Key.NetworkId);
                 break;
         }
     }
 
-    /// <summary>The rebuild that follows marks all new tasks.</summary>
-    public void Forget() => _waiters.Clear();
+    /// <summary>The rebuild that follows enqueues all new tasks.</summary>
+    public void Reset() => _waiters.Clear();
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
         AddressSources sources = new(transaction);
         bool complete = true;
-        while (complete && dirty.Networks.Count > 0)
+        while (complete && queue.Networks.Count > 0)
         {
-            NetworkId id = dirty.Networks.Min;
+            NetworkId id = queue.Networks.Min;
             while (complete && _waiters.FirstOn(id) is { } waiting && sources.Of(id) is { IsUsedUp: false })
-                complete = Decide(transaction, waiting, sources, dirty, context);
-            if (complete) dirty.Networks.Remove(id);
+                complete = Reconcile(transaction, waiting, sources, queue, context);
+            if (complete) queue.Networks.Remove(id);
         }
 
-        while (complete && dirty.Tasks.Count > 0) complete = Decide(transaction, dirty.Tasks.Min, sources, dirty, context);
+        while (complete && queue.Tasks.Count > 0) complete = Reconcile(transaction, queue.Tasks.Min, sources, queue, context);
         sources.Save(context);
-        return Decision.Done with { MoreWork = !dirty.IsEmpty };
+        return ReconcileResult.Done with { MoreWork = !queue.IsEmpty };
     }
 
-    /// <summary>False: the budget is used up before.</summary>
-    private bool Decide(WorkingTransaction transaction, TaskId id, AddressSources sources, DirtySet dirty, DecisionContext context)
+    /// <summary>Returns false if the budget ran out first.</summary>
+    private bool Reconcile(WorkingTransaction transaction, TaskId id, AddressSources sources, WorkQueue queue, ReconcileContext context)
     {
         if (!context.MayStart(1 + sources.Count)) return false;
         if (transaction.GetTask(id) is { Status.State: TaskState.New, DesiredState: <= TaskState.Running } task)
@@ -77,8 +77,62 @@ internal sealed class AllocatorLoop : IControlLoop
             _waiters.Remove(id);
         }
 
-        // After the decision, so that its own writes do not mark the task again.
-        dirty.Tasks.Remove(id);
+        // Dequeue afterwards, so that the loop's own writes do not enqueue the task again.
+        queue.Tasks.Remove(id);
         return true;
+    }
+}
+
+/// <summary>Determines the networks on which a task needs an address.</summary>
+internal static class TaskNetworks
+{
+    /// <summary>
+    /// Returns the template's networks in order, followed by the ingress network if the template publishes ingress
+    /// ports.
+    /// </summary>
+    public static IEnumerable<NetworkId> Of(TaskTemplate template)
+    {
+        foreach (NetworkAttachment network in template.Networks) yield return network.Id;
+        foreach (PortSpec port in template.Ports)
+        {
+            if (port.Mode != PublishMode.Ingress) continue;
+            yield return NetworkRecord.IngressId;
+            yield break;
+        }
+    }
+}
+
+/// <summary>
+/// Tracks the tasks that wait for an address on an exhausted network. Each task waits for one network.
+/// </summary>
+internal sealed class AddressWaiters
+{
+    private readonly Dictionary<TaskId, NetworkId> _networks = [];
+    private readonly SortedSet<(NetworkId Network, TaskId Task)> _tasks = [];
+
+    public bool Contains(TaskId task) => _networks.ContainsKey(task);
+
+    public TaskId? FirstOn(NetworkId network)
+    {
+        foreach ((_, TaskId task) in _tasks.GetViewBetween((network, default), (network, new(UInt128.MaxValue)))) return task;
+        return null;
+    }
+
+    public void Add(TaskId task, NetworkId network)
+    {
+        Remove(task);
+        _networks.Add(task, network);
+        _tasks.Add((network, task));
+    }
+
+    public void Remove(TaskId task)
+    {
+        if (_networks.Remove(task, out NetworkId network)) _tasks.Remove((network, task));
+    }
+
+    public void Clear()
+    {
+        _networks.Clear();
+        _tasks.Clear();
     }
 }

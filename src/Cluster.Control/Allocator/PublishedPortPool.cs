@@ -1,46 +1,53 @@
 using Cluster.Model.Addresses;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// Ports that every node answers on. One belongs to one service, and nobody else may have it on a single node either (mode host), because a node can
-/// answer for one of them only. Ports of a service that is being removed are free.
+/// Allocates ingress ports, on which every node answers. Each port belongs to one service, and no other service may
+/// publish it in host mode either, because a node can answer for only one of them. The ports of a service that is being
+/// removed are free.
 /// </summary>
 internal static class PublishedPortPool
 {
-    /// <summary>The ports that the service publishes on every node, each with its number; or why it cannot have one of its ports.</summary>
+    /// <summary>
+    /// Returns the service's ingress ports with their numbers assigned, or an error if one of its ports is unavailable.
+    /// </summary>
     public static Result<ValueList<PortSpec>> Choose(StoreView view, ServiceRecord service)
     {
         foreach (PortSpec port in service.Spec.Ports)
         {
             if (port.PublishedPort > 0 && FindHolder(view, service, port) is { } holder)
-                return Refusal.FailedPrecondition(
+                return ClusterError.FailedPrecondition(
                     $"service {service.Spec.Name}: port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is taken by {holder}: "
                         + "publish another one, or none to get a free one");
         }
 
         List<PortSpec> chosen = [.. service.Spec.Ports.Where(static port => port.Mode == PublishMode.Ingress)];
+        HashSet<(PortProtocol, int)> own =
+            [.. service.Spec.Ports.Select(static port => (port.Protocol, port.PublishedPort))];
         for (int i = 0; i < chosen.Count; i++)
         {
             if (chosen[i].PublishedPort > 0) continue;
-            if (NumberFor(view, service, chosen, chosen[i]) is not { } number)
-                return Refusal.FailedPrecondition(
+            if (NumberFor(view, service, own, chosen[i]) is not { } number)
+                return ClusterError.FailedPrecondition(
                     $"service {service.Spec.Name}: no {PortSyntax.Name(chosen[i].Protocol)} port of "
                         + $"{HostPortClaims.FirstDynamic}-{HostPortClaims.LastDynamic} is free");
             chosen[i] = chosen[i] with { PublishedPort = number };
+            own.Add((chosen[i].Protocol, number));
         }
 
         return chosen.ToValueList();
     }
 
     /// <summary>
-    /// The one that it had before, else the lowest free one. Where a program of a node listens, that one would answer there: such a port is taken
-    /// only when all others are.
+    /// Returns the port that the service had before, or else the lowest free one. A port on which a node's own program
+    /// listens is chosen last, because that program would answer on its node.
     /// </summary>
-    private static int? NumberFor(StoreView view, ServiceRecord service, List<PortSpec> chosen, PortSpec port)
+    private static int? NumberFor(
+        StoreView view, ServiceRecord service, HashSet<(PortProtocol, int)> own, PortSpec port)
     {
-        bool IsFree(int number) => !service.Spec.Ports.Concat(chosen).Any(other => other.Protocol == port.Protocol && other.PublishedPort == number);
+        bool IsFree(int number) => !own.Contains((port.Protocol, number));
         int former = service.PublishedPorts.FirstOrDefault(before => before.Protocol == port.Protocol && before.TargetPort == port.TargetPort
             && IsDynamic(before.PublishedPort) && IsFree(before.PublishedPort))?.PublishedPort ?? 0;
         if (former > 0) return former;
@@ -55,11 +62,11 @@ internal static class PublishedPortPool
         return last;
     }
 
-    /// <summary>What the nodes of this cluster need the port for; null: nothing.</summary>
+    /// <summary>Returns the purpose for which the cluster's nodes need the port, or null if they do not.</summary>
     public static string? OwnUseOf(StoreView view, int port) =>
         ClusterPorts.UseOf(port, SubnetPool.SettingsOf(view).DataPathPort);
 
-    /// <summary>Null: the service may have the port, or has it.</summary>
+    /// <summary>Returns null if the service may have the port or already has it.</summary>
     private static string? FindHolder(StoreView view, ServiceRecord service, PortSpec port)
     {
         if (view.GetPublishedPort(new(port.Protocol, port.PublishedPort)) is { } published)
@@ -70,7 +77,7 @@ internal static class PublishedPortPool
             other => other.Id != service.Id && !other.Removing && other.Spec.Ports.Any(wanted => IsSame(wanted, port)));
         if (other is not null) return $"service {other.Spec.Name} (mode host)";
 
-        // A host port that was left open has no number in the spec, but a row for its node.
+        // A dynamically assigned host port has no number in the spec, but has a claim on its node.
         if (!IsDynamic(port.PublishedPort)) return null;
         return view.Nodes
             .Select(node => view.GetPortClaim(new(node.Id, port.Protocol, port.PublishedPort)) is { } claim && view.GetTask(claim.TaskId) is { } task

@@ -1,19 +1,22 @@
 using Cluster.Model.Addresses;
 
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// What a service has of the cluster for itself: an address on each of its networks, for its name to stand for, and the ports that every node answers
-/// on. Taken by the change that asks for it, and given back by the one that does without, or that begins to remove the service: its last tasks need
-/// neither, and others may have them at once.
+/// Allocates a service's cluster-wide resources: a virtual IP on each of its networks, to which its name resolves, and
+/// its ingress ports. The change that requests them allocates them. The change that drops them, or starts to remove the
+/// service, releases them: the remaining tasks need neither, and other services can reuse them at once.
 /// </summary>
 internal static class ServiceEndpoints
 {
-    /// <summary>The service with what its spec asks for. What it has already and still needs stays as it is. A refusal has written nothing.</summary>
+    /// <summary>
+    /// Returns the service with the addresses and ports that its spec requests, keeping existing ones that are still
+    /// needed. Writes nothing on error.
+    /// </summary>
     public static Result<ServiceRecord> Allocate(StoreView view, ServiceRecord service, IRowWriter writer)
     {
         Result<ValueList<PortSpec>> ports = PublishedPortPool.Choose(view, service);
-        if (ports.Refusal is { } taken) return taken;
+        if (ports.Error is { } taken) return taken;
         List<AddressSource> sources = [];
         List<AttachedAddress> addresses = [];
         foreach (NetworkAttachment attachment in service.Spec.EndpointMode == EndpointMode.Vip ? service.Spec.Networks : [])
@@ -26,9 +29,9 @@ internal static class ServiceEndpoints
             }
 
             if (view.GetNetwork(attachment.Id) is not { } network)
-                return Refusal.NotFound($"service {service.Spec.Name}: network {attachment.Name} is not there any more");
+                return ClusterError.NotFound($"service {service.Spec.Name}: network {attachment.Name} no longer exists");
             AddressSource source = new(view, network);
-            if (source.IsUsedUp) return Refusal.FailedPrecondition($"service {service.Spec.Name}: {source.Explain()}");
+            if (source.IsUsedUp) return ClusterError.FailedPrecondition($"service {service.Spec.Name}: {source.Explain()}");
             addresses.Add(source.Take());
             sources.Add(source);
         }
@@ -37,12 +40,17 @@ internal static class ServiceEndpoints
         return Write(view, service, addresses.ToValueList(), ports.Value, writer);
     }
 
-    /// <summary>The service without anything.</summary>
+    /// <summary>Releases all addresses and ports, and returns the service without them.</summary>
     public static ServiceRecord Release(StoreView view, ServiceRecord service, IRowWriter writer) => Write(view, service, [], [], writer);
 
-    /// <summary>The service with its addresses only.</summary>
+    /// <summary>Releases the ports, and returns the service with its addresses only.</summary>
     public static ServiceRecord ReleasePorts(StoreView view, ServiceRecord service, IRowWriter writer) =>
         Write(view, service, service.Addresses, [], writer);
+
+    public static void EnsureIngress(StoreView view, IRowWriter writer)
+    {
+        if (view.GetNetwork(NetworkRecord.IngressId) is null) writer.Put(null, Ingress(SubnetPool.Ingress(view)));
+    }
 
     private static ServiceRecord Write(
         StoreView view, ServiceRecord service, ValueList<AttachedAddress> addresses, ValueList<PortSpec> ports, IRowWriter writer)
@@ -52,13 +60,13 @@ internal static class ServiceEndpoints
         PublishedPortKey[] before = [.. service.PublishedPorts.Select(KeyOf)], after = [.. ports.Select(KeyOf)];
         foreach (PublishedPortKey key in before.Except(after)) writer.Delete(new PublishedPort(key, service.Id));
         foreach (PublishedPortKey key in after.Except(before)) writer.Put(null, new PublishedPort(key, service.Id));
-        if (!ports.IsEmpty && view.GetNetwork(NetworkRecord.IngressId) is null) writer.Put(null, Ingress(SubnetPool.Ingress(view)));
+        if (!ports.IsEmpty) EnsureIngress(view, writer);
         return service with { Addresses = addresses, PublishedPorts = ports };
     }
 
     private static PublishedPortKey KeyOf(PortSpec port) => new(port.Protocol, port.PublishedPort);
 
-    /// <summary>Made with the first published port, and there ever after.</summary>
+    /// <summary>The ingress network is created with the first published port or route, and never removed.</summary>
     private static NetworkRecord Ingress(Subnet subnet) => new()
     {
         Id = NetworkRecord.IngressId,

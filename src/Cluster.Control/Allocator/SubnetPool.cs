@@ -1,53 +1,58 @@
 using Cluster.Model.Addresses;
 
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// Subnets of overlay networks. They are the cluster's own, so no two may overlap, and none may have a node's address in it, or overlap the bridge
-/// of its containers: containers on the network could not reach what is there. What published ports need is kept free from the beginning, so that
-/// the first one finds it.
+/// Allocates the subnets of overlay networks. They are cluster-wide, so no two may overlap. A subnet must not contain a
+/// node's address or overlap a node's container bridge, because containers on the network could not reach those
+/// addresses. The ingress subnet is reserved from the start, so that it is free for the first published port.
 /// </summary>
 internal static class SubnetPool
 {
-    /// <summary>Swarm's ingress network is there: it stays free where the pool has it, as everybody is used to.</summary>
+    /// <summary>
+    /// The subnet of Swarm's ingress network. It is left free in a pool that contains it, as users expect.
+    /// </summary>
     private static readonly Subnet Former = Subnet.Parse("10.0.0.0/24");
 
-    /// <summary>A pool that is smaller has no room to spare.</summary>
+    /// <summary>A smaller pool has no room to spare.</summary>
     private const int LongestWithRoom = 16;
 
     public static Subnet Ingress(StoreView view) => SettingsOf(view).Ingress;
 
-    /// <param name="wanted">None: the next free one.</param>
+    /// <param name="wanted">None selects the next free subnet.</param>
     public static Result<Subnet> Choose(StoreView view, Subnet wanted)
     {
         OverlaySettings settings = SettingsOf(view);
         if (wanted.IsNone) return NextFree(view, settings);
         if (wanted.Overlaps(settings.Ingress))
-            return Refusal.FailedPrecondition($"subnet {wanted} overlaps {settings.Ingress}, which is kept for published ports: give another one");
+            return ClusterError.FailedPrecondition(
+                $"subnet {wanted} overlaps {settings.Ingress}, which is kept for published ports: give another one");
         if (view.FindNetworkOverlapping(wanted) is { } other)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 $"subnet {wanted} overlaps {other.Subnet} of network {other.Spec.Name}: give another one, or none to get the next free one");
         if (view.Nodes.FirstOrDefault(node => node.Description.BridgeSubnet is { IsNone: false } bridge && bridge.Overlaps(wanted)) is { } bridged)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 $"subnet {wanted} overlaps {bridged.Description.BridgeSubnet}, which node {bridged.Spec.Name} has for the bridge of its containers: "
                     + "give another one, or start clusterd there with another --bridge-subnet");
         return view.Nodes.FirstOrDefault(node => wanted.Contains(node.Status.NetworkAddress)) is { } within
-            ? Refusal.FailedPrecondition(
-                $"subnet {wanted} has the address of node {within.Spec.Name} ({within.Status.Address}) in it, which containers could not reach then: "
+            ? ClusterError.FailedPrecondition(
+                $"subnet {wanted} contains the address of node {within.Spec.Name} ({within.Status.Address}), "
+                    + "so containers could not reach that node: "
                 + "give another one")
             : wanted;
     }
 
     /// <param name="v4">The network's IPv4 subnet.</param>
-    /// <returns>None: the network is to have IPv4 only.</returns>
+    /// <returns>None if the network is IPv4-only.</returns>
     public static Result<Subnet> ChooseIpv6(StoreView view, NetworkSpec spec, Subnet v4)
     {
         if (!spec.IsDualStack) return default(Subnet);
         Subnet wanted = spec.Ipv6Subnet.IsNone ? DualStack.Beside(v4) : spec.Ipv6Subnet;
         if (wanted.Overlaps(DualStack.Reserved))
-            return Refusal.FailedPrecondition($"subnet {wanted} overlaps {DualStack.Reserved}, which nodes need themselves: give another one");
+            return ClusterError.FailedPrecondition($"subnet {wanted} overlaps {DualStack.Reserved}, which nodes need themselves: give another one");
         return view.NetworksBySubnet.FirstOrDefault(network => !network.Ipv6Subnet.IsNone && network.Ipv6Subnet.Overlaps(wanted)) is { } other
-            ? Refusal.FailedPrecondition($"subnet {wanted} overlaps {other.Ipv6Subnet} of network {other.Spec.Name}: give another one with --subnet")
+            ? ClusterError.FailedPrecondition(
+                $"subnet {wanted} overlaps {other.Ipv6Subnet} of network {other.Spec.Name}: give another one with --subnet")
             : wanted;
     }
 
@@ -60,14 +65,21 @@ internal static class SubnetPool
         IEnumerable<Subnet> bridges = view.Nodes.Select(static node => node.Description.BridgeSubnet).Where(static bridge => !bridge.IsNone);
         Subnet[] taken = [.. view.NetworksBySubnet.Select(static network => network.Subnet)
             .Concat(nodes).Concat(bridges.Distinct()).Append(settings.Ingress).Order()];
-        Subnet[] kept = [.. taken.Append(Former).Order()];
-        foreach (Subnet pool in settings.AddressPools)
+        Subnet[] routed = [.. view.Nodes.SelectMany(static node => node.Description.RoutedSubnets).Distinct()];
+        Subnet[] sites = [.. routed.Where(static subnet => subnet.PrefixLength >= NodeDescription.ShortestSitePrefix)];
+
+        // Routes give way when they cover all pools, the widest first: no node can keep networks from being created.
+        foreach (Subnet[] avoided in (Subnet[][])[routed, sites, []])
         {
-            Subnet free = FreeSubnet.In(pool, settings.SubnetPrefixLength, pool.PrefixLength > LongestWithRoom ? taken : kept);
-            if (!free.IsNone) return free;
+            foreach (Subnet pool in settings.AddressPools)
+            {
+                IEnumerable<Subnet> kept = pool.PrefixLength > LongestWithRoom ? taken : taken.Append(Former);
+                Subnet free = FreeSubnet.In(pool, settings.SubnetPrefixLength, kept.Concat(avoided).Order());
+                if (!free.IsNone) return free;
+            }
         }
 
-        return Refusal.FailedPrecondition(
+        return ClusterError.FailedPrecondition(
             $"no subnet of {string.Join(", ", settings.AddressPools)} is free: remove a network, or give a subnet of another range with --subnet");
     }
 }

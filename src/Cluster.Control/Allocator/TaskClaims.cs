@@ -1,9 +1,11 @@
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
-/// <summary>Ports of its node and addresses that a task has for itself. It gives them back in the transaction that ends or deletes it.</summary>
+/// <summary>
+/// Releases the host ports and addresses of a task, in the transaction that terminates or deletes the task.
+/// </summary>
 internal static class TaskClaims
 {
-    /// <summary>Rows that giving all back deletes at most.</summary>
+    /// <summary>The maximum number of records that releasing all claims deletes.</summary>
     public static int CountOf(TaskRecord task) => task.HostPorts.Count + task.Addresses.Count;
 
     public static void Release(StoreView view, TaskRecord task, IRowWriter writer)

@@ -1,18 +1,20 @@
-namespace Cluster.Control.Allocation;
+namespace Cluster.Control.Allocator;
 
 /// <summary>
-/// The numbers by which packets between nodes are told apart. A number is not given again soon: a node that was cut off may still run containers on a
-/// network that was removed, and they are not to meet those of a new one.
+/// Allocates the VXLAN network identifiers (VNIs) that separate traffic between nodes. A VNI is not reused soon: a
+/// partitioned node may still run containers on a removed network, and they must not reach the containers of a new one.
 /// </summary>
 internal static class VniPool
 {
-    /// <summary>Of the ingress network; Swarm's first.</summary>
+    /// <summary>The VNI of the ingress network, which is also Swarm's first VNI.</summary>
     public const int Ingress = 4096;
 
     /// <summary>A VNI has 24 bits.</summary>
     private const int Count = (1 << 24) - 1 - Ingress;
 
-    /// <summary>Versions only grow, so the number that belongs to one comes back after 16 million changes.</summary>
+    /// <summary>
+    /// Derives the VNI from the store version, which only grows, so a VNI recurs after 16 million changes.
+    /// </summary>
     public static int Next(WorkingTransaction transaction)
     {
         for (ulong version = transaction.NextVersion; ; version++)

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Cluster.Control.Certificates;
+using Cluster.Control.CertificateAuthority;
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>The beginning of a cluster, and what is changed of it as a whole.</summary>
+/// <summary>Commands that initialize a cluster and change its cluster-wide settings.</summary>
 public static class ClusterCommands
 {
     public static readonly RequestKind<ClusterRecord> UpdateRequest = new(
@@ -14,22 +14,25 @@ public static class ClusterCommands
 
     public static readonly RequestKind<ClusterRecord> RotateUnlockKeyRequest = UpdateRequest with { Operation = "cluster.rotate-unlock-key" };
 
-    internal static Refusal NoCluster => Refusal.FailedPrecondition("there is no cluster here yet");
+    internal static ClusterError NoCluster => ClusterError.FailedPrecondition("there is no cluster here yet");
 
-    public static Refusal NotLocked =>
-        Refusal.FailedPrecondition("there is no unlock key, because autolock is off: 'cluster node update --autolock=true' switches it on");
+    public static ClusterError NotLocked =>
+        ClusterError.FailedPrecondition("there is no unlock key, because autolock is off: 'cluster node update --autolock=true' turns it on");
 
-    /// <summary>Writes the cluster and its first manager. With the same ids again it changes nothing, so a crash in between is harmless.</summary>
+    /// <summary>
+    /// Writes the cluster and its first manager. Repeating it with the same ids changes nothing, so a crash during init
+    /// is harmless.
+    /// </summary>
     public static Result<ClusterRecord> Init(WorkingTransaction transaction, ClusterInit init)
     {
         if (transaction.Cluster is { } present)
         {
             return present.Id == init.ClusterId && transaction.GetNode(init.NodeId) is not null
                 ? present
-                : Refusal.AlreadyExists($"this node is already part of cluster {present.Id}");
+                : ClusterError.AlreadyExists($"this node is already part of cluster {present.Id}");
         }
 
-        if (ClusterSpecValidator.Validate(init.Spec) is { } refusal) return refusal;
+        if (ClusterSpecValidator.Validate(init.Spec) is { } error) return error;
         transaction.Put(new ClusterRecord
         {
             Id = init.ClusterId,
@@ -53,24 +56,30 @@ public static class ClusterCommands
     }
 
     /// <summary>Changes the settings.</summary>
-    /// <param name="version">The version of the cluster that the new ones were made from.</param>
-    /// <param name="unlockKey">Random; becomes the unlock key when autolock is switched on.</param>
+    /// <param name="version">The version of the cluster record on which the new settings are based.</param>
+    /// <param name="unlockKey">A random key, which becomes the unlock key when autolock is switched on.</param>
     public static Result<ClusterRecord> Update(WorkingTransaction transaction, ulong version, ClusterSpec spec, ImmutableArray<byte> unlockKey)
     {
         if (transaction.Cluster is not { } cluster) return NoCluster;
         if (cluster.Meta.Version != version) return ServiceCommands.OutOfSequence("cluster", cluster.Id.ToString(), cluster.Meta.Version, version);
-        if (ClusterSpecValidator.Validate(spec) is { } refusal) return refusal;
+        if (ClusterSpecValidator.Validate(spec) is { } error) return error;
         if (spec.Overlays != cluster.Spec.Overlays)
-            return Refusal.FailedPrecondition("overlays: address pools and data path port are chosen with a new cluster, and cannot change");
+            return ClusterError.FailedPrecondition(
+                "overlays: address pools and data path port are set when the cluster is created, and cannot change");
         if (RootRotationCommands.CheckSigner(RootChain.Issuing(cluster), spec) is { } unsigned) return unsigned;
         if (spec == cluster.Spec) return cluster;
+        if (spec.AutoRebalance > 0 && cluster.FeatureLevel < FeatureLevels.Second) return RebalanceCommands.TooOld;
+        if (spec.VolumeCopies != default && cluster.FeatureLevel < FeatureLevels.Second) return VolumeCommands.TooOld;
         ClusterLock present = cluster.Lock;
         if (spec.Autolock != cluster.Spec.Autolock) present = new ClusterLock(present.Generation + 1, spec.Autolock ? unlockKey : []);
         transaction.Put(cluster with { Spec = spec, Lock = present });
         return transaction.Cluster!;
     }
 
-    /// <summary>Managers that run follow; one that is down is unlocked with the key of before, and follows then.</summary>
+    /// <summary>
+    /// Running managers switch to the new key. A manager that is down is unlocked with the old key and switches
+    /// afterwards.
+    /// </summary>
     public static Result<ClusterRecord> RotateUnlockKey(WorkingTransaction transaction, ImmutableArray<byte> unlockKey)
     {
         if (transaction.Cluster is not { } cluster) return NoCluster;
@@ -79,7 +88,7 @@ public static class ClusterCommands
         return transaction.Cluster!;
     }
 
-    /// <summary>Whoever has the role's token of before is not let in any more.</summary>
+    /// <summary>Invalidates the role's previous join token.</summary>
     public static Result<ClusterRecord> RotateJoinToken(WorkingTransaction transaction, NodeRole role, UInt128 secret)
     {
         if (transaction.Cluster is not { } cluster) return NoCluster;
@@ -88,4 +97,34 @@ public static class ClusterCommands
             cluster with { JoinSecrets = role == NodeRole.Manager ? secrets with { Manager = secret } : secrets with { Worker = secret } });
         return transaction.Cluster!;
     }
+}
+
+/// <summary>
+/// The data that <c>node init</c> creates for a new cluster: identity, root CA, secrets, and the first manager with its
+/// certificate.
+/// </summary>
+public sealed record ClusterInit
+{
+    public required ClusterId ClusterId { get; init; }
+
+    public ClusterSpec Spec { get; init; } = new();
+
+    public required RootAuthority Root { get; init; }
+
+    public required JoinSecrets JoinSecrets { get; init; }
+
+    public ClusterLock Lock { get; init; } = ClusterLock.Open;
+
+    public required NodeId NodeId { get; init; }
+
+    /// <summary>SHA-256 of the first manager's SubjectPublicKeyInfo; see <see cref="CertificateAuthority.PublicKeyDigest"/>.</summary>
+    public required ImmutableArray<byte> PublicKeyDigest { get; init; }
+
+    public required ImmutableArray<byte> CertificateDer { get; init; }
+
+    public NodeSpec NodeSpec { get; init; } = new();
+
+    public NodeDescription Description { get; init; } = new();
+
+    public required ManagerInfo Manager { get; init; }
 }

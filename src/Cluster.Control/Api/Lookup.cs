@@ -1,11 +1,11 @@
 using System.Globalization;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
 /// <summary>
-/// Finds what a person named: by full id, by exact name, then by a prefix of an id (Swarm's order). A name or prefix that fits several
-/// objects is refused and told so.
+/// Resolves a user's reference to an object: by full id, by exact name, then by id prefix (Swarm's order). A name or
+/// prefix that matches several objects returns an error that says so.
 /// </summary>
 public static class Lookup
 {
@@ -14,13 +14,13 @@ public static class Lookup
         if (FullId(text) is { } id && view.GetService(new ServiceId(id)) is { } byId) return byId;
         if (view.FindServiceByName(text) is { } byName) return byName;
 
-        // Whoever removed one may still ask what has become of its tasks.
+        // A user who removed a service may still ask about its tasks.
         if (view.Services.Where(s => s.Spec.Name == text).MaxBy(s => s.Meta.Version) is { } removedLast) return removedLast;
         return Only(view.Services.Where(s => HasPrefix(s.Id.ToString(), text)), "service", text);
     }
 
-    /// <param name="text">An id, a prefix of one, a name, or <c>self</c>.</param>
-    /// <param name="self">The node that answers; none where <c>self</c> means nothing.</param>
+    /// <param name="text">An id, an id prefix, a name, or <c>self</c>.</param>
+    /// <param name="self">The node that answers the request, or none if <c>self</c> has no meaning.</param>
     public static Result<NodeRecord> Node(StoreView view, string text, NodeId self)
     {
         if (text == "self" && !self.IsNone && view.GetNode(self) is { } own) return own;
@@ -34,7 +34,7 @@ public static class Lookup
         if (FullId(text) is { } id && view.GetTask(new TaskId(id)) is { } byId) return byId;
         if (TaskAt(view, text) is { } byPlace) return byPlace;
 
-        // Ids sort as their text does, so a prefix is a range: no walk over all tasks.
+        // Ids sort like their text, so a prefix is a range and no scan of all tasks is needed.
         if (text.Length is 0 or > Base36.Digits128 || !Base36.TryParse(text.PadRight(Base36.Digits128, '0'), out UInt128 first))
             return NotFound("task", text);
         IEnumerable<TaskRecord> from = first == 0 ? view.Tasks : view.TasksAfter(new TaskId(first - 1));
@@ -48,12 +48,13 @@ public static class Lookup
         return Only(view.Networks.Where(n => HasPrefix(n.Id.ToString(), text)), "network", text);
     }
 
-    /// <summary>A secret or a config; the other kind is not looked at.</summary>
-    public static Result<FileRecord> File(StoreView view, FileKind kind, string text)
+    /// <summary>Finds a secret or a config, ignoring the other kind.</summary>
+    public static Result<SecretRecord> Secret(StoreView view, SecretKind kind, string text)
     {
-        if (FullId(text) is { } id && view.GetFile(new FileId(id)) is { } byId && byId.Kind == kind) return byId;
-        if (view.FindFileByName(kind, text) is { } byName) return byName;
-        return Only(view.Files.Where(f => f.Kind == kind && !f.IsReplaced && HasPrefix(f.Id.ToString(), text)), FileReferenceSyntax.Name(kind), text);
+        if (FullId(text) is { } id && view.GetSecret(new SecretId(id)) is { } byId && byId.Kind == kind) return byId;
+        if (view.FindSecretByName(kind, text) is { } byName) return byName;
+        return Only(
+            view.Secrets.Where(f => f.Kind == kind && !f.IsReplaced && HasPrefix(f.Id.ToString(), text)), SecretReferenceSyntax.Name(kind), text);
     }
 
     public static Result<StackRecord> Stack(StoreView view, string text)
@@ -63,7 +64,10 @@ public static class Lookup
         return Only(view.Stacks.Where(s => HasPrefix(s.Id.ToString(), text)), "stack", text);
     }
 
-    /// <summary>SERVICE.SLOT, or SERVICE.NODE of a global service, as lists show it: who is there now, else who was there last.</summary>
+    /// <summary>
+    /// Resolves SERVICE.SLOT, or SERVICE.NODE for a global service, as shown in lists. Returns the slot's current task
+    /// (of two, the running one), or else its newest.
+    /// </summary>
     private static TaskRecord? TaskAt(StoreView view, string text)
     {
         int dot = text.LastIndexOf('.');
@@ -71,10 +75,10 @@ public static class Lookup
         string place = text[(dot + 1)..];
         return view.TasksOfService(service.Id)
             .Where(task => place == (task.SlotNode.IsNone ? task.Slot.ToString(CultureInfo.InvariantCulture) : task.SlotNode.ToString()))
-            .MaxBy(task => (task.IsCurrent(), task.Meta.CreatedVersion));
+            .MaxBy(task => (task.IsCurrent(), task.IsCurrent() && task.Status.State == TaskState.Running, task.Meta.CreatedVersion));
     }
 
-    internal static Refusal NotFound(string noun, string text) => Refusal.NotFound($"no such {noun}: {text}");
+    internal static ClusterError NotFound(string noun, string text) => ClusterError.NotFound($"no such {noun}: {text}");
 
     private static UInt128? FullId(string text) => Base36.TryParse(text, out UInt128 value) ? value : null;
 
@@ -87,7 +91,7 @@ public static class Lookup
         {
             0 => NotFound(noun, text),
             1 => first[0],
-            _ => Refusal.Invalid($"{noun} {text} is ambiguous (more than one match found); use a longer id"),
+            _ => ClusterError.Invalid($"{noun} {text} is ambiguous (more than one match found); use a longer id"),
         };
     }
 }

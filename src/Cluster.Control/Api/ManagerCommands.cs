@@ -1,43 +1,49 @@
 using System.Globalization;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>What managers write about themselves: who they are in the Raft group, and where the others reach them.</summary>
+/// <summary>
+/// Commands with which managers register their Raft member id and the address at which others reach them.
+/// </summary>
 public static class ManagerCommands
 {
     private const int MaxAddressLength = 256;
 
     /// <summary>
-    /// A manager's node says which member it is and where it is reached: a new one becomes a learner by this, a known one that comes back
-    /// with another address is found again. Repeating it changes nothing.
+    /// Registers a manager's Raft member id and address. A new manager becomes a learner through this, and a known one
+    /// that returns with another address becomes reachable again. The command is idempotent.
     /// </summary>
-    /// <param name="incarnation">Of the cluster, as the manager knows it: a member of another history's group is none of this one's.</param>
+    /// <param name="incarnation">The cluster's incarnation as the manager knows it. A member of another incarnation's
+    /// group is not a member of this one.</param>
     public static Result<NodeRecord> Announce(WorkingTransaction transaction, NodeId id, ulong incarnation, ManagerInfo info)
     {
         if (incarnation != transaction.Incarnation)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 $"incarnation: this manager is of incarnation {incarnation} of the cluster, which is in incarnation {transaction.Incarnation}: "
                     + "it becomes another member");
-        if (info.RaftMemberId == 0) return Refusal.Invalid("raft_member_id: 0 is no member");
-        if (!IsHostAndPort(info.Address)) return Refusal.Invalid($"address: '{info.Address}' is not host:port");
+        if (info.RaftMemberId == 0) return ClusterError.Invalid("raft_member_id: 0 is no member");
+        if (!IsHostAndPort(info.Address)) return ClusterError.Invalid($"address: '{info.Address}' is not host:port");
         if (transaction.GetNode(id) is not { } node) return Lookup.NotFound("node", id.ToString());
         if (node.Spec.Role != NodeRole.Manager)
-            return Refusal.FailedPrecondition($"node {id} is to be a worker, not a manager: 'cluster node promote {id}' on a manager first");
+            return ClusterError.FailedPrecondition(
+                $"node {node.Name} has the role worker, not manager: run 'cluster node promote {node.Name}' on a manager first");
         foreach (NodeRecord other in transaction.Nodes)
         {
             if (other.Id != id && other.Manager?.RaftMemberId == info.RaftMemberId)
-                return Refusal.FailedPrecondition($"raft_member_id: {info.RaftMemberId:x} is node {other.Id}");
+                return ClusterError.FailedPrecondition($"raft_member_id: {info.RaftMemberId:x} is node {other.Name}");
         }
 
         if (transaction.Cluster is { } cluster && info.FeatureLevel < cluster.FeatureLevel)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 $"feature_level: this manager reads up to level {info.FeatureLevel}, and the cluster is at level {cluster.FeatureLevel}: "
                     + "install a newer Cluster on that machine");
         if (node.Manager != info) transaction.Put(node with { Manager = info });
         return transaction.GetNode(id)!;
     }
 
-    /// <summary>All managers and agents are told of it: what they cannot call must not stand in the row.</summary>
+    /// <summary>
+    /// The address is sent to all managers and agents, so the record must not hold one that they cannot dial.
+    /// </summary>
     private static bool IsHostAndPort(string address)
     {
         int colon = address.LastIndexOf(':');
@@ -47,15 +53,17 @@ public static class ManagerCommands
     }
 
     /// <summary>
-    /// The member is out of the Raft group: the node gets a worker's certificate when it asks, or becomes another member
-    /// when it is to be a manager again.
+    /// Records that the member has left the Raft group. The node gets a worker's certificate on request, or a new
+    /// member id if it is to be a manager again.
     /// </summary>
     public static void Release(WorkingTransaction transaction, NodeId id, ulong member)
     {
         if (transaction.GetNode(id) is { } node && node.Manager?.RaftMemberId == member) transaction.Put(node with { Manager = null });
     }
 
-    /// <summary>What a node is to be now: a manager that is to become a worker stays one until it is out of the Raft group.</summary>
+    /// <summary>
+    /// Returns the node's effective role. A demoted manager stays a manager until it has left the Raft group.
+    /// </summary>
     public static NodeRole RoleOf(NodeRecord node) =>
         node.Spec.Role == NodeRole.Manager || node.Manager is not null ? NodeRole.Manager : NodeRole.Worker;
 }

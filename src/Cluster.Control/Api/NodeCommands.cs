@@ -1,41 +1,44 @@
-using Cluster.Control.Allocation;
+using Cluster.Control.Allocator;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>What the API's calls on nodes do. A refused command has written nothing.</summary>
+/// <summary>Implements the API's commands on nodes. A command that fails writes nothing.</summary>
 public static class NodeCommands
 {
     public static readonly RequestKind<NodeRecord> UpdateRequest = new(
         "node.update",
         node => node.Id.Value,
-        (view, id) => view.GetNode(new NodeId(id)) is { } node ? node : Refusal.NotFound($"node {new NodeId(id)} was removed since"));
+        (view, id) => view.GetNode(new NodeId(id)) is { } node ? node : ClusterError.NotFound($"node {new NodeId(id)} was removed since"));
 
     public static readonly RequestKind<NodeId> RemoveRequest = new("node.remove", id => id.Value, (_, id) => new NodeId(id));
 
     /// <summary>
-    /// Changes name, role, labels and availability; <paramref name="version"/> is the version that the new spec was made from. One without a
-    /// name leaves that as it is.
+    /// Changes name, role, labels and availability. <paramref name="version"/> is the version on which the new spec is
+    /// based. A spec without a name keeps the current name.
     /// </summary>
     public static Result<NodeRecord> Update(WorkingTransaction transaction, NodeId id, ulong version, NodeSpec spec)
     {
         if (transaction.GetNode(id) is not { } node) return Lookup.NotFound("node", id.ToString());
-        if (node.Meta.Version != version) return ServiceCommands.OutOfSequence("node", id.ToString(), node.Meta.Version, version);
+        if (node.Meta.Version != version) return ServiceCommands.OutOfSequence("node", node.Name, node.Meta.Version, version);
         if (spec.Name.Length == 0) spec = spec with { Name = node.Spec.Name };
         if (spec.Role == NodeRole.Worker && node.Spec.Role == NodeRole.Manager
             && !transaction.Nodes.Any(other => other.Id != id && other is { Spec.Role: NodeRole.Manager, Manager: not null }))
         {
-            return Refusal.FailedPrecondition($"node {id} is the last manager of the cluster and can't be demoted: promote another node first");
+            return ClusterError.FailedPrecondition(
+                $"node {node.Name} is the last manager of the cluster and can't be demoted: promote another node first");
         }
 
-        // The group never takes a removed member back: the node comes as a new one when it is out of it.
+        // The group never readmits a removed member, so the node must leave it first and then join as a new member.
         if (spec.Role == NodeRole.Manager && node.Spec.Role == NodeRole.Worker && node.Manager is not null)
         {
-            return Refusal.FailedPrecondition(
-                $"node {id} was demoted and is still leaving the managers' group; promote it again when 'cluster node ls' shows it as a worker");
+            return ClusterError.FailedPrecondition(
+                $"node {node.Name} was demoted and is still leaving the Raft group: "
+                    + "promote it again when 'cluster node ls' shows it as a worker");
         }
 
-        if (NodeSpecValidator.Validate(spec) is { } refusal) return refusal;
+        if (NodeSpecValidator.Validate(spec) is { } error) return error;
         if (NodeNames.HolderOf(transaction, spec.Name) is { } holder && holder.Id != id) return NodeNames.Taken(holder);
         if (spec == node.Spec) return node;
         if (spec.Name != node.Spec.Name) NodeNames.Vacate(transaction, spec.Name);
@@ -44,24 +47,25 @@ public static class NodeCommands
     }
 
     /// <summary>
-    /// Deletes a worker that is down, or any worker with <paramref name="force"/>. Its certificate is worth nothing from then on; its
-    /// tasks are replaced by the kernel.
+    /// Deletes a worker that is down, or any worker with <paramref name="force"/>. Its certificate is no longer
+    /// accepted. The control loops replace its tasks; tasks with volume data on it wait until the machine joins again.
     /// </summary>
     public static Result<NodeId> Remove(WorkingTransaction transaction, NodeId id, bool force)
     {
         if (transaction.GetNode(id) is not { } node) return Lookup.NotFound("node", id.ToString());
         if (node.Manager is not null || node.Spec.Role == NodeRole.Manager)
         {
-            return Refusal.FailedPrecondition(
-                $"node {id} is a manager: 'cluster node demote {id}' first, so that the quorum is not left with a member that is gone");
+            return ClusterError.FailedPrecondition(
+                $"node {node.Name} is a manager: run 'cluster node demote {node.Name}' first, so that the quorum no longer counts it");
         }
 
         if (!force && node.Status.State != NodeState.Down)
         {
-            return Refusal.FailedPrecondition($"node {id} is not down and can't be removed; stop it first, or use --force");
+            return ClusterError.FailedPrecondition($"node {node.Name} is not down and can't be removed; stop it first, or use --force");
         }
 
         ContainerAddresses.Release(transaction, node);
+        VolumeClaims.KeepName(transaction, node);
         transaction.DeleteNode(id);
         return id;
     }

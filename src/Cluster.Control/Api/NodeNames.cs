@@ -1,18 +1,21 @@
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
 /// <summary>
-/// Who has which name. One that is taken is refused, and not given with a suffix: a machine that is meant by a constraint would then join as
-/// another one, and nobody would see that the tasks and secrets that are meant for it go to whoever came first.
+/// Keeps node names unique. A name in use is rejected rather than given a suffix. Otherwise a machine that a constraint
+/// refers to would join under another name, and its tasks and secrets would silently go to the node that came first.
 /// </summary>
 internal static class NodeNames
 {
-    /// <summary>The node that keeps others from the name: one that is down does, one that has left does not.</summary>
+    /// <summary>
+    /// Returns the node that holds the name. A node that is down still holds it; a node that has left does not.
+    /// </summary>
     public static NodeRecord? HolderOf(StoreView view, string name) => view.FindNodeByName(name) is { Status.HasLeft: false } holder ? holder : null;
 
     /// <summary>
-    /// Before somebody else gets the name: who has it gets a number with it, not what it calls itself by now, which may be meant for another one.
+    /// Frees a name for another node by appending a number to the current owner's name. The owner's current host name
+    /// is not used, because it may be meant for yet another node.
     /// </summary>
     public static void Vacate(WorkingTransaction transaction, string name)
     {
@@ -20,7 +23,7 @@ internal static class NodeNames
             transaction.Put(node with { Spec = node.Spec with { Name = Free(transaction, node.Spec.Name) } });
     }
 
-    /// <summary>The name, or the first with a number that is nobody's.</summary>
+    /// <summary>Returns the name if it is unused, or else the first unused name with a numeric suffix.</summary>
     public static string Free(StoreView view, string wanted)
     {
         string name = wanted;
@@ -33,14 +36,14 @@ internal static class NodeNames
         return name;
     }
 
-    public static Refusal Taken(NodeRecord holder) => Refusal.AlreadyExists(
-        $"node {holder.Id} is called '{holder.Spec.Name}' already: give another name, "
-        + $"or that node first ('cluster node update --name OTHER {holder.Id}')");
+    public static ClusterError Taken(NodeRecord holder) => ClusterError.AlreadyExists(
+        $"another node is called '{holder.Spec.Name}' already: give another name, "
+        + $"or rename that node first ('cluster node update --name OTHER {holder.Spec.Name}')");
 
-    public static Refusal TakenAtJoin(NodeRecord holder) => Refusal.AlreadyExists(
-        $"another node is called '{holder.Spec.Name}' ({holder.Id}, {(holder.Status.State == NodeState.Down ? "down" : "not down")}): "
+    public static ClusterError TakenAtJoin(NodeRecord holder) => ClusterError.AlreadyExists(
+        $"another node is called '{holder.Spec.Name}' ({(holder.Status.State == NodeState.Down ? "down" : "not down")}): "
         + $"join under another name with 'cluster node join --name OTHER …'; "
         + "or, if this machine was that node, run "
-        + $"{(holder.Spec.Role == NodeRole.Manager ? $"'cluster node demote {holder.Id}' and then " : "")}"
-        + $"'cluster node rm --force {holder.Id}' on a manager first");
+        + $"{(holder.Spec.Role == NodeRole.Manager ? $"'cluster node demote {holder.Spec.Name}' and then " : "")}"
+        + $"'cluster node rm --force {holder.Spec.Name}' on a manager first");
 }

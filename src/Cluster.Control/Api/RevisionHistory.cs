@@ -1,18 +1,18 @@
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>What services and stacks were before their last changes. It goes with them.</summary>
+/// <summary>Keeps the earlier revisions of services and stacks. The history is deleted with its owner.</summary>
 public static class RevisionHistory
 {
-    /// <summary>Of each; older ones are forgotten.</summary>
+    /// <summary>The number of revisions kept per service or stack; older ones are deleted.</summary>
     public const int Kept = 10;
 
-    /// <summary>Oldest first, the present one last.</summary>
+    /// <summary>Returns the service's revisions, oldest first and the current one last.</summary>
     public static IEnumerable<Revision> Of(StoreView view, ServiceRecord service) => view.RevisionsOf(service.Id.Value).Append(Present(service));
 
-    /// <summary>The same of a stack.</summary>
+    /// <summary>Returns the stack's revisions, oldest first and the current one last.</summary>
     public static IEnumerable<Revision> Of(StoreView view, StackRecord stack) => view.RevisionsOf(stack.Id.Value).Append(Present(view, stack));
 
-    /// <summary>All of the stack as it is now, also what was changed since it was deployed.</summary>
+    /// <summary>Returns the stack's current state, including changes made since it was deployed.</summary>
     public static Revision Present(StoreView view, StackRecord stack) => new()
     {
         Key = new(stack.Id.Value, stack.Revision.Number),
@@ -22,13 +22,18 @@ public static class RevisionHistory
             .OrderBy(static spec => spec.Name, StringComparer.Ordinal).ToValueList(),
         Networks = StackMembers.NetworksOf(view, stack.Name).Where(network => !stack.Leaving.Contains(network.Id))
             .Select(static network => network.Spec).ToValueList(),
-        Files = StackMembers.FilesOf(view, stack.Name).Where(static file => !file.IsReplaced).Select(static file => file.Id).ToValueList(),
+        Secrets = StackMembers.SecretsOf(view, stack.Name).Where(static file => !file.IsReplaced).Select(static file => file.Id).ToValueList(),
     };
 
-    /// <summary>Keeps what the service was, if it is another one now.</summary>
+    /// <summary>Stores the service's previous revision if the change created a new one.</summary>
     internal static void Keep(StoreView view, ServiceRecord before, ServiceRecord after, IRowWriter writer)
     {
-        if (before.Revision.Number != after.Revision.Number) Keep(view, Present(before), writer);
+        if (before.Revision.Number == after.Revision.Number) return;
+        bool isJudged = view.Cluster is { FeatureLevel: >= FeatureLevels.Second }
+            && before.Update is { State: UpdateState.Updating or UpdateState.Paused, CompletedAt.IsNone: true }
+            && after.Update is { State: UpdateState.RollbackStarted, Message: var message }
+            && message.StartsWith($"rolled back: {Orchestrator.RequestComparison.Subject}", StringComparison.Ordinal);
+        Keep(view, Present(before) with { Outcome = isJudged ? after.Update!.Message : "" }, writer);
     }
 
     internal static void Keep(StoreView view, Revision revision, IRowWriter writer)

@@ -1,25 +1,25 @@
-using Cluster.Control.Orchestration;
+using Cluster.Control.Orchestrator;
 using Cluster.Model.Hashing;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
 /// <summary>
-/// Another content under the name of a secret or config. It gets a row of its own, so that the old content is there as long as tasks use it, and for
-/// the way back: an update that fails with the new password returns to the old one.
+/// Manages the revisions of a secret or config. New content gets its own record, so that the old content remains while
+/// tasks use it and for rollbacks: an update that fails with a new password returns to the old one.
 /// </summary>
-internal static class FileRevisions
+internal static class SecretRevisions
 {
-    /// <summary>All that there are under the name.</summary>
-    public static IEnumerable<FileRecord> Of(StoreView view, FileKind kind, string name) =>
-        view.ReplacedFiles.Where(file => file.Kind == kind && file.Name == name)
-            .Concat(view.FindFileByName(kind, name) is { } newest ? [newest] : []);
+    /// <summary>Returns all revisions with this name.</summary>
+    public static IEnumerable<SecretRecord> Of(StoreView view, SecretKind kind, string name) =>
+        view.ReplacedSecrets.Where(file => file.Kind == kind && file.Name == name)
+            .Concat(view.FindSecretByName(kind, name) is { } newest ? [newest] : []);
 
-    /// <summary>Which services use it does not change by this alone.</summary>
-    public static FileRecord Replace(WorkingTransaction transaction, FileRecord newest, FileSpec spec, IIdSource ids)
+    /// <summary>Stores a new revision without switching any service to it.</summary>
+    public static SecretRecord Replace(WorkingTransaction transaction, SecretRecord newest, SecretSpec spec, IIdSource ids)
     {
         transaction.Put(newest with { IsReplaced = true });
-        FileId id = new(ids.Next());
-        transaction.Put(new FileRecord
+        SecretId id = new(ids.Next());
+        transaction.Put(new SecretRecord
         {
             Id = id,
             Kind = newest.Kind,
@@ -29,18 +29,19 @@ internal static class FileRevisions
             IsTemplate = spec.IsTemplate,
             Revision = newest.Revision + 1,
         });
-        return transaction.GetFile(id)!;
+        return transaction.GetSecret(id)!;
     }
 
     /// <summary>
-    /// Services that use an older revision are updated to this one, by their update policies. A job does not run again for it: its next run has it.
+    /// Updates services that use an older revision to this one, following their update policies. A job is not run
+    /// again; its next run uses the new revision.
     /// </summary>
-    public static void Spread(WorkingTransaction transaction, FileRecord newest)
+    public static void Spread(WorkingTransaction transaction, SecretRecord newest)
     {
         ServiceRecord[] users =
         [
             .. Of(transaction, newest.Kind, newest.Name).Where(static file => file.IsReplaced)
-                .SelectMany(file => transaction.ServicesOfFile(file.Id)).DistinctBy(static service => service.Id),
+                .SelectMany(file => transaction.ServicesOfSecret(file.Id)).DistinctBy(static service => service.Id),
         ];
         foreach (ServiceRecord service in users.Where(static service => !service.Removing))
         {
@@ -51,11 +52,11 @@ internal static class FileRevisions
         }
     }
 
-    private static ServiceSpec With(ServiceSpec spec, FileRecord newest) => spec with
+    private static ServiceSpec With(ServiceSpec spec, SecretRecord newest) => spec with
     {
         Container = spec.Container with
         {
-            Files = spec.Container.Files
+            Secrets = spec.Container.Secrets
                 .Select(file => file.Kind == newest.Kind && file.Name == newest.Name ? file with { Id = newest.Id } : file).ToValueList(),
         },
     };

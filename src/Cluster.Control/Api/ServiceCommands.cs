@@ -1,10 +1,11 @@
-using Cluster.Control.Allocation;
-using Cluster.Control.Orchestration;
+using Cluster.Control.Allocator;
+using Cluster.Control.Orchestrator;
 using Cluster.Model.Hashing;
+using Cluster.Model.Scaling;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>What the API's calls on services do. A refused command has written nothing.</summary>
+/// <summary>Implements the API's commands on services. A command that fails writes nothing.</summary>
 public static class ServiceCommands
 {
     public static readonly RequestKind<ServiceRecord> CreateRequest = new(
@@ -17,9 +18,9 @@ public static class ServiceCommands
     public static Result<ServiceRecord> Create(WorkingTransaction transaction, ServiceSpec spec, IIdSource ids)
     {
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, spec);
-        if (accepted.Refusal is { } refusal) return refusal;
+        if (accepted.Error is { } error) return error;
         if (transaction.FindServiceByName(spec.Name) is not null)
-            return Refusal.AlreadyExists($"name conflicts with an existing object: service {spec.Name} already exists");
+            return ClusterError.AlreadyExists($"name conflicts with an existing object: service {spec.Name} already exists");
         ServiceId id = new(ids.Next());
         return Put(transaction, JobRuns.Follow(transaction, before: null, new ServiceRecord
         {
@@ -32,66 +33,95 @@ public static class ServiceCommands
     }
 
     /// <summary>
-    /// Changes anything but name and mode. The same spec writes nothing, but lets an update that has paused go on. <paramref name="version"/> is the
-    /// service's version that the new spec was made from.
+    /// Changes anything but name and mode. An unchanged spec writes nothing, except that it resumes an update that a
+    /// failure has paused. <paramref name="version"/> is the service version on which the new spec is based.
     /// </summary>
+    /// <param name="transaction">Receives the change.</param>
+    /// <param name="id">The service's id.</param>
+    /// <param name="version">The version that the caller has seen.</param>
+    /// <param name="spec">The new spec.</param>
+    /// <param name="releasesVolumes">Whether tasks that wait for the node with their data start without it. The data
+    /// stays on that node.</param>
+    public static Result<ServiceRecord> Update(
+        WorkingTransaction transaction, ServiceId id, ulong version, ServiceSpec spec, bool releasesVolumes)
+    {
+        if (!releasesVolumes) return Update(transaction, id, version, spec);
+        Result<ServiceRecord> found = FindPresent(transaction, id, version);
+        if (!found.IsOk) return found;
+        Result<IReadOnlyList<VolumeClaim>> released = VolumeRelease.Find(transaction, found.Value);
+        if (released.Error is { } error) return error;
+        Result<ServiceRecord> updated = Update(transaction, id, version, spec);
+        if (updated.IsOk) foreach (VolumeClaim claim in released.Value) transaction.Put(claim);
+        return updated;
+    }
+
+    /// <summary>Updates the service without releasing volumes.</summary>
     public static Result<ServiceRecord> Update(WorkingTransaction transaction, ServiceId id, ulong version, ServiceSpec spec)
     {
         Result<ServiceRecord> found = FindPresent(transaction, id, version);
         if (!found.IsOk) return found;
         ServiceRecord service = found.Value;
-        if (spec.Name != service.Spec.Name) return Refusal.Unsupported("renaming services is not supported; create a new one and remove this one");
-        if (spec.Mode != service.Spec.Mode) return Refusal.Unsupported("service mode change is not allowed; remove the service and create it anew");
+        if (spec.Name != service.Spec.Name)
+            return ClusterError.Unsupported("renaming services is not supported; create a new one and remove this one");
+        if (spec.Mode != service.Spec.Mode)
+            return ClusterError.Unsupported("service mode change is not allowed; remove the service and create it again");
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, spec);
-        if (accepted.Refusal is { } refusal) return refusal;
+        if (accepted.Error is { } error) return error;
         if (accepted.Value != service.Spec) return Put(transaction, ServiceRevisions.Change(transaction, service, accepted.Value));
-        return service.Update is { IsPaused: true }
+        return service.Update is { IsPaused: true, IsPausedOnRequest: false }
             ? Put(transaction, ServiceRevisions.Resume(transaction, service, "goes on after a pause"))
             : service;
     }
 
-    /// <summary>Back to the spec before the last change, by the rollback policy; again: forward to the one that was left.</summary>
-    /// <param name="transaction">Takes the change.</param>
-    /// <param name="id">Of the service.</param>
-    /// <param name="version">The one that the caller has seen.</param>
-    /// <param name="revision">To this one instead, with as many tasks as there are now; 0: the last.</param>
+    /// <summary>
+    /// Rolls back to the last good spec, following the rollback policy. A second rollback returns to the spec that was
+    /// left, unless that spec failed.
+    /// </summary>
+    /// <param name="transaction">Receives the change.</param>
+    /// <param name="id">The service's id.</param>
+    /// <param name="version">The version that the caller has seen.</param>
+    /// <param name="revision">The revision to restore instead, keeping the current replica count; 0 selects the last
+    /// good spec.</param>
     public static Result<ServiceRecord> Rollback(WorkingTransaction transaction, ServiceId id, ulong version, int revision = 0)
     {
         Result<ServiceRecord> found = FindPresent(transaction, id, version);
         if (!found.IsOk) return found;
         ServiceRecord service = found.Value;
         if (service.Spec.Mode.IsJob())
-            return Refusal.Unsupported($"service {service.Spec.Name} is a job: it cannot go back; change it, and it runs again");
+            return ClusterError.Unsupported($"service {service.Spec.Name} is a job: it cannot be rolled back; update it to run it again");
         ServiceSpec? previous = service.PreviousSpec;
         if (revision != 0)
             previous = transaction.GetRevision(new(id.Value, revision)) is { } kept
                 ? kept.Services[0] with { Replicas = service.Spec.Replicas }
                 : null;
         if (previous is null && revision != 0)
-            return Refusal.NotFound(
-                $"service {service.Spec.Name} has no revision {revision} to go back to: "
-                + $"'cluster service history {service.Spec.Name}' shows what there is");
+            return ClusterError.NotFound(
+                $"service {service.Spec.Name} has no revision {revision} to roll back to: "
+                + $"'cluster service history {service.Spec.Name}' lists its revisions");
         if (previous is null)
         {
             string reason = service.Update is null
                 ? "it has not been changed since it was created"
                 : "it has been rolled back already, because its update failed";
-            return Refusal.FailedPrecondition($"service {service.Spec.Name} has no previous spec to go back to: {reason}");
+            return ClusterError.FailedPrecondition($"service {service.Spec.Name} has no previous spec to roll back to: {reason}");
         }
 
-        Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, previous);
-        if (accepted.Refusal is { } refusal)
-            return refusal with { Message = $"service {service.Spec.Name} cannot go back to its previous spec: {refusal.Message}" };
-        return Put(transaction, ServiceRevisions.RollBack(transaction, service, accepted.Value, service.Spec, "rolled back on request"));
+        Result<ServiceSpec> accepted =
+            ServiceChecks.Accept(transaction, ScalingPolicy.WithNearest(previous, service.Spec.Replicas));
+        if (accepted.Error is { } error)
+            return error with { Message = $"service {service.Spec.Name} cannot roll back to its previous spec: {error.Message}" };
+        ServiceSpec? left = ServiceRevisions.FindReturn(service, previous);
+        return Put(transaction, ServiceRevisions.RollBack(transaction, service, accepted.Value, left, "rolled back on request"));
     }
 
     /// <summary>
-    /// The row stays, marked as being removed, until the last task is gone; the name is free at once, and so are addresses and ports. Repeating is no
-    /// error.
+    /// Marks the service as being removed; its record stays until the last task is gone. Its name, addresses and ports
+    /// are free at once. Repeating the command is not an error.
     /// </summary>
     public static Result<ServiceId> Remove(WorkingTransaction transaction, ServiceId id) => Remove(transaction, id, isWithOthers: false);
 
-    /// <param name="isWithOthers">Those that depend on it go too, before it, and find it until then.</param>
+    /// <param name="isWithOthers">Whether its dependents are removed too. They go first and can reach the service until
+    /// then.</param>
     internal static Result<ServiceId> Remove(WorkingTransaction transaction, ServiceId id, bool isWithOthers)
     {
         if (transaction.GetService(id) is not { } service) return Lookup.NotFound("service", id.ToString());
@@ -102,20 +132,23 @@ public static class ServiceCommands
         return id;
     }
 
-    internal static Refusal OutOfSequence(string noun, string name, ulong present, ulong given) => new(
-        RefusalKind.OutOfSequence,
+    internal static ClusterError OutOfSequence(string noun, string name, ulong present, ulong given) => new(
+        ErrorKind.OutOfSequence,
         $"update out of sequence: {noun} {name} is at version {present}, the change was made from version {given}; "
             + "read it again and repeat the change");
 
     private static Result<ServiceRecord> FindPresent(StoreView view, ServiceId id, ulong version)
     {
         if (view.GetService(id) is not { } service) return Lookup.NotFound("service", id.ToString());
-        if (service.Removing) return Refusal.FailedPrecondition($"service {service.Spec.Name} is being removed and cannot be changed");
+        if (service.Removing) return ClusterError.FailedPrecondition($"service {service.Spec.Name} is being removed and cannot be changed");
         return service.Meta.Version == version ? service : OutOfSequence("service", service.Spec.Name, service.Meta.Version, version);
     }
 
-    /// <summary>With the template of its new tasks, and the addresses and ports that its spec asks for; refused when it cannot have those.</summary>
-    private static Result<ServiceRecord> Put(WorkingTransaction transaction, ServiceRecord service)
+    /// <summary>
+    /// Stores the service with the template for its new tasks and the addresses and ports that its spec requests. Fails
+    /// if those are unavailable.
+    /// </summary>
+    internal static Result<ServiceRecord> Put(WorkingTransaction transaction, ServiceRecord service)
     {
         Result<ServiceRecord> equipped = ServiceEndpoints.Allocate(transaction, service, new TransactionWriter(transaction));
         if (!equipped.IsOk) return equipped;
@@ -127,5 +160,5 @@ public static class ServiceCommands
     }
 
     private static Result<ServiceRecord> Find(StoreView view, UInt128 id, string otherwise) =>
-        view.GetService(new ServiceId(id)) is { } service ? service : Refusal.NotFound($"service {new ServiceId(id)} {otherwise}");
+        view.GetService(new ServiceId(id)) is { } service ? service : ClusterError.NotFound($"service {new ServiceId(id)} {otherwise}");
 }

@@ -1,10 +1,11 @@
-using Cluster.Control.Orchestration;
+using Cluster.Control.Orchestrator;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
 /// <summary>
-/// How many tasks a service wants and how many run, for <c>service ls</c>. Running tasks of nodes that are down do not count, nor does a global
-/// service want one there. Of a job: how many it runs at the same time, and how many of its present run have succeeded.
+/// The desired and running task counts of a service, for <c>service ls</c>. Tasks on nodes that are down do not count
+/// as running, nor as desired for a global service. For a job, the counts are its concurrency and the tasks of the
+/// current run that have succeeded.
 /// </summary>
 public readonly record struct ServiceCounts(int Desired, int Running, int Completed = 0)
 {
@@ -19,7 +20,7 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
                 (completed, lastCompleted) = (completed + 1, task.Slot);
             if (task.TakesSlot() && view.GetNode(task.SlotNode) is { Status.State: not NodeState.Down }) nodes.Add(task.SlotNode);
 
-            // An update that starts the new task first has two in a slot for a moment.
+            // A start-first update briefly has two tasks in a slot.
             if ((task.Slot > 0 && task.Slot == slot) || task is not { DesiredState: TaskState.Running, Status.State: TaskState.Running }
                 || view.GetNode(task.NodeId) is not { Status.State: not NodeState.Down }) continue;
             running++;

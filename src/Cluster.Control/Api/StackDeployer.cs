@@ -1,46 +1,54 @@
-using Cluster.Control.Allocation;
+using Cluster.Control.Allocator;
+using Cluster.Model.Csi;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
 /// <summary>
-/// One deployment: networks, secrets and configs first, since services are bound to them. A name that is in use outside of the stack is refused, as
-/// the stack's removal would take it away from others. A refusal may leave writes behind, which the caller undoes.
+/// Performs one stack deployment. Networks, secrets and configs come first, since services are bound to them. A name in
+/// use outside the stack is rejected, because removing the stack would take the object from its other users. An error
+/// may leave partial writes, which the caller rolls back.
 /// </summary>
 internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec spec, IIdSource ids)
 {
     private readonly List<StackChange> _changes = [];
-    private readonly List<FileRecord> _replaced = [];
+    private readonly List<SecretRecord> _replaced = [];
     private readonly List<NetworkId> _leaving = [];
 
     public IReadOnlyList<StackChange> Changes => _changes;
 
-    public Refusal? Deploy(bool prune)
+    public ClusterError? Deploy(bool prune)
     {
         foreach (NetworkSpec network in spec.Networks)
-            if (Deploy(network) is { } refusal) return refusal;
-        foreach (FileSpec file in spec.Files)
-            if (Deploy(file) is { } refusal) return refusal;
+            if (Deploy(network) is { } error) return error;
+        foreach (SecretSpec file in spec.Secrets)
+            if (Deploy(file) is { } error) return error;
+        foreach (CsiVolumeSpec volume in spec.CsiVolumes)
+            if (Deploy(volume) is { } error) return error;
         if (((prune ? PruneServices() : null) ?? DeployServices()) is { } refused) return refused;
         if (prune) PruneShared();
 
-        // Those of the file name the newest already: this is for services that are in no file, or not in this one any more.
-        foreach (FileRecord file in _replaced) FileRevisions.Spread(transaction, file);
+        // Services in the Compose file already refer to the newest revision. This updates services that are in no
+        // Compose file, or no longer in this one.
+        foreach (SecretRecord file in _replaced) SecretRevisions.Spread(transaction, file);
         return null;
     }
 
-    /// <summary>One may need the port that another of them gives up: what is refused is tried again as long as that helps.</summary>
-    private Refusal? DeployServices()
+    /// <summary>
+    /// One service may need a port that another releases, so failed services are retried as long as that makes
+    /// progress.
+    /// </summary>
+    private ClusterError? DeployServices()
     {
         IReadOnlyList<ServiceSpec> open = spec.Services;
         while (open.Count > 0)
         {
             List<ServiceSpec> refused = [];
-            Refusal? first = null;
+            ClusterError? first = null;
             foreach (ServiceSpec service in open)
             {
-                if (Deploy(service) is not { } refusal) continue;
-                first ??= refusal with { Message = $"service {service.Name}: {refusal.Message}" };
+                if (Deploy(service) is not { } error) continue;
+                first ??= Naming(service.Name, error);
                 refused.Add(service);
             }
 
@@ -51,74 +59,93 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         return null;
     }
 
-    private Refusal? Deploy(NetworkSpec network)
+    /// <summary>Prefixes the error with the service's name, unless it already starts with it.</summary>
+    private static ClusterError Naming(string service, ClusterError error)
+    {
+        string subject = $"service {service}";
+        bool isNamed = error.Message.StartsWith(subject, StringComparison.Ordinal) && error.Message[subject.Length..] is [':' or ' ', ..];
+        return isNamed ? error : error with { Message = $"{subject}: {error.Message}" };
+    }
+
+    private ClusterError? Deploy(NetworkSpec network)
     {
         if (transaction.FindNetworkByName(network.Name) is not { } present)
         {
             Result<NetworkRecord> created = NetworkCommands.Create(transaction, network, ids);
-            return created.Refusal ?? Note(StackAction.Created, StackMember.Network, network.Name);
+            return created.Error ?? Note(StackAction.Created, StackMember.Network, network.Name);
         }
 
         if (!StackMembers.IsOf(spec.Name, present.Spec.Labels)) return NotOurs($"network {network.Name}");
         if (!network.Subnet.IsNone && network.Subnet != present.Subnet)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 $"network {network.Name} has the subnet {present.Subnet}, which cannot change to {network.Subnet}: remove the stack first, "
                     + "or give the network another name");
         if (network.IsDualStack != present.Spec.IsDualStack || (!network.Ipv6Subnet.IsNone && network.Ipv6Subnet != present.Ipv6Subnet))
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 $"network {network.Name} {(present.Ipv6Subnet.IsNone ? "has no IPv6" : $"has the IPv6 subnet {present.Ipv6Subnet}")}, which cannot "
                     + "change: remove the stack first, or give the network another name");
         NetworkSpec next = present.Spec with { Labels = network.Labels, IsAttachable = network.IsAttachable };
         if (network != next with { Subnet = network.Subnet, Ipv6Subnet = network.Ipv6Subnet })
-            return Refusal.FailedPrecondition(
-                $"network {network.Name} is there with other settings, and only labels and attachable can change: remove the stack first, "
+            return ClusterError.FailedPrecondition(
+                $"network {network.Name} already exists with other settings, and only labels and attachable can change: remove the stack first, "
                     + "or give the network another name");
         if (next == present.Spec) return null;
         transaction.Put(present with { Spec = next });
         return Note(StackAction.Updated, StackMember.Network, network.Name);
     }
 
-    private Refusal? Deploy(FileSpec file)
+    private ClusterError? Deploy(CsiVolumeSpec volume)
+    {
+        Result<StackAction?> done = Csi.CsiVolumeCommands.Deploy(transaction, volume, ids);
+        return done.Error ?? (done.Value is { } action ? Note(action, StackMember.Volume, volume.Name) : null);
+    }
+
+    private ClusterError? Deploy(SecretSpec file)
     {
         StackMember member = MemberOf(file.Kind);
-        if (transaction.FindFileByName(file.Kind, file.Name) is not { } present)
+        if (transaction.FindSecretByName(file.Kind, file.Name) is not { } present)
         {
-            Result<FileRecord> created = FileCommands.Create(transaction, file, ids);
-            return created.Refusal ?? Note(StackAction.Created, member, file.Name);
+            Result<SecretRecord> created = SecretCommands.Create(transaction, file, ids);
+            return created.Error ?? Note(StackAction.Created, member, file.Name);
         }
 
-        string what = $"{FileReferenceSyntax.Name(file.Kind)} {file.Name}";
+        string what = $"{SecretReferenceSyntax.Name(file.Kind)} {file.Name}";
         if (!StackMembers.IsOf(spec.Name, present.Labels)) return NotOurs(what);
         if (file.IsTemplate != present.IsTemplate || !file.Content.AsSpan().SequenceEqual(present.Content.AsSpan()))
-            _replaced.Add(FileRevisions.Replace(transaction, present, file, ids));
+            _replaced.Add(SecretRevisions.Replace(transaction, present, file, ids));
         else if (file.Labels.Equals(present.Labels)) return null;
         else transaction.Put(present with { Labels = file.Labels });
         return Note(StackAction.Updated, member, file.Name);
     }
 
-    private Refusal? Deploy(ServiceSpec service)
+    private ClusterError? Deploy(ServiceSpec service)
     {
         if (transaction.FindServiceByName(service.Name) is not { } present)
         {
             Result<ServiceRecord> created = ServiceCommands.Create(transaction, service, ids);
-            return created.Refusal ?? Note(StackAction.Created, StackMember.Service, service.Name);
+            return created.Error ?? Note(StackAction.Created, StackMember.Service, service.Name);
         }
 
         if (!StackMembers.IsOf(spec.Name, present.Spec.Labels))
-            return Refusal.AlreadyExists($"there is one already that is not of stack {spec.Name}: remove it, or give the stack another name");
+            return ClusterError.AlreadyExists($"it already exists and is not part of stack {spec.Name}: remove it, or give the stack another name");
 
-        // Containers that were replaced by force are not replaced again because the file does not know of it.
+        // A file with a range of replicas leaves the count to the scaler.
+        service = Model.Scaling.ScalingPolicy.WithNearest(service, present.Spec.Replicas);
+
+        // Keep the force-update counter: the Compose file does not have it, and resetting it would replace the
+        // containers again.
         Result<ServiceRecord> updated = ServiceCommands.Update(
             transaction, present.Id, present.Meta.Version, service with { ForceUpdate = present.Spec.ForceUpdate });
-        return !updated.IsOk || updated.Value == present ? updated.Refusal : Note(StackAction.Updated, StackMember.Service, service.Name);
+        return !updated.IsOk || updated.Value == present ? updated.Error : Note(StackAction.Updated, StackMember.Service, service.Name);
     }
 
-    /// <summary>The stack's networks that go when nothing is on them any more.</summary>
+    /// <summary>Returns the stack's networks that are to be removed once they are unused.</summary>
     public ValueList<NetworkId> Leaving(StackRecord stack) => stack.Leaving.Union(_leaving)
         .Where(id => transaction.GetNetwork(id) is { } network && spec.Networks.All(wanted => wanted.Name != network.Spec.Name)).ToValueList();
 
     /// <summary>
-    /// Networks, secrets and configs that the spec does not have and no service needs. Tasks that still stop may have use for them.
+    /// Marks for removal the networks, secrets and configs that are not in the spec and that no service needs. Stopping
+    /// tasks may still use them.
     /// </summary>
     private void PruneShared()
     {
@@ -130,10 +157,10 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
             Note(StackAction.Removed, StackMember.Network, network.Spec.Name);
         }
 
-        foreach (FileRecord file in StackMembers.FilesOf(transaction, spec.Name))
+        foreach (SecretRecord file in StackMembers.SecretsOf(transaction, spec.Name))
         {
-            bool isDeclared = spec.Files.Any(wanted => wanted.Kind == file.Kind && wanted.Name == file.Name);
-            if (file.IsReplaced || isDeclared || IsWanted(transaction.ServicesOfFile(file.Id))) continue;
+            bool isDeclared = spec.Secrets.Any(wanted => wanted.Kind == file.Kind && wanted.Name == file.Name);
+            if (file.IsReplaced || isDeclared || IsWanted(transaction.ServicesOfSecret(file.Id))) continue;
             transaction.Put(file with { IsReplaced = true });
             Note(StackAction.Removed, MemberOf(file.Kind), file.Name);
         }
@@ -141,16 +168,19 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
 
     private static bool IsWanted(IEnumerable<ServiceRecord> users) => users.Any(static service => !service.Removing);
 
-    private static StackMember MemberOf(FileKind kind) => kind == FileKind.Secret ? StackMember.Secret : StackMember.Config;
+    private static StackMember MemberOf(SecretKind kind) => kind == SecretKind.Secret ? StackMember.Secret : StackMember.Config;
 
-    /// <summary>Who depends on one that goes finds it until it has ended itself, but its ports may be for another one at once.</summary>
-    private Refusal? PruneServices()
+    /// <summary>
+    /// A pruned service stays reachable until its dependents have stopped, but another service may need its ports at
+    /// once.
+    /// </summary>
+    private ClusterError? PruneServices()
     {
         HashSet<string> kept = spec.Services.Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, spec.Name))
         {
             if (service.Removing || kept.Contains(service.Spec.Name)) continue;
-            if (ServiceCommands.Remove(transaction, service.Id, isWithOthers: true).Refusal is { } refusal) return refusal;
+            if (ServiceCommands.Remove(transaction, service.Id, isWithOthers: true).Error is { } error) return error;
             transaction.Put(ServiceEndpoints.ReleasePorts(transaction, transaction.GetService(service.Id)!, new TransactionWriter(transaction)));
             Note(StackAction.Removed, StackMember.Service, service.Spec.Name);
         }
@@ -158,13 +188,24 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         return null;
     }
 
-    private Refusal NotOurs(string what) => Refusal.AlreadyExists(
-        $"{what} is there already and is not of stack {spec.Name}: declare it external to use it, or give the stack's own another name");
+    private ClusterError NotOurs(string what) => ClusterError.AlreadyExists(
+        $"{what} already exists and is not part of stack {spec.Name}: declare it external to use it, or rename it in the stack");
 
-    /// <summary>Never a refusal, so that it can end an expression.</summary>
-    private Refusal? Note(StackAction action, StackMember member, string name)
+    /// <summary>Records a change. Always returns null, so that it can end an expression.</summary>
+    private ClusterError? Note(StackAction action, StackMember member, string name)
     {
         _changes.Add(new StackChange(action, member, name));
         return null;
     }
 }
+
+/// <summary>The result of a stack deployment.</summary>
+/// <param name="Changes">The changes in the order in which they were made; empty if everything already matched the
+/// spec.</param>
+public sealed record StackDeployment(StackRecord Stack, IReadOnlyList<StackChange> Changes);
+
+public readonly record struct StackChange(StackAction Action, StackMember Member, string Name);
+
+public enum StackAction { Created, Updated, Removed }
+
+public enum StackMember { Network, Secret, Config, Service, Volume }

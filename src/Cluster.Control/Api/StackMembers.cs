@@ -1,6 +1,6 @@
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>What belongs to a stack: all that has its label, whoever made it.</summary>
+/// <summary>Finds the members of a stack: all objects with its label, however they were created.</summary>
 public static class StackMembers
 {
     public static IEnumerable<ServiceRecord> ServicesOf(StoreView view, string stack) =>
@@ -9,16 +9,19 @@ public static class StackMembers
     public static IEnumerable<NetworkRecord> NetworksOf(StoreView view, string stack) =>
         view.Networks.Where(network => IsOf(stack, network.Spec.Labels));
 
-    public static IEnumerable<FileRecord> FilesOf(StoreView view, string stack) => view.Files.Where(file => IsOf(stack, file.Labels));
+    public static IEnumerable<SecretRecord> SecretsOf(StoreView view, string stack) => view.Secrets.Where(file => IsOf(stack, file.Labels));
 
-    /// <summary>The stack that a row belongs to; null: none. What a secret or config was before belongs to those who still use it.</summary>
+    /// <summary>
+    /// Returns the stack to which a record belongs, or null if there is none. A replaced revision of a secret or config
+    /// belongs only to its remaining users.
+    /// </summary>
     public static string? StackOf(object? row)
     {
         Labels? labels = row switch
         {
             ServiceRecord service => service.Spec.Labels,
             NetworkRecord network => network.Spec.Labels,
-            FileRecord { IsReplaced: false } file => file.Labels,
+            SecretRecord { IsReplaced: false } file => file.Labels,
             _ => null,
         };
         return labels?.Get(StackRecord.Label);

@@ -1,19 +1,22 @@
-namespace Cluster.Control.Commands;
+namespace Cluster.Control.Api;
 
-/// <summary>Who keeps a network, a secret or a config from being removed, in words for the refusal.</summary>
-internal static class UserList
+/// <summary>
+/// Describes, for an error message, the users that prevent the removal of a network, secret or config.
+/// </summary>
+internal static class UsedByText
 {
     private const int Shown = 5;
 
-    /// <param name="services">Those that use it now.</param>
-    /// <param name="uses">For tasks that outlive a change of their service: whether those of a template use it.</param>
+    /// <param name="services">The services that use the object now.</param>
+    /// <param name="uses">Whether tasks of a template use the object; needed for tasks that outlive a change of their
+    /// service.</param>
     public static string Of(StoreView view, IEnumerable<ServiceRecord> services, Func<TaskTemplate, bool> uses)
     {
         string[] names = [.. services.Select(static service => service.Removing ? $"{service.Spec.Name} (being removed)" : service.Spec.Name)
             .Distinct().Order(StringComparer.Ordinal)];
         if (names.Length > 0) return Describe(names);
 
-        // Few services change, and few of their tasks are left: this is looked for only when a removal is refused.
+        // Few services change and few of their old tasks remain. This search runs only when a removal is rejected.
         names = [.. view.Services.Where(service => view.TasksOfService(service.Id).Any(task => IsUser(view, task, uses)))
             .Select(static service => service.Spec.Name).Order(StringComparer.Ordinal)];
         return names.Length > 0

@@ -1,29 +1,29 @@
 using System.Collections.Immutable;
 
-namespace Cluster.Control.Certificates;
+namespace Cluster.Control.CertificateAuthority;
 
 /// <summary>
-/// Ends a rotation of the root when every node that is awaited has a certificate of the new one. Level-triggered: it looks at the rows, so a
-/// rotation goes on wherever the leader before left it, and a node that dies meanwhile holds nothing up.
+/// Finishes a root rotation once every awaited node has a certificate from the new root. It is level-triggered on the
+/// records, so a new leader continues the rotation, and a node that dies meanwhile does not block it.
 /// </summary>
 internal sealed class RootRotationLoop : IControlLoop
 {
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
-        if (change.Table is Table.Nodes or Table.Cluster) dirty.Other = true;
+        if (change.Table is Table.Nodes or Table.Cluster) queue.Other = true;
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        if (!dirty.Other) return Decision.Done;
+        if (!queue.Other) return ReconcileResult.Done;
         if (transaction.Cluster is { Rotation: { } rotation } cluster && IsComplete(transaction, rotation))
         {
-            if (!context.MayStart(1)) return new Decision(true, null, []);
+            if (!context.MayStart(1)) return new ReconcileResult(true, null, []);
             context.Put(cluster, RootRotationCommands.Finish(cluster));
         }
 
-        dirty.Other = false;
-        return Decision.Done;
+        queue.Other = false;
+        return ReconcileResult.Done;
     }
 
     private static bool IsComplete(WorkingTransaction transaction, RootRotation rotation)

@@ -1,24 +1,33 @@
-using Cluster.Control.Assignments;
-using Cluster.Control.Commands;
-using Cluster.Control.Members;
+using Cluster.Control.Api;
+using Cluster.Control.Dispatcher.Assignments;
+using Cluster.Control.Membership;
 using Cluster.Model.Certificates;
 
-namespace Cluster.Control.Dispatch;
+namespace Cluster.Control.Dispatcher;
 
-/// <summary>What commits mean for sessions. One wakes the sessions of the nodes that it concerns, never the others.</summary>
+/// <summary>Applies commits to the sessions. A commit wakes only the sessions of the nodes that it affects.</summary>
 public sealed partial class AgentSessions
 {
     private readonly SortedSet<NodeId> _concerned = [];
     private readonly List<AgentSession> _awaited = [];
     private volatile ClusterAssignments _assignments = ClusterAssignments.Of(StoreSnapshot.Empty);
 
-    /// <summary>Committed and not published yet: looked at all at once, since each look costs as much as there are nodes that hear of it.</summary>
+    /// <summary>
+    /// Changes that are committed but not yet published. They are processed together, since each round costs time
+    /// proportional to the number of affected nodes.
+    /// </summary>
     private readonly List<Change> _changes = [];
 
-    /// <summary>What the nodes are to hold, by the newest published state. Any thread: a session that was woken finds there why.</summary>
+    /// <summary>
+    /// The nodes' assignments in the newest published state. Safe on any thread; a session that was woken finds the
+    /// change here.
+    /// </summary>
     public ClusterAssignments Assignments => _assignments;
 
-    /// <summary>The leader has taken the node in: its agent is welcome when that is known here too.</summary>
+    /// <summary>
+    /// Notes that the leader has marked the node as ready. The agent is welcomed once that version is published on this
+    /// manager.
+    /// </summary>
     public void Begin(AgentSession session, ulong readyAt, StoreView published)
     {
         session.ReadyAt = readyAt;
@@ -26,7 +35,10 @@ public sealed partial class AgentSessions
         WelcomeAwaited(published);
     }
 
-    /// <summary>The state is another one: each session looks at all that its node should hold. Called before the first commit too.</summary>
+    /// <summary>
+    /// Handles a replaced state: each session rechecks all assignments of its node. Also called before the first
+    /// commit.
+    /// </summary>
     public void Restored(StoreView view)
     {
         _assignments = ClusterAssignments.Of(view);
@@ -41,7 +53,7 @@ public sealed partial class AgentSessions
         WelcomeAwaited(view);
     }
 
-    /// <summary>What was committed; after one or several batches comes <see cref="Published"/>.</summary>
+    /// <summary>Receives a committed batch. <see cref="Published"/> follows after one or more batches.</summary>
     public void Committed(StoreView view, IReadOnlyList<Change> changes)
     {
         _changes.AddRange(changes);
@@ -49,6 +61,10 @@ public sealed partial class AgentSessions
         foreach (Change change in changes)
         {
             rootsChanged |= change is { After: ClusterRecord cluster } && cluster.RootGeneration != (change.Before as ClusterRecord)?.RootGeneration;
+            if (change is { Before: ClusterRecord { FeatureLevel: FeatureLevels.First },
+                After: ClusterRecord { FeatureLevel: > FeatureLevels.First } })
+                foreach (AgentSession session in _sessions.Values.Where(static one => one.EndsWithLevel).ToArray())
+                    End(session);
             if (change.Row is not NodeRecord node) continue;
             NodeRecord? before = change.Before as NodeRecord;
             managersChanged |= (change.IsDeletion ? null : node.Manager) != before?.Manager;
@@ -62,7 +78,7 @@ public sealed partial class AgentSessions
         foreach (AgentSession session in _sessions.Values.Where(session => session.IsWelcome)) session.Stream.ChangeManagers(managers);
     }
 
-    /// <summary>All that was committed has been told of.</summary>
+    /// <summary>Called after all committed batches have been delivered.</summary>
     public void Published(StoreView view)
     {
         if (_changes.Count > 0) _assignments = _assignments.After(view, _changes, _concerned);
@@ -92,10 +108,13 @@ public sealed partial class AgentSessions
         }
     }
 
-    /// <summary>A manager that is demoted and promoted at once has the same role before and after, and is to be another member.</summary>
+    /// <summary>
+    /// Includes the member id, because a manager that is demoted and at once promoted keeps its role but must become a
+    /// new member.
+    /// </summary>
     private static (NodeRole Role, ulong Member) PartOf(NodeRecord node) => (ManagerCommands.RoleOf(node), node.Manager?.RaftMemberId ?? 0);
 
-    private static WantedIdentity IdentityOf(NodeRecord node, StoreView view) => new(PartOf(node).Role)
+    private static DesiredIdentity IdentityOf(NodeRecord node, StoreView view) => new(PartOf(node).Role)
     {
         RootsDigest = view.Cluster is { } cluster ? TrustedRoots.DigestOf(RootChain.Trusted(cluster)) : [],
         RaftMemberId = PartOf(node).Member,

@@ -1,15 +1,15 @@
-using Cluster.Control.Supervision;
-
-namespace Cluster.Control.Dispatch;
+namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// The sessions that one manager holds, whether it leads or not: one for each node, the newest. One owner, one thread, in whose turns all is called;
-/// time is the machine's, which never goes back or jumps. A session lives as long as signs of life come; what its end means for the node is the
-/// leader's to say (<see cref="NodeSupervisor"/>). The limits are Swarm's.
+/// The agent sessions of one manager, leader or not. Only the newest session of each node is kept. One owner calls
+/// every member on the event loop, with the machine's monotonic time. A session lives as long as heartbeats arrive; the
+/// leader decides what its end means for the node (<see cref="NodeSupervisor"/>). The limits are Swarm's.
 /// </summary>
 public sealed partial class AgentSessions(IIdSource ids, Random random)
 {
-    /// <summary>Each session's period differs by up to this part of it, so that agents do not beat in step.</summary>
+    /// <summary>
+    /// Each session's period varies by up to this fraction, so that agents do not send heartbeats in lockstep.
+    /// </summary>
     private const double Jitter = 0.1;
 
     /// <summary>A node may open this many sessions within <see cref="OpeningWindow"/>.</summary>
@@ -17,8 +17,10 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     private const int MaxSessions = 20_000;
     private static readonly TimeSpan OpeningWindow = TimeSpan.FromSeconds(8);
 
-    /// <summary>More than an election takes, so that agents notice nothing of a leader's death; less than a heartbeat period.</summary>
-    private static readonly TimeSpan PatienceWithoutLeader = TimeSpan.FromSeconds(3);
+    /// <summary>
+    /// Longer than an election, so that agents do not notice a leader's failure, and shorter than a heartbeat period.
+    /// </summary>
+    private static readonly TimeSpan TimeoutWithoutLeader = TimeSpan.FromSeconds(3);
 
     private readonly SortedDictionary<NodeId, AgentSession> _sessions = [];
     private readonly SortedSet<(TimeSpan At, NodeId Node)> _deadlines = [];
@@ -28,16 +30,16 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
 
     public int Count => _sessions.Count;
 
-    /// <summary>The session of an agent that was welcomed.</summary>
+    /// <summary>Returns the node's session if its agent has been welcomed.</summary>
     public AgentSession? Find(NodeId node) => _sessions.GetValueOrDefault(node) is { IsWelcome: true } session ? session : null;
 
-    /// <param name="node">From the caller's certificate.</param>
-    /// <param name="agent">What the agent has applied.</param>
-    /// <param name="stream">To the agent.</param>
-    /// <param name="committed">What this manager has applied.</param>
-    /// <param name="hasLeader">Whether this manager hears of one.</param>
-    /// <param name="time">By which managers compare the sessions of a node.</param>
-    /// <param name="now">The machine's time.</param>
+    /// <param name="node">The id from the caller's certificate.</param>
+    /// <param name="agent">The position that the agent has applied.</param>
+    /// <param name="stream">The stream to the agent.</param>
+    /// <param name="committed">The state that this manager has applied.</param>
+    /// <param name="hasLeader">Whether this manager is in contact with a leader.</param>
+    /// <param name="time">The cluster time, by which managers order the sessions of a node.</param>
+    /// <param name="now">The machine's monotonic time.</param>
     public SessionAnswer Open(
         NodeId node, AgentPosition agent, IAgentStream stream, StoreView committed, bool hasLeader, ClusterTime time, TimeSpan now)
     {
@@ -45,7 +47,7 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         if (agent.IsAheadOf(new(committed.Incarnation, committed.Version)))
         {
             return new(
-                SessionVerdict.Behind,
+                SessionDecision.Behind,
                 null,
                 $"this manager is at version {committed.Version}, the node has seen {agent.Version}; ask another manager");
         }
@@ -59,10 +61,10 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
             new(node, Base36.Format(ids.Next()), Math.Max((ulong)time.Ticks, (older?.Epoch ?? 0) + 1), stream) { HeartbeatPeriod = Jittered() };
         _sessions[node] = session;
         Plan(session, now, session.HeartbeatPeriod);
-        return new(SessionVerdict.Granted, session, "");
+        return new(SessionDecision.Granted, session, "");
     }
 
-    /// <summary>Any message is a sign of life. The stream of a session that is over ends.</summary>
+    /// <summary>Counts any message as a heartbeat. If the session is already over, closes its stream.</summary>
     public void Heard(AgentSession session, TimeSpan? clockSkew, TimeSpan now)
     {
         if (!IsPresent(session))
@@ -75,7 +77,10 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         Plan(session, now, session.HeartbeatPeriod);
     }
 
-    /// <summary>The leader was told of these sessions, and does not count those of some nodes any more. One that has begun since goes on.</summary>
+    /// <summary>
+    /// Ends the reported sessions that the leader no longer accepts. A session that was opened since the report
+    /// continues.
+    /// </summary>
     public void End(IEnumerable<SessionReport> told, IReadOnlyCollection<NodeId> over)
     {
         foreach (SessionReport report in told.Where(report => over.Contains(report.NodeId)))
@@ -84,7 +89,9 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         }
     }
 
-    /// <summary>Also when the stream has ended. An older session's end does not concern its successor.</summary>
+    /// <summary>
+    /// Ends a session; also called when its stream has closed. Ending an older session does not affect its successor.
+    /// </summary>
     public void End(AgentSession session)
     {
         if (IsPresent(session))
@@ -97,8 +104,9 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     }
 
     /// <summary>
-    /// Several times in the shortest heartbeat period. Ends what is silent; and all sessions when there was no leader for a while: their agents go to
-    /// other managers, which know more. How many ended for which reason.
+    /// Must be called several times per shortest heartbeat period. Ends sessions that have timed out. Ends all sessions
+    /// after some time without a leader, so that their agents move to better-informed managers. Returns the number
+    /// ended for each reason.
     /// </summary>
     public (int Silent, int Leaderless) Tick(StoreView committed, bool hasLeader, TimeSpan now)
     {
@@ -106,10 +114,13 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         int silent = 0;
         for (; _deadlines.Count > 0 && _deadlines.Min.At <= now; silent++) End(_sessions[_deadlines.Min.Node]);
         if (hasLeader) _leaderSeenAt = now;
-        return (silent, now - _leaderSeenAt < PatienceWithoutLeader ? 0 : EndAll());
+        return (silent, now - _leaderSeenAt < TimeoutWithoutLeader ? 0 : EndAll());
     }
 
-    /// <summary>For the leader, by node id. It hears of others when they begin.</summary>
+    /// <summary>
+    /// Returns the welcomed sessions for the leader, ordered by node id. The leader learns of the other sessions when
+    /// they begin.
+    /// </summary>
     public IReadOnlyList<SessionReport> Report(TimeSpan now) =>
         [.. _sessions.Values.Where(session => session.IsWelcome).Select(session => session.Report(now))];
 
@@ -122,7 +133,10 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         return all.Length;
     }
 
-    /// <summary>Open sessions go on in another period; until the next sign of life the longer of the two counts.</summary>
+    /// <summary>
+    /// Switches open sessions to a changed heartbeat period. The longer of the two periods applies until the next
+    /// heartbeat.
+    /// </summary>
     private void FollowPeriod(StoreView committed)
     {
         if (committed.Cluster is not { } cluster || cluster.Spec.HeartbeatPeriod == _heartbeatPeriod) return;
@@ -130,23 +144,23 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         foreach (AgentSession session in _sessions.Values)
         {
             session.HeartbeatPeriod = Jittered();
-            Plan(session, session.Heard, session.Patience > session.HeartbeatPeriod ? session.Patience : session.HeartbeatPeriod);
+            Plan(session, session.Heard, session.Timeout > session.HeartbeatPeriod ? session.Timeout : session.HeartbeatPeriod);
             if (session.IsWelcome) session.Stream.ChangePeriod(session.HeartbeatPeriod);
         }
     }
 
     private TimeSpan Jittered() => _heartbeatPeriod * (1 + (Jitter * ((2 * random.NextDouble()) - 1)));
 
-    private void Plan(AgentSession session, TimeSpan heard, TimeSpan patience)
+    private void Plan(AgentSession session, TimeSpan heard, TimeSpan timeout)
     {
         _deadlines.Remove((session.Deadline, session.NodeId));
-        (session.Heard, session.Patience) = (heard, patience);
+        (session.Heard, session.Timeout) = (heard, timeout);
         _deadlines.Add((session.Deadline, session.NodeId));
     }
 
     private bool MayOpen(NodeId node, TimeSpan now)
     {
-        // Forgets nodes that were not heard of for long, so that the table stays small.
+        // Clears the table when it grows too large, so that nodes that are long gone do not accumulate.
         if (_openings.Count > 2 * MaxSessions) _openings.Clear();
         if (!_openings.TryGetValue(node, out Queue<TimeSpan>? times)) _openings[node] = times = new();
         while (times.TryPeek(out TimeSpan first) && now - first >= OpeningWindow) times.Dequeue();
@@ -155,5 +169,5 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         return true;
     }
 
-    private static SessionAnswer Busy(string message) => new(SessionVerdict.Busy, null, message);
+    private static SessionAnswer Busy(string message) => new(SessionDecision.Busy, null, message);
 }

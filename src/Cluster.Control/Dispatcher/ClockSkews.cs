@@ -1,28 +1,30 @@
-namespace Cluster.Control.Supervision;
+namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// How far the nodes' wall clocks are from the leader's, from samples that come with their signs of life. A message that was long on its way
-/// makes a clock look slow, never fast, so of the last samples the highest is believed. One owner, one thread.
+/// Estimates the skew of each node's wall clock against the leader's, from samples sent with heartbeats. A delayed
+/// message makes a clock look slow, never fast, so the highest recent sample is used. One owner calls it on one thread.
 /// </summary>
 public sealed class ClockSkews
 {
     private const int MaxSamples = 30;
     private const int MinSamples = 5;
 
-    /// <summary>Less is not worth a change of the node's row.</summary>
+    /// <summary>A smaller difference is not worth updating the node record.</summary>
     private static readonly TimeSpan Resolution = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan Unit = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Further apart no two clocks are that are set at all; a node may say what it likes.</summary>
+    /// <summary>No two valid clocks differ by more than this, but a node can report any value.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromTicks(DateTime.MaxValue.Ticks);
 
-    /// <summary>From here on certificates, logs and people are misled.</summary>
+    /// <summary>A skew of this size or more disturbs certificates and logs, and misleads users.</summary>
     public static readonly TimeSpan Alarming = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<NodeId, Queue<TimeSpan>> _samples = [];
 
-    /// <summary>What the node's row should say now; null: it is right, or too little is known.</summary>
+    /// <summary>
+    /// Returns the skew to store in the node record, or null if the stored one is right or there are too few samples.
+    /// </summary>
     public TimeSpan? Heard(NodeId node, TimeSpan sample, TimeSpan stored)
     {
         if (!_samples.TryGetValue(node, out Queue<TimeSpan>? samples)) _samples[node] = samples = new(MaxSamples);

@@ -1,22 +1,25 @@
-namespace Cluster.Control.Supervision;
+namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// The leader's view of which nodes live. It holds deadlines, not facts: a new leader begins with a full span for every node and
-/// writes no row, so a leader change does not touch the workers. One owner, one thread. The owner submits
-/// <see cref="NodeStatusUpdates"/> for the nodes that are named here.
+/// Tracks node liveness on the leader. It holds only deadlines: a new leader gives every node a full timeout and writes
+/// no record, so a leader change does not affect the workers. One owner calls it on one thread, and submits
+/// <see cref="NodeStatusUpdates"/> for the nodes that it returns.
 /// </summary>
-public sealed class NodeLiveness(TimeSpan heartbeatPeriod)
+public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
 {
     private readonly Dictionary<NodeId, Entry> _nodes = [];
     private readonly SortedSet<(ClusterTime At, NodeId Node)> _deadlines = [];
 
-    /// <summary>Counts for nodes without a session; a session says its own.</summary>
+    /// <summary>The period for nodes without a session; a session reports its own.</summary>
     public TimeSpan HeartbeatPeriod { get; set; } = heartbeatPeriod;
 
-    /// <summary>When to ask for <see cref="Expired"/>.</summary>
+    /// <summary>The next time to call <see cref="Expired"/>.</summary>
     public ClusterTime? NextExpiry => _deadlines.Count == 0 ? null : _deadlines.Min.At;
 
-    /// <summary>Leadership begins, or speculation was dropped: every node that is not down gets a full span from now.</summary>
+    /// <summary>
+    /// Gives every node that is not down a full timeout from now. Called when leadership begins or speculative state
+    /// was dropped.
+    /// </summary>
     public void Begin(StoreView view, ClusterTime now)
     {
         _nodes.Clear();
@@ -24,7 +27,7 @@ public sealed class NodeLiveness(TimeSpan heartbeatPeriod)
         foreach (NodeRecord node in view.Nodes) Add(node, now);
     }
 
-    /// <summary>Takes in changes of node rows; others are ignored.</summary>
+    /// <summary>Applies changes of node records and ignores all others.</summary>
     public void Note(Change change, ClusterTime now)
     {
         if (change.Table != Table.Nodes) return;
@@ -38,22 +41,23 @@ public sealed class NodeLiveness(TimeSpan heartbeatPeriod)
 
         entry.State = row.Status.State;
         if (entry.State == NodeState.Down) SetDeadline(row.Id, entry, null);
-        else if (entry.Deadline is null) SetDeadline(row.Id, entry, now + Heartbeats.PatienceFor(HeartbeatPeriod));
+        else if (entry.Deadline is null) SetDeadline(row.Id, entry, now + Heartbeats.TimeoutFor(HeartbeatPeriod));
     }
 
     /// <summary>
-    /// A sign of life, from a session of this manager or of another one. True: the session must end, because the row does not say Ready, so
-    /// that the node must be marked by a new one, or because a newer session of the node was heard of. The agent may have given that one up
-    /// before it began (its call arrived late), and then the older would never count again: it comes back with a newer one instead.
+    /// Records a heartbeat from a session on any manager. Returns true if the session must end: either the record is
+    /// not Ready, and only a new session can mark it so, or a newer session of the node was seen. The agent may have
+    /// abandoned that newer session before it began (its call arrived late). The older session would then never count
+    /// again, so the agent has to open another.
     /// </summary>
     public bool Heard(NodeId node, ulong epoch, TimeSpan period, ClusterTime at)
     {
         if (!_nodes.TryGetValue(node, out Entry? entry)) return false;
         if (epoch < entry.Epoch) return true;
         entry.Epoch = epoch;
-        ClusterTime deadline = at + Heartbeats.PatienceFor(period);
+        ClusterTime deadline = at + Heartbeats.TimeoutFor(period);
 
-        // Sooner than before only by a newer sign of life, in a period that is shorter now; an old one may come late.
+        // Only a newer heartbeat with a shorter period may move the deadline earlier; an old heartbeat may arrive late.
         bool counts = entry.Deadline is null || deadline > entry.Deadline || at > entry.HeardAt;
         if (at > entry.HeardAt) entry.HeardAt = at;
         if (counts) entry.AliveUntil = deadline;
@@ -61,7 +65,9 @@ public sealed class NodeLiveness(TimeSpan heartbeatPeriod)
         return entry.State != NodeState.Ready;
     }
 
-    /// <summary>The nodes that have to be marked as down. Each is named again a period later if that did not happen.</summary>
+    /// <summary>
+    /// Returns the nodes to mark as down. A node is returned again one period later if it has not been marked.
+    /// </summary>
     public IReadOnlyList<NodeId> Expired(ClusterTime now)
     {
         List<NodeId> expired = [];
@@ -75,14 +81,16 @@ public sealed class NodeLiveness(TimeSpan heartbeatPeriod)
         return expired;
     }
 
-    /// <summary>Still: it may have come back before the change was made that marks it as down.</summary>
+    /// <summary>
+    /// Whether the node is still silent. It may have come back before the change that marks it as down is made.
+    /// </summary>
     public bool IsSilent(NodeId node, ClusterTime now) => !_nodes.TryGetValue(node, out Entry? entry) || entry.AliveUntil <= now;
 
     private void Add(NodeRecord row, ClusterTime now)
     {
         Entry entry = new() { State = row.Status.State, HeardAt = now, AliveUntil = now };
         _nodes[row.Id] = entry;
-        if (entry.State != NodeState.Down) SetDeadline(row.Id, entry, now + Heartbeats.PatienceFor(HeartbeatPeriod));
+        if (entry.State != NodeState.Down) SetDeadline(row.Id, entry, now + Heartbeats.TimeoutFor(HeartbeatPeriod));
     }
 
     private void Forget(NodeId node)

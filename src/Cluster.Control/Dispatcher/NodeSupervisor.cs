@@ -1,28 +1,32 @@
-using Cluster.Control.Dispatch;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Supervision;
+namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// What the leader makes of the sessions that all managers hold (<see cref="AgentSessions"/>), its own among them: which nodes
-/// live, whose clock is wrong, and what a node says of itself. One owner, one thread, in whose turns all is called; on a manager
-/// that does not lead it knows and does nothing.
+/// Processes, on the leader, the sessions of all managers including its own (<see cref="AgentSessions"/>): node
+/// liveness, clock skew and node descriptions. One owner calls every member on the event loop. On a manager that does
+/// not lead, it has no state and does nothing.
 /// </summary>
-/// <param name="submit">Runs a command whose outcome nobody waits for.</param>
-/// <param name="warn">Tells people.</param>
+/// <param name="submit">Runs a command without waiting for its outcome.</param>
+/// <param name="warn">Reports a warning to the operator.</param>
 public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> submit, Action<string> warn)
 {
-    /// <summary>That are marked as down by one change: their rows have room in it.</summary>
+    /// <summary>The number of nodes that one change marks as down; that many records fit into it.</summary>
     private const int NodesAtOnce = 16;
 
-    private NodeLiveness? _liveness;
+    private NodeHeartbeats? _liveness;
     private ClockSkews _skews = new();
+
+    /// <summary>
+    /// What this leadership has heard of volumes. Commands run only on a leader, so they may always use it.
+    /// </summary>
+    public Volumes.VolumeSupervisor Volumes { get; private set; } = new();
 
     public void LeadershipChanged(bool leads, StoreView committed, ClusterTime now)
     {
-        (_liveness, _skews) = (null, new());
+        (_liveness, _skews, Volumes) = (null, new(), new());
         if (!leads) return;
-        _liveness = new NodeLiveness(PeriodOf(committed));
+        _liveness = new NodeHeartbeats(PeriodOf(committed));
         _liveness.Begin(committed, now);
     }
 
@@ -32,22 +36,24 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         {
             _liveness?.Note(change, now);
             if (change is { IsDeletion: true, Row: NodeRecord removed }) _skews.Forget(removed.Id);
+            if (change is { IsDeletion: true, Row: VolumeRecord gone }) Volumes.Forget(gone.Id);
         }
     }
 
-    /// <summary>Several times in the shortest heartbeat period: the nodes that are silent are down.</summary>
+    /// <summary>Marks silent nodes as down. Must be called several times per shortest heartbeat period.</summary>
     public void Tick(StoreView committed, ClusterTime now)
     {
         if (_liveness is null) return;
         _liveness.HeartbeatPeriod = PeriodOf(committed);
         foreach (NodeId[] silent in _liveness.Expired(now).Chunk(NodesAtOnce))
         {
-            warn($"No heartbeat: {string.Join(", ", silent.Select(static node => $"node {node}"))}");
+            string names = string.Join(", ", silent.Select(node => committed.GetNode(node)?.Name ?? node.ToString()));
+            warn($"These nodes sent no heartbeat, and are marked as down: {names}");
             submit("liveness", tx => MarkDown(tx, silent));
         }
     }
 
-    /// <summary>Where much is to be written, that may be later.</summary>
+    /// <summary>Under heavy write load this may run late, so it checks liveness again.</summary>
     private void MarkDown(WorkingTransaction transaction, NodeId[] silent)
     {
         foreach (NodeId node in silent)
@@ -55,8 +61,8 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     }
 
     /// <summary>
-    /// The sessions of one manager. Those that are named must end: their nodes were given up meanwhile, or have newer ones. Their agents
-    /// begin new ones, and are ready again by that.
+    /// Processes the session reports of one manager. Returns the nodes whose sessions must end, because the node was
+    /// marked as down or has a newer session. Their agents open new sessions, which marks them as ready again.
     /// </summary>
     public IReadOnlyList<NodeId> Take(IReadOnlyList<SessionReport> sessions, StoreView committed, ClusterTime now)
     {
@@ -66,7 +72,9 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         return [.. sessions.Where(session => MustEnd(session, now)).Select(session => session.NodeId)];
     }
 
-    /// <summary>The node has a session, which counts before the row says Ready; and it is what it says it is.</summary>
+    /// <summary>
+    /// Registers the node's session, which counts even before the record says Ready, and stores the node's description.
+    /// </summary>
     public Result<NodeRecord> Welcome(WorkingTransaction transaction, SessionReport session, NodeDescription description, string address)
     {
         MustEnd(session, transaction.Now);
@@ -74,17 +82,17 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     }
 
     /// <summary>
-    /// What a node says within its session. What comes from one that does not count any more may be older than what is known: it
-    /// is refused, and the agent says hello anew.
+    /// Applies an update that a node sends within its session. An update from a superseded session may be stale, so it
+    /// is rejected and the agent opens a new session.
     /// </summary>
-    public Result<NodeRecord> TakeNews(
-        WorkingTransaction transaction, SessionReport session, NodeDescription description, string address, Departure departure)
+    public Result<NodeRecord> UpdateNode(
+        WorkingTransaction transaction, SessionReport session, NodeDescription description, string address, LeaveState departure)
     {
-        if (MustEnd(session, transaction.Now)) return Refusal.FailedPrecondition("this session does not count any more: open a new one");
+        if (MustEnd(session, transaction.Now)) return ClusterError.FailedPrecondition("this session is no longer valid: open a new one");
         return departure switch
         {
-            Departure.Left => NodeStatusUpdates.MarkLeft(transaction, session.NodeId),
-            Departure.Leaving => NodeStatusUpdates.Drain(transaction, session.NodeId),
+            LeaveState.Left => NodeStatusUpdates.MarkLeft(transaction, session.NodeId),
+            LeaveState.Leaving => NodeStatusUpdates.Drain(transaction, session.NodeId),
             _ => NodeStatusUpdates.MarkReady(transaction, session.NodeId, description, address),
         };
     }
@@ -97,9 +105,9 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         if (_skews.Heard(node.Id, ahead, node.Status.ClockSkew) is not { } skew) return;
         if (skew.Duration() >= ClockSkews.Alarming)
         {
-            warn($"The clock of node {node.Id} ({node.Spec.Name}) is {GoDuration.Format(skew.Duration())} "
+            warn($"The clock of node {node.Name} is {GoDuration.Format(skew.Duration())} "
                 + $"{(skew > TimeSpan.Zero ? "ahead of" : "behind")} this manager's: "
-                + "certificates may not count there, and times in logs mislead; let both follow the same time servers");
+                + "certificates may be refused, and times in logs are wrong; use the same time servers for both");
         }
 
         submit("clocks", tx => NodeStatusUpdates.SetClockSkew(tx, node.Id, skew));

@@ -1,28 +1,30 @@
-using Cluster.Control.Allocation;
-using Cluster.Control.Orchestration;
+using Cluster.Control.Allocator;
+using Cluster.Control.Orchestrator;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Validation;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
-namespace Cluster.Control.Supervision;
+namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// Takes in what agents report of their tasks: only of their own, only states that are theirs to write, never backwards. A report that
-/// says nothing new writes nothing. A task that ends gives back its ports and addresses, and counts for its service's update, in the same
-/// transaction. The time of a state is cluster time, not the node's clock.
+/// Applies task status updates from agents. An agent may update only its own tasks, only to agent states, and never
+/// backwards. An update that changes nothing writes nothing. A task that terminates releases its ports and addresses,
+/// and counts towards its service's update, in the same transaction. States are stamped with cluster time, not the
+/// node's clock.
 /// </summary>
-public static class StatusUpdates
+public static class TaskStatusUpdates
 {
-    /// <summary>Reports for one transaction; the caller splits longer lists.</summary>
+    /// <summary>The maximum number of updates in one transaction; the caller splits longer lists.</summary>
     public const int MaxBatch = 1_000;
 
-    /// <summary>Longest message or error that is kept.</summary>
+    /// <summary>The maximum stored length of a message or error.</summary>
     public const int MaxText = 1_000;
 
-    public static StatusUpdateResult Apply(WorkingTransaction transaction, NodeId node, IReadOnlyList<TaskStatusUpdate> updates)
+    public static StatusUpdateResult Apply(WorkingTransaction transaction, NodeId node, IReadOnlyList<ReportedTaskStatus> updates)
     {
         int applied = 0;
         int refused = 0;
-        foreach (TaskStatusUpdate update in updates)
+        foreach (ReportedTaskStatus update in updates)
         {
             TaskRecord? task = transaction.GetTask(update.TaskId);
             if (task is null) continue;
@@ -36,10 +38,13 @@ public static class StatusUpdates
             if (status.State.IsTerminal())
             {
                 TaskClaims.Release(transaction, task, new TransactionWriter(transaction));
-                if (!task.Status.State.IsTerminal()) UpdateRules.NoteEnd(transaction, task, status);
+                if (!task.Status.State.IsTerminal()) UpdateFailureRules.NoteEnd(transaction, task, status);
             }
 
-            transaction.Put(task with { Status = status });
+            TaskRecord after = task with { Status = status };
+            transaction.Put(after);
+            if (!VolumeClaims.HasRun(task.Status))
+                foreach (VolumeClaim claim in VolumeClaims.FindChanges(transaction, after, transaction.Now)) transaction.Put(claim);
             applied++;
         }
 
@@ -51,8 +56,9 @@ public static class StatusUpdates
             or TaskState.Complete or TaskState.Shutdown or TaskState.Failed or TaskState.Rejected;
 
     /// <summary>
-    /// The new status, or null when the report is old or says nothing new. A task ends once: how it ended stands. Its process starts
-    /// once: a report without it is of an agent that had not looked yet, perhaps overtaken on its way by a later one.
+    /// Returns the new status, or null if the update is stale or changes nothing. A terminal state is final. A task's
+    /// process starts only once, so an update without a process id comes from an agent that had not checked yet, and
+    /// may have been overtaken by a later one.
     /// </summary>
     private static TaskStatus? Next(TaskStatus known, TaskStatus reported, WorkingTransaction transaction)
     {
@@ -70,15 +76,19 @@ public static class StatusUpdates
         return next == known ? null : next;
     }
 
-    /// <summary>People see it in terminals, which would obey some of what a program, or a worker in wrong hands, puts into an error.</summary>
+    /// <summary>
+    /// Truncates and sanitizes the text. Users see it in terminals, which would interpret control characters from a
+    /// program or a compromised worker.
+    /// </summary>
     private static string Cut(string text) =>
         TextRules.Printable(text.Length <= MaxText ? text : string.Concat(text.AsSpan(0, MaxText - 3), "..."));
 }
 
-/// <summary>What an agent says of one of its tasks.</summary>
-public readonly record struct TaskStatusUpdate(TaskId TaskId, TaskStatus Status);
+/// <summary>An agent's status update for one of its tasks.</summary>
+public readonly record struct ReportedTaskStatus(TaskId TaskId, TaskStatus Status);
 
-/// <param name="Applied">Reports that changed a row.</param>
-/// <param name="Ignored">Old or known reports, and those of tasks that are deleted.</param>
-/// <param name="Refused">Reports of other nodes' tasks, or of states that an agent may not write: a bug or an attack.</param>
+/// <param name="Applied">Updates that changed a record.</param>
+/// <param name="Ignored">Stale or duplicate updates, and updates for deleted tasks.</param>
+/// <param name="Refused">Updates for other nodes' tasks, or to states that an agent may not set, which indicates a bug
+/// or an attack.</param>
 public readonly record struct StatusUpdateResult(int Applied, int Ignored, int Refused);

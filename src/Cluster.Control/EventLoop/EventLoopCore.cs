@@ -1,25 +1,31 @@
+using Cluster.Control.Api;
 using Cluster.Raft;
 using Cluster.Store.Replication;
 using Cluster.Store.Sequencing;
+using Cluster.Store.Snapshots;
 
-namespace Cluster.Control.Turns;
+namespace Cluster.Control.EventLoop;
 
 /// <summary>
-/// Owns replica, sequencer, kernel and cluster clock of a manager. Everything that reads or writes the speculative state is work for a turn.
-/// After the work a turn lets the kernel draw its conclusions, hands proposals to consensus, publishes what is committed, and only then
-/// answers: whoever got an answer finds its effect in what is published. One thread; during a turn time stands still.
+/// The core of a manager's event loop, which owns the replica, sequencer, control loops and cluster clock. All access
+/// to the speculative state runs as work in an iteration. After the work, an iteration runs the control loops, proposes
+/// entries to Raft, publishes the committed state, and only then responds, so a caller always finds its effect in the
+/// published state. It runs on one thread, and time stands still during an iteration.
 /// </summary>
-public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
+public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
 {
     private static readonly TimeSpan LongestRest = TimeSpan.FromHours(1);
 
-    /// <summary>The wall clock of a machine that has slept is believed after a while only: cluster time never goes back.</summary>
+    /// <summary>
+    /// How long to wait before trusting the wall clock of a machine that was suspended, because cluster time can never
+    /// go back.
+    /// </summary>
     private static readonly TimeSpan WakingTime = TimeSpan.FromSeconds(30);
 
     private readonly SequencerOptions _options;
     private readonly IIdSource _ids;
     private readonly Random _random;
-    private readonly IControlHost _host;
+    private readonly IEventLoopHost _host;
     private readonly ClusterClock _clock = new();
     private readonly List<(ulong Version, ReadOnlyMemory<byte> Bytes)> _proposals = [];
     private readonly List<Action> _answers = [];
@@ -31,73 +37,87 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
     private Leadership _leadership = Leadership.None;
     private ulong _appliedIndex;
     private long _logBytes;
-    private bool _kernelIsOut;
-    private ClusterTime? _kernelWake;
+    private bool _passIsOut;
+    private ClusterTime? _loopsWake;
 
-    public ControlCore(
-        StoreSnapshot start, ulong appliedIndex, SequencerOptions options, KernelOptions kernelOptions, IIdSource ids, Random random,
-        IControlHost host)
+    public EventLoopCore(
+        StoreSnapshot start, ulong appliedIndex, SequencerOptions options, ControlLoopOptions loopOptions, IIdSource ids, Random random,
+        IEventLoopHost host)
     {
         (_options, _ids, _random, _host, _appliedIndex) = (options, ids, random, host, appliedIndex);
         Replica = new StoreReplica(new StoreReplicaOptions(), start);
         Sequencer = new Sequencer(Replica, this, this, options);
-        Kernel = new Kernel(kernelOptions);
+        Loops = new ControlLoops(loopOptions);
     }
 
-    /// <summary>Any thread may read it. Ahead of what is published.</summary>
+    /// <summary>The replica, which any thread may read. It can be ahead of the published state.</summary>
     public StoreReplica Replica { get; }
 
-    /// <summary>Cluster time of this turn.</summary>
+    /// <summary>The cluster time of this iteration.</summary>
     public ClusterTime Now => _clock.Now(_monotonic, _wall);
 
-    /// <summary>The machine's time of this turn, since any moment: what a manager measures by itself.</summary>
+    /// <summary>
+    /// The machine's monotonic time in this iteration, for durations that a manager measures locally.
+    /// </summary>
     public TimeSpan Elapsed => _monotonic;
 
-    /// <summary>The index of the log up to which entries are applied. Any thread.</summary>
+    /// <summary>The log index up to which entries are applied. Safe on any thread.</summary>
     public ulong AppliedIndex => Volatile.Read(ref _appliedIndex);
 
-    /// <summary>What is committed and applied.</summary>
+    /// <summary>The committed and applied state.</summary>
     public AppliedState State => new(_appliedIndex, _logBytes, Replica.Committed);
 
-    /// <summary>Proposed and not committed.</summary>
+    /// <summary>The number of entries that are proposed but not committed.</summary>
     public int UnacknowledgedEntries => Sequencer.UnacknowledgedEntries;
 
-    /// <summary>That wait for room among those, or for leadership to be complete.</summary>
+    /// <summary>
+    /// The number of changes that wait for room among the uncommitted entries, or for leadership to be established.
+    /// </summary>
     public int WaitingChanges => Sequencer.WaitingSubmissions;
 
-    /// <summary>Told when leadership is complete (true), again when time was lost in which nobody was heard, and when it is over.</summary>
+    /// <summary>
+    /// Raised with true when leadership is established and again after a pause in which no heartbeats could arrive, and
+    /// with false when leadership ends.
+    /// </summary>
     public event Action<bool>? LeadershipChanged;
 
-    /// <summary>Told of each committed batch, after it was published.</summary>
+    /// <summary>Raised for each committed batch after it was published.</summary>
     public event Action<StoreSnapshot, IReadOnlyList<Change>>? BatchCommitted;
 
-    /// <summary>Told after each publication of committed batches.</summary>
+    /// <summary>Raised after each publication of committed batches.</summary>
     public event Action<AppliedState>? Applied;
 
-    /// <summary>Told when a snapshot of the leader's has replaced the state, after it was published: every row may be another.</summary>
+    /// <summary>
+    /// Raised after a snapshot from the leader has replaced the state and was published. Any record may have changed.
+    /// </summary>
     public event Action<AppliedState>? Restored;
 
-    /// <summary>Told before each pass of the kernel, and after it how many rows it has written: time is measured by who has a clock.</summary>
-    public event Action? KernelStarting;
+    /// <summary>
+    /// Raised before each pass of the control loops; its counterpart after the pass has the number of records written.
+    /// The subscriber, which has a clock, measures the duration.
+    /// </summary>
+    public event Action? PassStarting;
 
-    /// <inheritdoc cref="KernelStarting"/>
-    public event Action<int>? KernelEnded;
+    /// <inheritdoc cref="PassStarting"/>
+    public event Action<int>? PassEnded;
 
-    /// <summary>For the simulator's invariants: each entry, when it has been applied.</summary>
+    /// <summary>Raised for each applied entry, for the simulator's invariants.</summary>
     internal event Action<LogEntry, ApplyResult>? EntryApplied;
 
     internal Sequencer Sequencer { get; }
 
-    internal Kernel Kernel { get; }
+    internal ControlLoops Loops { get; }
 
-    /// <summary>For the simulator's invariants: nothing waits for the kernel, and it waits for nothing but time.</summary>
-    internal bool KernelIsIdle =>
-        _leadership.IsHere && !_kernelIsOut && !Kernel.HasWork && Kernel.Version == Sequencer.Head.Version && Now < _kernelWake;
+    /// <summary>
+    /// Whether the loops have no work and wait only for time to pass. Used by the simulator's invariants.
+    /// </summary>
+    internal bool LoopsAreIdle =>
+        _leadership.IsHere && !_passIsOut && !Loops.HasWork && Loops.Version == Sequencer.Head.Version && Now < _loopsWake;
 
-    /// <param name="work">What has come since the last turn.</param>
-    /// <param name="monotonic">The time since any moment, the same one for all turns.</param>
-    /// <param name="wall">What the machine's clock says.</param>
-    /// <returns>When the next turn is due, though no work comes; null: not at all.</returns>
+    /// <param name="work">The work that has arrived since the last iteration.</param>
+    /// <param name="monotonic">Monotonic time, with the same origin in all iterations.</param>
+    /// <param name="wall">The machine's wall clock time.</param>
+    /// <returns>The delay until the next iteration is due even without work, or null if none is due.</returns>
     public TimeSpan? Run(IEnumerable<Action> work, TimeSpan monotonic, DateTimeOffset wall)
     {
         (_monotonic, _wall) = (monotonic, wall);
@@ -105,11 +125,11 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
         foreach (Action action in work) action();
         if (_reads.Begin() is { } read) _host.ReadIndex(read);
         Flush();
-        if (RunKernel()) Flush();
+        if (RunLoops()) Flush();
         Publish();
         if (Sequencer.State != LeadershipState.Leading) return null;
-        if (Kernel.HasWork && Sequencer.UnacknowledgedEntries == 0) return TimeSpan.Zero;
-        return _kernelWake is not { } wake ? null : wake <= Now ? TimeSpan.Zero : wake - Now < LongestRest ? wake - Now : LongestRest;
+        if (Loops.HasWork && Sequencer.UnacknowledgedEntries == 0) return TimeSpan.Zero;
+        return _loopsWake is not { } wake ? null : wake <= Now ? TimeSpan.Zero : wake - Now < LongestRest ? wake - Now : LongestRest;
     }
 
     bool IReplicatedLog.Propose(ulong term, ulong version, ReadOnlyMemory<byte> entry)
@@ -121,16 +141,19 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
     void IReplicatedLog.Confirm(Action<bool> answer) => _reads.Add(answer);
 
     void IHeadObserver.HeadAdvanced(ulong previousVersion, StoreSnapshot head, IReadOnlyList<Change> changes) =>
-        Kernel.Note(previousVersion, head.Version, changes);
+        Loops.OnEvent(previousVersion, head.Version, changes);
 
-    /// <summary>Proposals that rest on a lost one go with it: nobody would hear that those were lost too.</summary>
+    /// <summary>Drops proposals that build on a lost one, because their loss would never be reported.</summary>
     void IHeadObserver.HeadReset(StoreSnapshot head)
     {
         _proposals.RemoveAll(proposal => proposal.Version > head.Version);
-        Kernel.Rebuild(head);
+        Loops.Rebuild(head);
     }
 
-    /// <summary>A leader whose machine has slept, or whose clock was set right after it had begun, begins anew at the wall clock.</summary>
+    /// <summary>
+    /// Restarts cluster time from the wall clock if the leader's machine was suspended, or its clock was corrected
+    /// after it began to lead.
+    /// </summary>
     private void MakeUpForSleep()
     {
         TimeSpan behind = _leadership.IsHere ? _clock.Behind(_monotonic, _wall) : TimeSpan.Zero;
@@ -148,7 +171,7 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
 
         if (_monotonic - _behindSince < WakingTime) return;
         _behindSince = null;
-        Kernel.Rebuild(Sequencer.Head);
+        Loops.Rebuild(Sequencer.Head);
         BeginLeadership();
     }
 
@@ -161,15 +184,15 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
         _host.Propose(term, entries, () => Sequencer.ProposalDropped(term, first));
     }
 
-    /// <summary>Whether the kernel wrote something.</summary>
-    private bool RunKernel()
+    /// <summary>Returns whether the loops wrote anything.</summary>
+    private bool RunLoops()
     {
-        if (_kernelIsOut || Sequencer.State != LeadershipState.Leading || Sequencer.Head.Cluster is null) return false;
+        if (_passIsOut || Sequencer.State != LeadershipState.Leading || Sequencer.Head.Cluster is null) return false;
         if (Sequencer.WaitingSubmissions > 0 || Sequencer.UnacknowledgedEntries >= _options.MaxUnacknowledgedEntries) return false;
-        if (!Kernel.HasWork && Now < _kernelWake) return false;
+        if (!Loops.HasWork && Now < _loopsWake) return false;
 
-        _kernelIsOut = true;
-        Decision decision = default;
+        _passIsOut = true;
+        ReconcileResult decision = default;
         Sequencer.Submit(new Submission
         {
             Actor = "kernel",
@@ -177,27 +200,27 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
             Now = Now,
             Body = transaction =>
             {
-                _kernelIsOut = false;
-                KernelStarting?.Invoke();
-                decision = Kernel.Run(transaction, _ids, _random);
-                KernelEnded?.Invoke(transaction.IsEmpty ? 0 : transaction.Changes.Count);
+                _passIsOut = false;
+                PassStarting?.Invoke();
+                decision = Loops.Run(transaction, _ids, _random);
+                PassEnded?.Invoke(transaction.IsEmpty ? 0 : transaction.Changes.Count);
                 return null;
             },
-            Completion = KernelPassEnded,
+            Completion = CompletePass,
         });
-        _kernelWake = decision.NextWake;
+        _loopsWake = decision.NextWake;
         if (!decision.Reports.IsDefault) foreach (Report report in decision.Reports) _host.Explain(report);
         return _proposals.Count > 0;
     }
 
-    private void KernelPassEnded(SubmitOutcome outcome)
+    private void CompletePass(SubmitOutcome outcome)
     {
-        _kernelIsOut = false;
+        _passIsOut = false;
         if (outcome.Status is SubmitStatus.Committed or SubmitStatus.Unknown or SubmitStatus.NotLeader) return;
 
-        // Its caches hold what was not written.
-        _host.Fail("kernel", outcome);
-        Kernel.Rebuild(Sequencer.Head);
+        // The loops' caches contain changes that were not written.
+        _host.Fail("control loops", outcome);
+        Loops.Rebuild(Sequencer.Head);
     }
 
     private void Publish()
@@ -209,5 +232,129 @@ public sealed partial class ControlCore : IReplicatedLog, IHeadObserver
         _reads.Applied(_appliedIndex);
         foreach (Action answer in _answers) answer();
         _answers.Clear();
+    }
+
+    // The operations that may run as work in an iteration of the event loop.
+
+    /// <summary>
+    /// Runs a command. With a request id it takes effect only once, and a retry gets the first response unless that was
+    /// an error. The response is delivered once the state on which it is based is committed and published.
+    /// </summary>
+    public void Submit<T>(
+        string actor, RequestId request, RequestKind<T>? kind, Func<WorkingTransaction, Result<T>> command, Action<SubmitOutcome, Result<T>> answer)
+    {
+        Result<T> value = default;
+        Sequencer.Submit(new Submission
+        {
+            Actor = actor,
+            RequestId = request,
+            Operation = kind?.Operation ?? "",
+            Now = Now,
+            Body = transaction => (value = command(transaction)).Error,
+            Object = () => kind is null ? UInt128.Zero : kind.ObjectOf(value.Value),
+            Completion = outcome => _answers.Add(
+                () => answer(outcome, outcome.Repeated ? kind!.Again(Replica.Committed, outcome.Request!.ObjectId) : value)),
+        });
+    }
+
+    /// <summary>
+    /// Runs a command without waiting for its outcome. If the write is lost, the submitter detects the need for it
+    /// again.
+    /// </summary>
+    public void Submit(string actor, Action<WorkingTransaction> command) => Sequencer.Submit(new Submission
+    {
+        Actor = actor,
+        IsInternal = true,
+        Now = Now,
+        Body = transaction =>
+        {
+            command(transaction);
+            return null;
+        },
+        Completion = outcome =>
+        {
+            if (outcome.Fault is not null) _host.Fail(actor, outcome);
+        },
+    });
+
+    /// <summary>Gives a node's report on load to the control loops. Only a leader keeps it.</summary>
+    public void TakeLoad(NodeId node, Model.Scaling.LoadReport report)
+    {
+        if (Sequencer.State == LeadershipState.Leading) Loops.TakeLoad(Sequencer.Head, node, report, Now);
+    }
+
+    /// <summary>Explains a service's replica count. Only the leader has the figures.</summary>
+    public Result<Scaling.ScalingExplanation> ExplainScaling(string service)
+    {
+        Result<ServiceRecord> found = Lookup.Service(Sequencer.Head, service);
+        return found.Error is { } error ? error
+            : found.Value.Spec.Scaling is null
+                ? ClusterError.FailedPrecondition($"service {service} has no range of replicas")
+            : Loops.ExplainScaling(Sequencer.Head, found.Value, Now);
+    }
+
+    /// <summary>
+    /// Answers true once everything acknowledged earlier on any manager is published here, or false if no leader
+    /// confirmed the read index.
+    /// </summary>
+    public void Read(Action<bool> answer) => _reads.Add(isConfirmed => _answers.Add(() => answer(isConfirmed)));
+
+    /// <summary>
+    /// Processes Raft's output in order: a snapshot that replaces the state, then entries, then the leadership status.
+    /// </summary>
+    /// <param name="ready">Raft's output. The host handles its messages and its batch.</param>
+    /// <param name="snapshot">The content of <see cref="Ready.Restore"/>, which is read and disposed.</param>
+    public void Take(Ready ready, Stream? snapshot)
+    {
+        if (snapshot is not null) Restore(ready.Restore!.Index, snapshot);
+        if (ready.Role == RaftRole.Leader && Sequencer.Term < ready.Term) Sequencer.BecomeLeader(ready.Term);
+        else if (ready.Role != RaftRole.Leader) Sequencer.LoseLeadership();
+        foreach (LogEntry entry in ready.Committed) Apply(entry);
+        _reads.Take(ready.Reads);
+        bool led = _leadership.IsHere;
+        bool leads = Sequencer.State == LeadershipState.Leading;
+
+        // Publish first: code that sees this manager lead acts on the committed state, and a stale state would make it
+        // remove members that joined since.
+        if (leads && !led) Publish();
+        Leadership now = new(ready.Term, ready.Leader, leads);
+        if (now != _leadership) _host.Publish(_leadership = now);
+        if (leads == led) return;
+        if (leads) BeginLeadership();
+        else LeadershipChanged?.Invoke(false);
+    }
+
+    private void BeginLeadership()
+    {
+        _clock.BeginLeadership(Replica.Committed.Time, _monotonic, _wall);
+        LeadershipChanged?.Invoke(true);
+    }
+
+    /// <summary>
+    /// Restores a snapshot because this member was far behind. No requests are served while it is read, since the local
+    /// state is outdated.
+    /// </summary>
+    private void Restore(ulong index, Stream snapshot)
+    {
+        // Earlier commits belong to the state being replaced. Publish them first, so that observers see events in
+        // order.
+        Publish();
+        using (snapshot) Sequencer.Restore(StateReader.Read(snapshot, CancellationToken.None));
+        (_appliedIndex, _loopsWake) = (index, null);
+        _clock.Observe(Replica.Committed.Time, _monotonic);
+        _host.Publish(Replica.Committed);
+        Restored?.Invoke(State);
+    }
+
+    private void Apply(LogEntry entry)
+    {
+        Invariant.Check(entry.Index == _appliedIndex + 1, $"entry {entry.Index} does not follow {_appliedIndex}");
+        _logBytes += entry.Size;
+        ApplyResult result = Sequencer.Apply(entry.Term, entry.Kind == EntryKind.Data ? entry.Data : default);
+        _appliedIndex = entry.Index;
+        EntryApplied?.Invoke(entry, result);
+        if (result.Batch is not { } batch) return;
+        _clock.Observe(batch.Time, _monotonic);
+        _committedBatches.Add(batch);
     }
 }

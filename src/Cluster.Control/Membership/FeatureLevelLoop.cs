@@ -1,32 +1,32 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 
-namespace Cluster.Control.Members;
+namespace Cluster.Control.Membership;
 
 /// <summary>
-/// Raises the cluster's feature level to what every manager has said that it can read. A manager that has not yet said it holds the level
-/// back; a worker does not, since only managers read the state.
+/// Raises the cluster's feature level to the highest level that all managers report they can read. A manager that has
+/// not reported yet holds the level back. Workers do not, since only managers read the state.
 /// </summary>
 internal sealed class FeatureLevelLoop : IControlLoop
 {
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         if (change is { Table: Table.Cluster } or { Before: NodeRecord { Manager: not null } }
             or { After: NodeRecord { Manager: not null } or NodeRecord { Spec.Role: NodeRole.Manager } })
-            dirty.Other = true;
+            queue.Other = true;
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        if (!dirty.Other || transaction.Cluster is not { } cluster) return Decision.Done;
+        if (!queue.Other || transaction.Cluster is not { } cluster) return ReconcileResult.Done;
         if (!context.MayStart(1)) return new(true, null, []);
-        dirty.Other = false;
+        queue.Other = false;
         int common = Common(transaction, context);
         if (common > cluster.FeatureLevel) context.Put(cluster, cluster with { FeatureLevel = common });
-        return Decision.Done;
+        return ReconcileResult.Done;
     }
 
-    /// <summary>0 when a manager has not spoken yet.</summary>
-    private static int Common(WorkingTransaction transaction, DecisionContext context)
+    /// <summary>Returns 0 if a manager has not reported its level yet.</summary>
+    private static int Common(WorkingTransaction transaction, ReconcileContext context)
     {
         int common = int.MaxValue;
         int managers = 0;

@@ -1,44 +1,49 @@
-using Cluster.Control.Turns;
+using Cluster.Control.EventLoop;
 using Cluster.Raft;
 
-namespace Cluster.Control.Members;
+namespace Cluster.Control.Membership;
 
-/// <summary>While a manager leads: makes the Raft group what the nodes' rows say, one step at a time (<see cref="QuorumPlan"/>).</summary>
-public static class QuorumTurn
+/// <summary>
+/// Reconciles the Raft membership with the node records while this manager leads, one step at a time
+/// (<see cref="MembershipPlan"/>).
+/// </summary>
+public static class MembershipLoop
 {
     /// <summary>A member that lacks no more than this many entries catches up within the next round trip.</summary>
     private const ulong CaughtUpWithin = 256;
 
-    /// <summary>In a turn of the core.</summary>
-    /// <returns>
-    /// The step that was taken, or tried: one that comes to nothing is taken again with the next turn. To release a row is the caller's part.
-    /// </returns>
-    public static QuorumStep? Run(RaftCore core, Leadership leadership, StoreView committed)
+    /// <summary>Runs in an iteration of the Raft core's loop.</summary>
+    /// <returns> The step that was taken or attempted; a step without effect is retried in the next iteration. The
+    /// caller performs a step that releases a record. </returns>
+    public static MembershipStep? Run(RaftCore core, Leadership leadership, StoreView committed)
     {
-        // The rows must not be older than the group: those of an earlier leadership may lack a manager that another leader took in.
+        // The records must not be older than the membership: a state from an earlier leadership may lack a manager that
+        // another leader added.
         if (!leadership.IsHere || leadership.Term != core.Term || core.Role != RaftRole.Leader) return null;
 
-        // One change at a time: the next when everybody is to know of the last one.
+        // Make one change at a time: the next only after the last one is committed.
         if (core.Membership.IsJoint || !ReferenceEquals(core.Membership, core.CommittedMembership)) return null;
-        QuorumStep? step = QuorumPlan.Next(
+        MembershipStep? step = MembershipPlan.Next(
             committed, core.Self.Value, MembersOf(core.DescribeStatus()), id => core.Membership.IsRemoved(new MemberId(id)));
-        if (step is QuorumStep.Change change) core.ProposeConfiguration([change.Wish]);
-        else if (step is QuorumStep.TransferLeadership transfer) core.TransferLeadership(transfer.To);
+        if (step is MembershipStep.Change change) core.ProposeConfiguration([change.Wish]);
+        else if (step is MembershipStep.TransferLeadership transfer) core.TransferLeadership(transfer.To);
         return step;
     }
 
-    public static IReadOnlyList<QuorumMember> MembersOf(RaftStatus status) =>
+    public static IReadOnlyList<MembershipEntry> MembersOf(RaftStatus status) =>
     [
         .. status.Membership.Members.Select(id =>
         {
             MemberStatus? seen = status.Members.FirstOrDefault(member => member.Id == id);
             bool isSelf = id == status.Self;
-            return new QuorumMember(
+            return new MembershipEntry(
                 id.Value, status.Membership.IsVoter(id), isSelf || IsCaughtUp(seen, status), isSelf || seen is { IsActive: true });
         }),
     ];
 
-    /// <summary>One that waits for a snapshot is not, however short the log behind that is.</summary>
+    /// <summary>
+    /// A member that waits for a snapshot is not caught up, however short the log after the snapshot is.
+    /// </summary>
     private static bool IsCaughtUp(MemberStatus? seen, RaftStatus status) =>
         seen is { Match: > 0 } && seen.Match + 1 >= status.FirstIndex && seen.Match + CaughtUpWithin >= status.LastIndex;
 }

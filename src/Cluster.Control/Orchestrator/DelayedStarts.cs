@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>The tasks whose desired state is still Ready, by the time at which they may be started. A cache of task rows.</summary>
+/// <summary>A cache of the tasks whose desired state is still Ready, ordered by their earliest start time.</summary>
 internal sealed class DelayedStarts
 {
     private readonly SortedSet<(ClusterTime At, TaskId Id, SlotKey Slot)> _starts = [];
@@ -14,7 +14,9 @@ internal sealed class DelayedStarts
         if (after is not null && after.DesiredState == TaskState.Ready) _starts.Add(Key(after));
     }
 
-    /// <summary>The slots whose time came after <paramref name="after"/> and up to <paramref name="now"/>.</summary>
+    /// <summary>
+    /// Returns the slots that became due after <paramref name="after"/> and up to <paramref name="now"/>.
+    /// </summary>
     public IEnumerable<SlotKey> Due(ClusterTime after, ClusterTime now) =>
         now <= after ? [] : _starts.GetViewBetween(From(after), Until(now)).Select(static s => s.Slot);
 
@@ -24,7 +26,7 @@ internal sealed class DelayedStarts
         return null;
     }
 
-    /// <summary>The tasks whose time is still to come.</summary>
+    /// <summary>Returns the tasks that are not due yet.</summary>
     public IEnumerable<TaskId> After(ClusterTime now) => _starts.GetViewBetween(From(now), Until(ClusterTime.MaxValue)).Select(static s => s.Id);
 
     public void Clear() => _starts.Clear();
@@ -34,7 +36,7 @@ internal sealed class DelayedStarts
         foreach ((ClusterTime at, TaskId id, _) in _starts) text.Append(CultureInfo.InvariantCulture, $"delayed {at} {id}\n");
     }
 
-    private static (ClusterTime At, TaskId Id, SlotKey Slot) Key(TaskRecord task) => (task.StartAfter, task.Id, DirtySet.SlotOf(task));
+    private static (ClusterTime At, TaskId Id, SlotKey Slot) Key(TaskRecord task) => (task.StartAfter, task.Id, WorkQueue.SlotOf(task));
 
     private static (ClusterTime At, TaskId Id, SlotKey Slot) From(ClusterTime after) => (new(after.Ticks + 1), default, default);
 

@@ -1,24 +1,24 @@
-using Cluster.Control.Scheduling;
+using Cluster.Control.Scheduler;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Whether the services that a service depends on are as far as it wants them. It waits for them with the first tasks that it has
-/// (<see cref="TaskRecord.WaitsForOthers"/>) and with an update; what is restarted or added later does not, so that who has failed takes nobody else
-/// with it.
+/// Checks whether a service's dependencies meet their conditions. Only a service's first tasks
+/// (<see cref="TaskRecord.WaitsForOthers"/>) and its updates wait for them. Restarted and later tasks do not, so that
+/// one service's failure does not cascade.
 /// </summary>
 internal static class Dependencies
 {
     public static bool Hold(StoreView view, ServiceRecord service) => service.Spec.DependsOn.All(dependency => Holds(view, dependency));
 
-    /// <summary>Whether the one waits for the other, be it by way of others.</summary>
-    /// <param name="view">Where the services in between are.</param>
-    /// <param name="spec">Of the one.</param>
-    /// <param name="other">Its name.</param>
+    /// <summary>Whether one service depends on another, directly or transitively.</summary>
+    /// <param name="view">Contains the intermediate services.</param>
+    /// <param name="spec">The spec of the dependent service.</param>
+    /// <param name="other">The name of the other service.</param>
     public static bool Lead(StoreView view, ServiceSpec spec, string other) =>
         ServiceDependency.WayTo(other, spec, name => view.FindServiceByName(name)?.Spec) is not null;
 
-    /// <summary>Whether others depend on it.</summary>
+    /// <summary>Whether other services depend on this one.</summary>
     public static bool AreOn(StoreView view, ServiceRecord service) => view.Services.Any(other => other.Spec.Needs(service));
 
     public static bool Needs(this ServiceSpec spec, ServiceRecord other) =>
@@ -29,7 +29,7 @@ internal static class Dependencies
         if (view.FindServiceByName(dependency.Service) is not { Removing: false } service || WantsNothing(view, service)) return true;
         if (service.Update is { IsGoingOn: true }) return false;
         ServiceSlots slots = new();
-        slots.Read(view, service.Id);
+        slots.Read(view, service);
         return dependency.Condition switch
         {
             DependencyCondition.Completed => IsComplete(view, service, slots.Taken),
@@ -43,15 +43,17 @@ internal static class Dependencies
         if (service.Job is { Run: 0 }) return true;
         if (!service.Spec.Mode.IsGlobal()) return service.Spec.Replicas == 0;
         PlacementConstraints constraints = PlacementConstraints.Of(service.Spec.Placement);
-        return !view.Nodes.Any(node => GlobalSlots.IsWanted(service, constraints, node));
+        return !view.Nodes.Any(node => GlobalOrchestrator.IsWanted(service, constraints, node));
     }
 
-    /// <summary>What is to end, and has, was there.</summary>
+    /// <summary>A task that is meant to exit, and has completed, counts as having reached the state.</summary>
     private static bool IsSoFar(ServiceRecord service, TaskRecord task, TaskState least) => task.Status.State == TaskState.Complete
         ? service.Spec.Mode.IsJob() || service.Spec.Restart.Condition != RestartCondition.Any
         : task.IsCurrent() && task.Status.State >= least && task.Status.State <= TaskState.Running;
 
-    /// <summary>The task of each slot has succeeded, and there are as many as there are to be. Nodes that are away are not waited for.</summary>
+    /// <summary>
+    /// Whether all required slots exist and each one's task has succeeded. Unavailable nodes are not waited for.
+    /// </summary>
     private static bool IsComplete(StoreView view, ServiceRecord service, IReadOnlyList<TaskRecord> taken) =>
         taken.Count >= (service.Spec.Mode.IsGlobal() ? 1 : service.Spec.Replicas)
         && taken.All(task => view.GetNode(task.SlotNode) is { } node && !node.IsAvailable()

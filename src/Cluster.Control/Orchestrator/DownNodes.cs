@@ -1,14 +1,14 @@
 using System.Globalization;
 using System.Text;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>The nodes that are down, by since when. A cache of node rows.</summary>
+/// <summary>A cache of the nodes that are down, ordered by the time at which they went down.</summary>
 internal sealed class DownNodes
 {
     private readonly SortedSet<(ClusterTime Since, NodeId Id)> _nodes = [];
 
-    /// <summary>The longest down first.</summary>
+    /// <summary>The nodes, longest down first.</summary>
     public IEnumerable<(ClusterTime Since, NodeId Id)> Nodes => _nodes;
 
     public void Apply(NodeRecord? before, NodeRecord? after)

@@ -1,24 +1,27 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>What a job's row says of its last runs. Whether the present one has ended, its tasks tell; so whoever leads writes it, once.</summary>
+/// <summary>
+/// Maintains the history of recent runs in a job's record. The tasks show whether the current run has ended, so any
+/// leader can record that, exactly once.
+/// </summary>
 internal static class JobHistory
 {
-    /// <summary>With those that were left out; older ones are forgotten.</summary>
+    /// <summary>The number of runs kept, including skipped ones; older runs are dropped.</summary>
     public const int Kept = 20;
 
     private const int LongestMessage = 200;
 
-    /// <summary>Ends the run before, if it still goes on.</summary>
-    /// <param name="transaction">Whose version is the run's.</param>
-    /// <param name="before">The job as it was; null: it is new.</param>
-    /// <param name="status">As it is to be, but for the run.</param>
-    /// <param name="dueAt">None: no schedule has asked for it.</param>
+    /// <summary>Starts a run, and ends the previous one if it is still in progress.</summary>
+    /// <param name="transaction">Its version identifies the run.</param>
+    /// <param name="before">The job before the change, or null if it is new.</param>
+    /// <param name="status">The new status, apart from the run.</param>
+    /// <param name="dueAt">None if the run was not started by a schedule.</param>
     public static JobStatus Begin(WorkingTransaction transaction, ServiceRecord? before, JobStatus status, ClusterTime dueAt)
     {
         if (before is { Job.Present: { State: JobRunState.Running } last })
         {
             ServiceSlots slots = new();
-            slots.Read(transaction, before.Id);
+            slots.Read(transaction, before);
             status = Put(status, End(transaction, before, last, slots.Taken));
         }
 
@@ -29,16 +32,16 @@ internal static class JobHistory
     public static JobStatus LeaveOut(JobStatus status, ClusterTime dueAt, ClusterTime now, string reason) =>
         Add(status, new() { DueAt = dueAt, EndedAt = now, State = JobRunState.Skipped, Message = reason }) with
         {
-            Message = $"the run of {dueAt} was left out: {reason}",
+            Message = $"the run of {dueAt} was skipped: {reason}",
         };
 
     /// <summary>
-    /// The status with what has become of the present run. One that had ended goes on with what is added to the job later, and with the task of a
-    /// node that was lost and is back.
+    /// Returns the status with the current run's state updated. A finished run resumes if tasks are added to the job
+    /// later, or if a lost node returns with its task.
     /// </summary>
-    /// <param name="transaction">With the job's tasks.</param>
+    /// <param name="transaction">Contains the job's tasks.</param>
     /// <param name="service">The job.</param>
-    /// <param name="taken">The task that stands for each of its slots.</param>
+    /// <param name="taken">The task that represents each of its slots.</param>
     public static JobStatus Follow(WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken)
     {
         JobStatus status = service.Job!;
@@ -75,7 +78,7 @@ internal static class JobHistory
     {
         List<JobRun> runs = [.. status.Runs, run];
 
-        // One that goes on is not forgotten, however many are left out meanwhile.
+        // A run in progress is never dropped, however many runs are skipped meanwhile.
         if (runs.Count > Kept) runs.RemoveAt(runs.FindIndex(static old => old.State != JobRunState.Running));
         return status with { Runs = runs.ToValueList() };
     }

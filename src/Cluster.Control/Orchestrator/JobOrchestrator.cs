@@ -1,14 +1,14 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// The slots of a replicated job: one for each task that is to succeed. A run takes them from the first on, as many at a time as it may, and where a
-/// task has ended for good the slot stays as it is until the next run.
+/// Manages the slots of a replicated job, one for each task that must succeed. A run fills them in order, up to its
+/// concurrency limit. A slot whose task has finally terminated stays unchanged until the next run.
 /// </summary>
-internal static class JobSlots
+internal static class JobOrchestrator
 {
-    /// <summary>False: the budget ended before all was done.</summary>
+    /// <summary>Returns false if the budget ran out before the work was done.</summary>
     public static bool Reconcile(
-        WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, DecisionContext context)
+        WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
         int wanted = service.Spec.Replicas;
         foreach (TaskRecord surplus in taken.Where(task => task.Slot > wanted))
@@ -19,9 +19,9 @@ internal static class JobSlots
         return service.Job is not { Run: > 0 } || Begin(transaction, service, taken, context);
     }
 
-    private static bool Begin(WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, DecisionContext context)
+    private static bool Begin(WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
-        // What still goes on of the run before, or stops, has its place among those that may run.
+        // Tasks of the previous run that are still running or stopping count towards the concurrency limit.
         HashSet<int> going = [.. transaction.TasksOfService(service.Id).Where(task => task.IsGoing(transaction)).Select(static task => task.Slot)];
         int free = service.Spec.MaxConcurrent == 0 ? int.MaxValue : service.Spec.MaxConcurrent - going.Count;
         bool waits = SlotChanges.MustWait(service, taken.Where(task => JobRuns.IsOfPresent(service, task)));
@@ -37,16 +37,17 @@ internal static class JobSlots
             {
                 if (last?.IsCurrent() != true) continue;
                 if (!context.HasRoom(1)) return false;
-                SlotReplacement.Retire(last, context);
+                TaskReplacement.Retire(last, context);
 
-                // What had no place, or has ended and only waited for another try, makes room at once, for another look.
+                // A task that was unassigned, or had exited and only awaited a retry, frees its place at once, so
+                // reconcile again.
                 if (!last.HoldsNode()) (free, isDone) = (free + 1, false);
                 continue;
             }
 
-            if (!context.HasRoom(SlotReplacement.Rows)) return false;
+            if (!context.HasRoom(TaskReplacement.Rows)) return false;
             if (last is null) SlotChanges.Take(service, slot, default, isFurther: false, waits, context);
-            else SlotReplacement.ToNewRun(transaction, service, last, context);
+            else TaskReplacement.ToNewRun(transaction, service, last, context);
             if (!isGoing) free--;
         }
 

@@ -1,42 +1,69 @@
-namespace Cluster.Control.Orchestration;
+using System.Globalization;
+using System.Text;
 
-/// <summary>Begins the runs of scheduled jobs when it is time.</summary>
-internal sealed class JobScheduleLoop(KernelCaches caches) : IControlLoop
+namespace Cluster.Control.Orchestrator;
+
+/// <summary>Starts the runs of scheduled jobs when they are due.</summary>
+internal sealed class JobScheduleLoop(ControlLoopCaches caches) : IControlLoop
 {
     /// <summary>A run that begins within this time is not late.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
-    /// <summary>What is due is in the cache.</summary>
-    public void Note(Change change, DirtySet dirty)
+    /// <summary>Does nothing, because the cache tracks the due jobs.</summary>
+    public void OnEvent(Change change, WorkQueue queue)
     {
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
         while (caches.Scheduled.First is { } first && first.NextAt <= context.Now)
         {
-            dirty.Other = !context.MayStart(1);
-            if (dirty.Other) return Decision.Done with { MoreWork = true };
+            queue.Other = !context.MayStart(1);
+            if (queue.Other) return ReconcileResult.Done with { MoreWork = true };
             ServiceRecord service = transaction.GetService(first.Id)!;
-            context.Put(service, service with { Job = Decide(transaction, service, context) });
+            context.Put(service, service with { Job = Reconcile(transaction, service, context) });
         }
 
-        dirty.Other = false;
-        return Decision.Done with { NextWake = caches.Scheduled.First?.NextAt };
+        queue.Other = false;
+        return ReconcileResult.Done with { NextWake = caches.Scheduled.First?.NextAt };
     }
 
-    private static JobStatus Decide(WorkingTransaction transaction, ServiceRecord service, DecisionContext context)
+    private static JobStatus Reconcile(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
         JobSchedule schedule = service.Spec.Schedule!;
-        JobStatus status = service.Job!, next = status with { NextAt = CronTimes.Next(schedule, context.Now) };
+        JobStatus status = service.Job!, next = status with { NextAt = CronTimes.Next(transaction, service.Spec) };
         TimeSpan late = context.Now - status.NextAt;
         if (late > Grace && schedule.Missed == MissedRunPolicy.Skip)
-            return JobHistory.LeaveOut(next, status.NextAt, context.Now, "no manager began it in time");
+            return JobHistory.LeaveOut(next, status.NextAt, context.Now, "no manager started it in time");
 
-        // What was changed because it never came to run is not waited for.
+        // Do not wait for a task that never started running and whose template has since changed.
         if (schedule.Overlap == OverlapPolicy.Skip && transaction.TasksOfService(service.Id).Any(
             task => task.IsGoing(transaction) && (task.Status.State == TaskState.Running || task.Template == service.Template)))
-            return JobHistory.LeaveOut(next, status.NextAt, context.Now, $"the one of {status.StartedAt} still went on");
+            return JobHistory.LeaveOut(next, status.NextAt, context.Now, $"the run of {status.StartedAt} was still active");
         return JobHistory.Begin(transaction, service, next, status.NextAt);
     }
+}
+
+/// <summary>A cache of the scheduled jobs, ordered by their next run.</summary>
+internal sealed class ScheduledJobs
+{
+    private readonly SortedSet<(ClusterTime NextAt, ServiceId Id)> _jobs = [];
+
+    public (ClusterTime NextAt, ServiceId Id)? First => _jobs.Count > 0 ? _jobs.Min : null;
+
+    public void Apply(ServiceRecord? before, ServiceRecord? after)
+    {
+        if (KeyOf(before) is { } old) _jobs.Remove(old);
+        if (KeyOf(after) is { } present) _jobs.Add(present);
+    }
+
+    public void Clear() => _jobs.Clear();
+
+    public void AppendTo(StringBuilder text)
+    {
+        foreach ((ClusterTime nextAt, ServiceId id) in _jobs) text.Append(CultureInfo.InvariantCulture, $"scheduled {nextAt} {id}\n");
+    }
+
+    private static (ClusterTime NextAt, ServiceId Id)? KeyOf(ServiceRecord? service) =>
+        service is { Removing: false, Job: { NextAt.IsNone: false } job } ? (job.NextAt, service.Id) : null;
 }

@@ -1,20 +1,24 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>What of a node decides whether a service may be there.</summary>
+/// <summary>The node properties that decide whether a service may run on a node.</summary>
 internal static class NodeFacts
 {
-    /// <summary>Ready and active: new tasks may come.</summary>
+    /// <summary>Whether the node is ready and active, and so accepts new tasks.</summary>
     public static bool IsAvailable(this NodeRecord node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
 
     public static bool AreSame(NodeRecord a, NodeRecord b) =>
         a.Spec == b.Spec && Lasting(a.Description) == Lasting(b.Description) && a.Certificate.Role == b.Certificate.Role
         && a.Status.Address == b.Status.Address && a.Status.State == b.Status.State;
 
-    /// <summary>Images, volumes, ports, keys and containers come and go, and no constraint asks for them, nor for the way between nodes.</summary>
+    /// <summary>
+    /// Drops images, volumes, ports, keys, containers and data path settings. No constraint refers to them, and most
+    /// change often.
+    /// </summary>
     private static NodeDescription Lasting(NodeDescription description) =>
         description with
         {
-            Images = [], Volumes = [], TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default, BridgeSubnet = default,
-            Attachments = [],
+            Images = [], Volumes = [], SharedVolumes = [], TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default,
+            BridgeSubnet = default, RoutedSubnets = [], Attachments = [],
+            CsiDrivers = [], CsiBoot = "",
         };
 }

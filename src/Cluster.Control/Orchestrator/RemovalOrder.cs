@@ -1,29 +1,38 @@
 using Cluster.Model.Hashing;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>Which services that are being removed run on for others. The opposite of the order in which they were started.</summary>
+/// <summary>
+/// Decides which services that are being removed keep running for their dependents. Services stop in the reverse of
+/// their start order.
+/// </summary>
 internal static class RemovalOrder
 {
     /// <summary>
-    /// A service that is being removed stays as long as others that are to end before it, or that an update has not brought away from it yet, unless
-    /// another one has its name already.
+    /// Whether a service that is being removed must keep running: a dependent has to stop first, or has not yet been
+    /// updated away from it. It is not kept once another service has its name.
     /// </summary>
-    /// <param name="view">With all of them.</param>
-    /// <param name="service">The one that is to go.</param>
-    /// <param name="others">Those that depend on any, or did before their last change, and those that are being updated.</param>
+    /// <param name="view">Contains all the services.</param>
+    /// <param name="service">The service being removed.</param>
+    /// <param name="others">The services that have dependencies or had them before their last change, and those being
+    /// updated.</param>
     public static bool IsKept(StoreView view, ServiceRecord service, IEnumerable<ServiceId> others) =>
         view.FindServiceByName(service.Spec.Name) is not { Removing: false } && others.Select(view.GetService).OfType<ServiceRecord>().Any(
             other => other.Removing
                 ? other.Spec.Needs(service) && !Dependencies.Lead(view, service.Spec, other.Spec.Name)
                 : other.Spec.Needs(service) ? HasGoneBackTo(other, service) : NeededBefore(view, other, service));
 
-    /// <summary>The update that should have brought it away has failed since the other one was removed.</summary>
+    /// <summary>
+    /// Whether the update that should have dropped the dependency was rolled back after the other service was removed.
+    /// </summary>
     private static bool HasGoneBackTo(ServiceRecord service, ServiceRecord other) =>
         service.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted } update
             && update.StartedAt >= other.Meta.UpdatedAt;
 
-    /// <summary>It may have to go back to a spec that depended on the other one, or has tasks of such a spec.</summary>
+    /// <summary>
+    /// Whether the service may roll back to a spec that depends on the other service, or still has tasks of such a
+    /// spec.
+    /// </summary>
     private static bool NeededBefore(StoreView view, ServiceRecord service, ServiceRecord other)
     {
         if (service is { Update: { IsGoingOn: true } or { IsPaused: true }, PreviousSpec: { } previous } && previous.Needs(other)) return true;

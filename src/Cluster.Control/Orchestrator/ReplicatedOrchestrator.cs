@@ -1,14 +1,16 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>As many taken slots as a replicated service wants, the lowest free numbers first.</summary>
-internal static class ReplicatedSlots
+/// <summary>Keeps as many slots as a replicated service has replicas, using the lowest free numbers first.</summary>
+internal static class ReplicatedOrchestrator
 {
-    /// <summary>False: the budget ended before all was done.</summary>
+    /// <summary>Returns false if the budget ran out before the work was done.</summary>
     public static bool Reconcile(
-        WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, DecisionContext context) =>
-        taken.Count <= service.Spec.Replicas ? Fill(service, taken, context) : Empty(transaction, service, taken, context);
+        WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context) =>
+        taken.Count <= service.Spec.Replicas
+            ? Fill(service with { Template = TrialRules.TemplateOfNewSlots(transaction, service) }, taken, context)
+            : Empty(transaction, service, taken, context);
 
-    private static bool Fill(ServiceRecord service, IReadOnlyList<TaskRecord> taken, DecisionContext context)
+    private static bool Fill(ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
         int missing = service.Spec.Replicas - taken.Count;
         int next = 0;
@@ -29,7 +31,7 @@ internal static class ReplicatedSlots
         return true;
     }
 
-    private static bool Empty(WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, DecisionContext context)
+    private static bool Empty(WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
         foreach (int slot in ScaleDownOrder.SlotsToRemove(taken, taken.Count - service.Spec.Replicas))
         {

@@ -1,26 +1,30 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Whether and when a slot gets a new task. Swarm's rules (swarmkit manager/orchestrator/restart), with two additions: only tasks that
-/// ended by themselves count as attempts, and a task that fails at once waits longer each time. The back-off needs no counter: a task
-/// knows the delay that it had itself (<see cref="TaskRecord.StartAfter"/> less its creation), and its successor gets twice that.
+/// Decides whether and when a slot's task is restarted. It follows Swarm's rules (swarmkit
+/// manager/orchestrator/restart) with two additions: only tasks that exited on their own count as attempts, and a task
+/// that fails immediately waits longer each time. The back-off needs no counter: a task's own delay is
+/// <see cref="TaskRecord.StartAfter"/> minus its creation time, and its replacement gets twice that.
 /// </summary>
-internal static class RestartRules
+internal static class RestartPolicyRules
 {
-    /// <summary>Longest back-off; a longer delay in the policy stands.</summary>
+    /// <summary>The maximum back-off. A longer delay in the policy still applies.</summary>
     public static readonly TimeSpan MaxBackOff = TimeSpan.FromMinutes(5);
 
-    /// <summary>A task that failed within this time after it was allowed to start failed at once.</summary>
+    /// <summary>A failure within this time after the task was allowed to start counts as immediate.</summary>
     public static readonly TimeSpan Quick = TimeSpan.FromSeconds(10);
 
-    /// <summary>Attempts are counted up to here; a policy that allows more is unlimited.</summary>
+    /// <summary>An exit after a longer run than this is unrelated to earlier exits.</summary>
+    public static readonly TimeSpan LongRun = TimeSpan.FromMinutes(10);
+
+    /// <summary>Attempts are counted up to this number; a policy that allows more is unlimited.</summary>
     public const int MaxCountedAttempts = 1_000;
 
     private static readonly TimeSpan SmallestBackOff = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Whether a task that ended, or whose node cannot run it any more, is to have a successor. One of a job that has succeeded is done whatever its
-    /// policy says, and nothing follows what is of a run before.
+    /// Whether a task that has terminated, or whose node can no longer run it, should be replaced. A job's task is
+    /// never replaced if it succeeded or belongs to an earlier run, whatever the policy says.
     /// </summary>
     public static bool WantsSuccessor(ServiceRecord service, TaskRecord task) => service.Spec.Restart.Condition switch
     {
@@ -39,14 +43,16 @@ internal static class RestartRules
         return history.Attempts.Count(at => now - at <= policy.Window) < policy.MaxAttempts;
     }
 
-    /// <summary>The history with one more attempt, and no more of them than the policy can ask for.</summary>
+    /// <summary>
+    /// Returns the history with one more attempt, trimmed to the number of attempts that the policy needs.
+    /// </summary>
     public static RestartHistory WithAttempt(RestartPolicy policy, RestartHistory? history, SlotKey slot, ClusterTime now)
     {
         IEnumerable<ClusterTime> attempts = (history?.Attempts ?? []).Append(now);
         return new(slot, attempts.TakeLast(policy.MaxAttempts).ToValueList());
     }
 
-    /// <summary>How long the successor of a task that ended by itself waits.</summary>
+    /// <summary>Returns the restart delay for a task that exited on its own.</summary>
     public static TimeSpan DelayAfter(RestartPolicy policy, TaskRecord ended)
     {
         TimeSpan delay = policy.Delay > TimeSpan.Zero ? policy.Delay : TimeSpan.Zero;
@@ -57,11 +63,23 @@ internal static class RestartRules
         return doubled > delay ? doubled : delay;
     }
 
-    /// <summary>Never ran (Rejected), or failed soon after it was allowed to start.</summary>
+    /// <summary>
+    /// Returns the number of consecutive exits and the time of the first, for the replacement of a task that exited on
+    /// its own. A task that ran for longer than <see cref="LongRun"/> starts a new count.
+    /// </summary>
+    public static (int Count, ClusterTime Since) EndsWith(StoreView view, TaskRecord ended)
+    {
+        if (view.Cluster is not { FeatureLevel: >= FeatureLevels.Second }) return default;
+        ClusterTime end = ended.Status.Since;
+        return ended.EndedBefore > 0 && end - AllowedAt(ended) <= LongRun ? (ended.EndedBefore + 1, ended.FirstEndedAt) : (1, end);
+    }
+
+    /// <summary>Whether the task never ran (Rejected), or failed soon after it was allowed to start.</summary>
     private static bool FailedAtOnce(TaskRecord task)
     {
         if (task.Status.State == TaskState.Rejected) return true;
-        ClusterTime allowed = task.StartAfter > task.Meta.CreatedAt ? task.StartAfter : task.Meta.CreatedAt;
-        return task.Status.State == TaskState.Failed && task.Status.Since - allowed <= Quick;
+        return task.Status.State == TaskState.Failed && task.Status.Since - AllowedAt(task) <= Quick;
     }
+
+    private static ClusterTime AllowedAt(TaskRecord task) => task.StartAfter > task.Meta.CreatedAt ? task.StartAfter : task.Meta.CreatedAt;
 }

@@ -1,114 +1,123 @@
 using System.Collections.Immutable;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Keeps each slot's task going: exchanges tasks that ended and tasks of nodes that are down or removed, and starts the successors
-/// when their time has come and the old task has ended or its node is down. All it needs is in the rows, so a new leader goes on
-/// where the old one stopped.
+/// Keeps each slot's task running. It replaces tasks that have terminated or whose node is down or removed. It starts a
+/// replacement once its delay has passed and the old task has terminated or its node is down. All its state is in the
+/// records, so a new leader continues where the old one stopped.
 /// </summary>
-internal sealed class RestartLoop(KernelCaches caches) : IControlLoop
+internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
 {
-    // Only saves looking at the same due tasks in each pass; starting over from zero is harmless.
+    // Only avoids rechecking the same due tasks in each pass; resetting it to zero is harmless.
     private ClusterTime _dueUntil;
 
-    // What nodes have got since the last pass. Forgotten with a change of the leader: then the tasks wait until they are due.
+    // Images that nodes have received since the last pass. They are lost on a leader change; the tasks then wait out
+    // their delay.
     private readonly SortedSet<string> _newImages = new(StringComparer.Ordinal);
 
     /// <summary>Services with tasks that wait for another service.</summary>
     private readonly SortedSet<ServiceId> _waiting = [];
 
-    // Of one pass: whether what services depend on is so far.
+    // Caches, for one pass, whether each service's dependencies are met.
     private readonly Dictionary<ServiceId, bool> _held = [];
 
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
-        if (_waiting.Count > 0 && IsProgress(change)) dirty.Services.UnionWith(_waiting);
+        if (_waiting.Count > 0 && IsProgress(change)) queue.Services.UnionWith(_waiting);
         switch (change)
         {
-            // A task that ended needs a successor, or was what a successor waits for.
-            case { After: TaskRecord task } when task.Status.State.IsTerminal() && task.TakesSlot() && !IsHistory(change.Before):
+            // A terminated task needs a replacement, or a replacement was waiting for it.
+            case { After: TaskRecord task } when task.Status.State.IsTerminal() && (task.TakesSlot() || task.IsKept) && !IsHistory(change.Before):
             case { After: TaskRecord { DesiredState: TaskState.Ready } }:
-                dirty.Slots.Add(DirtySet.SlotOf((TaskRecord)change.Row));
+                queue.Slots.Add(WorkQueue.SlotOf((TaskRecord)change.Row));
                 break;
 
-            // One without a node has ended with the word; the one beside it may have waited for that.
+            // A task without a node ends as soon as it is shut down; the slot's other task may have been waiting for
+            // that.
             case { Before: TaskRecord was, After: TaskRecord { DesiredState: TaskState.Shutdown, NodeId.IsNone: true } } when was.IsCurrent():
-                dirty.Slots.Add(DirtySet.SlotOf(was));
+                queue.Slots.Add(WorkQueue.SlotOf(was));
+                break;
+            case { Before: ServiceRecord before, After: ServiceRecord after }
+                when UpdateFailureRules.PolicyOf(before).Order != UpdateFailureRules.PolicyOf(after).Order:
+                queue.Services.Add(after.Id); // tasks that are prepared may run beside others now
                 break;
             case { Before: TaskRecord { NodeId.IsNone: false } task, After: null }:
-                dirty.Slots.Add(DirtySet.SlotOf(task));
+                queue.Slots.Add(WorkQueue.SlotOf(task));
                 break;
             case { Table: Table.Nodes, After: NodeRecord { Status.State: NodeState.Down } or null }:
-                dirty.Nodes.Add(((NodeRecord)change.Row).Id);
+                queue.Nodes.Add(((NodeRecord)change.Row).Id);
                 break;
 
             case { Before: NodeRecord before, After: NodeRecord { Status.State: NodeState.Ready } after }:
                 ValueList<string> known = before.Status.State == NodeState.Ready ? before.Description.Images : [];
                 if (known != after.Description.Images) _newImages.UnionWith(after.Description.Images.Except(known));
-                dirty.Other |= _newImages.Count > 0;
+                queue.Other |= _newImages.Count > 0;
                 break;
 
-            // Read anew: its node may have gone before anybody drew conclusions.
+            // On a reread, the task's node may have been removed before any loop reacted.
             case { Before: null, After: TaskRecord { NodeId.IsNone: false } task } when caches.Load.IsGone(task.NodeId):
-                dirty.Nodes.Add(task.NodeId);
+                queue.Nodes.Add(task.NodeId);
                 break;
         }
     }
 
-    public void Forget()
+    public void Reset()
     {
         _dueUntil = ClusterTime.Zero;
         _newImages.Clear();
         _waiting.Clear();
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        foreach (SlotKey slot in caches.Delayed.Due(_dueUntil, context.Now)) dirty.Slots.Add(slot);
+        foreach (SlotKey slot in caches.Delayed.Due(_dueUntil, context.Now)) queue.Slots.Add(slot);
         _dueUntil = context.Now;
 
-        while (dirty.Nodes.Count > 0 && context.MayStart(0))
+        while (queue.Nodes.Count > 0 && context.MayStart(0))
         {
-            NodeId id = dirty.Nodes.Min;
-            dirty.Nodes.Remove(id);
+            NodeId id = queue.Nodes.Min;
+            queue.Nodes.Remove(id);
             NodeRecord? node = transaction.GetNode(id);
             if (node is not null && node.Status.State != NodeState.Down) continue;
             foreach (TaskRecord task in transaction.TasksOfNode(id))
             {
                 context.Examined(1);
-                if (task.IsLive()) dirty.Slots.Add(DirtySet.SlotOf(task));
+                if (task.IsLive()) queue.Slots.Add(WorkQueue.SlotOf(task));
             }
         }
 
         _held.Clear();
-        foreach (ServiceId id in dirty.Services)
+        foreach (ServiceId id in queue.Services)
         {
-            if (transaction.GetService(id) is { } service && !MayStart(transaction, service)) continue;
+            if (_waiting.Contains(id) && transaction.GetService(id) is { } service && !MayStart(transaction, service)) continue;
             _waiting.Remove(id);
             foreach (TaskRecord task in transaction.TasksOfService(id).Where(static task => task.DesiredState == TaskState.Ready))
-                dirty.Slots.Add(DirtySet.SlotOf(task));
+                queue.Slots.Add(WorkQueue.SlotOf(task));
         }
 
-        dirty.Services.Clear();
+        queue.Services.Clear();
         if (_newImages.Count > 0 && TryAgain(transaction, context)) _newImages.Clear();
-        dirty.Other = _newImages.Count > 0;
+        queue.Other = _newImages.Count > 0;
         ImmutableArray<Report>.Builder reports = ImmutableArray.CreateBuilder<Report>();
-        while (dirty.Slots.Count > 0 && context.MayStart(2 * SlotReplacement.Rows))
+        while (queue.Slots.Count > 0 && context.MayStart(2 * TaskReplacement.Rows))
         {
-            SlotKey slot = dirty.Slots.Min;
-            if (DecideSlot(transaction, slot, context) is { } report) reports.Add(report);
+            SlotKey slot = queue.Slots.Min;
+            if (ReconcileSlot(transaction, slot, context) is { } report) reports.Add(report);
 
-            // After the decision, so that its own writes do not mark the slot again.
-            dirty.Slots.Remove(slot);
+            // Dequeue afterwards, so that the loop's own writes do not enqueue the slot again.
+            queue.Slots.Remove(slot);
         }
 
-        return new(!dirty.IsEmpty, caches.Delayed.NextAfter(context.Now), reports.ToImmutable());
+        return new(!queue.IsEmpty, caches.Delayed.NextAfter(context.Now), reports.ToImmutable());
     }
 
-    /// <summary>Exchanges tasks that a node rejected, and that wait, when their image has come. False: not all of them in this pass.</summary>
-    private bool TryAgain(WorkingTransaction transaction, DecisionContext context)
+    /// <summary>
+    /// Skips the restart delay of rejected tasks once their image has arrived on a node. Returns false if not all fit
+    /// into this pass.
+    /// </summary>
+    private bool TryAgain(WorkingTransaction transaction, ReconcileContext context)
     {
         foreach (TaskId id in caches.Delayed.After(context.Now).ToArray())
         {
@@ -118,15 +127,15 @@ internal sealed class RestartLoop(KernelCaches caches) : IControlLoop
             IEnumerable<TaskRecord> ofSlot = transaction.TasksOfSlot(task.ServiceId, task.Slot);
             if (!ofSlot.Any(other => other.Status.State == TaskState.Rejected && other.Template == task.Template)) continue;
 
-            // Those that were exchanged do not wait any more, so the next pass goes on with the others.
-            if (!context.HasRoom(SlotReplacement.Rows)) return false;
-            SlotReplacement.WithImage(service, task, context);
+            // Replaced tasks no longer wait, so the next pass continues with the rest.
+            if (!context.HasRoom(TaskReplacement.Rows)) return false;
+            TaskReplacement.WithImage(service, task, context);
         }
 
         return true;
     }
 
-    private Report? DecideSlot(WorkingTransaction transaction, SlotKey slot, DecisionContext context)
+    private Report? ReconcileSlot(WorkingTransaction transaction, SlotKey slot, ReconcileContext context)
     {
         if (transaction.GetService(slot.ServiceId) is not { Removing: false } service) return null;
         TaskRecord? current = null;
@@ -136,56 +145,69 @@ internal sealed class RestartLoop(KernelCaches caches) : IControlLoop
         {
             context.Examined(1);
             if (task.IsCurrent()) (current, other) = (task, current);
-            else if (task.HoldsNode() && !IsLost(transaction, task)) othersRun = true;
+            else if (task.HoldsNode() && !task.IsPrePull() && !IsLost(transaction, task)) othersRun = true;
         }
 
         if (current is null) return null;
-        if (other is null) return DecideTask(transaction, service, current, othersRun, isAlone: true, context, out _);
+        if (other is null) return ReconcileTask(transaction, service, current, othersRun, Neighbour.None, context, out _);
 
-        // An update that starts the new task first: both are kept going until the new one runs.
-        if (other.Template == service.Template) (current, other) = (other, current);
-        Report? report = DecideTask(transaction, service, current, othersRun, isAlone: false, context, out bool isOver);
-        if (isOver && service.Update is { IsGoingOn: true } && !IsAway(transaction, current))
+        // One task is replacing the other: both are supervised until the new one is ready (see TaskHandover).
+        bool isSame = current.Template == other.Template;
+        if (isSame ? TaskHandover.IsNewer(other, current) : other.Template == service.Template) (current, other) = (other, current);
+        if (isSame && (!other.IsLive() || IsAway(transaction, other)))
         {
-            // The new one has ended by itself, for good: the slot ends with it, as it does when the old one is stopped first.
-            SlotReplacement.Retire(other, context);
+            // Its replacement already exists.
+            TaskReplacement.Retire(other, context);
+            return ReconcileSlot(transaction, slot, context);
+        }
+
+        bool startsFirst = UpdateFailureRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        Report? report = ReconcileTask(
+            transaction, service, current, othersRun, startsFirst ? Neighbour.RunsBeside : Neighbour.GoesFirst, context, out bool isOver);
+        bool isDone = isSame || (service.Update is { IsGoingOn: true } && current.Status.State == TaskState.Complete);
+        if (isOver && isDone && !IsAway(transaction, current) && (isSame || service.Update!.Trial is null))
+        {
+            // The new task has finished its work, so the slot ends with it, as it does when the old task is stopped
+            // first. A trial stops no old task.
+            TaskReplacement.Retire(other, context);
             return report;
         }
 
-        if (!isOver) report = DecideTask(transaction, service, other, othersRun, isAlone: false, context, out isOver) ?? report;
+        if (!isOver) report = ReconcileTask(transaction, service, other, othersRun, Neighbour.RunsBeside, context, out isOver) ?? report;
 
-        // Without the one, the other may start wherever it finds a place.
-        return isOver ? DecideSlot(transaction, slot, context) ?? report : report;
+        // With one task gone, the other may start wherever it fits.
+        return isOver ? ReconcileSlot(transaction, slot, context) ?? report : report;
     }
 
-    /// <param name="othersRun">Something of the slot that is to stop still runs.</param>
-    /// <param name="isAlone">
-    /// No other one is current. Of two, one that has no place yet may have to wait for the other's, and must not start before that has ended: it is
-    /// allowed to run when it has a node.
-    /// </param>
-    /// <param name="isOver">It has ended, or is lost, and gets no successor.</param>
-    private Report? DecideTask(
-        WorkingTransaction transaction, ServiceRecord service, TaskRecord current, bool othersRun, bool isAlone, DecisionContext context,
+    /// <param name="othersRun">Whether a task of the slot that should stop is still running.</param>
+    /// <param name="neighbour"> How this task relates to the slot's other current task. An unassigned task may need the
+    /// other's place, and must then not start before the other has stopped. So it may run only once it has a node and
+    /// the other need not stop first. </param>
+    /// <param name="isOver">Whether the task has terminated or is lost, and gets no replacement.</param>
+    private Report? ReconcileTask(
+        WorkingTransaction transaction, ServiceRecord service, TaskRecord current, bool othersRun, Neighbour neighbour, ReconcileContext context,
         out bool isOver)
     {
         isOver = false;
+        bool isAlone = neighbour == Neighbour.None;
         bool due = current.DesiredState != TaskState.Ready || current.StartAfter <= context.Now;
         if (IsAway(transaction, current))
         {
-            // It may have been waiting for one that still runs elsewhere.
-            isOver = !SlotReplacement.AwayFromNode(
+            // The task may have been waiting for one that still runs elsewhere.
+            isOver = !TaskReplacement.AwayFromNode(
                 service, current, waitForEnd: othersRun || !isAlone, $"node of {current.Id} is down or was removed", context);
         }
         else if (!current.IsLive())
         {
-            // One that failed while it was prepared ahead of time still has its delay to wait.
-            return due ? SlotReplacement.AfterEnd(transaction, service, current, waitForEnd: othersRun || !isAlone, context, out isOver) : null;
+            // A task that failed while being prepared ahead of time must still wait out its delay.
+            return due ? TaskReplacement.AfterEnd(transaction, service, current, waitForEnd: othersRun || !isAlone, context, out isOver) : null;
         }
         else if (current.WaitsForOthers && !MayStart(transaction, service))
         {
             _waiting.Add(service.Id);
         }
-        else if (current.DesiredState == TaskState.Ready && due && !othersRun && (isAlone || !current.NodeId.IsNone))
+        else if (current.DesiredState == TaskState.Ready && due && !othersRun
+            && (isAlone || (neighbour == Neighbour.RunsBeside && !current.NodeId.IsNone)))
         {
             context.Put(current, current with { DesiredState = TaskState.Running, WaitsForOthers = false });
         }
@@ -197,7 +219,7 @@ internal sealed class RestartLoop(KernelCaches caches) : IControlLoop
         return null;
     }
 
-    /// <summary>Asked once in a pass: what changes in it is a reason for another look.</summary>
+    /// <summary>Evaluated once per pass; a change during the pass triggers another check.</summary>
     private bool MayStart(StoreView view, ServiceRecord service)
     {
         if (!_held.TryGetValue(service.Id, out bool holds)) _held[service.Id] = holds = Dependencies.Hold(view, service);
@@ -208,12 +230,13 @@ internal sealed class RestartLoop(KernelCaches caches) : IControlLoop
         task.Status.State == TaskState.Orphaned || (task.HoldsNode() && IsLost(view, task));
 
     /// <summary>
-    /// Nobody can say when, or whether, what runs there ends. A task of a global service is not lost with its node: no other one could run it.
+    /// Whether the task's node is down or gone, so that it is unknown when or whether the task stops. A global
+    /// service's task is never lost with its node, because no other node could run it.
     /// </summary>
     private static bool IsLost(StoreView view, TaskRecord task) =>
         task.SlotNode.IsNone && view.GetNode(task.NodeId) is not { Status.State: not NodeState.Down };
 
-    /// <summary>What another service may have waited for.</summary>
+    /// <summary>Whether a dependent service may have been waiting for this change.</summary>
     private static bool IsProgress(Change change) => change switch
     {
         { Table: Table.Services } => true,
@@ -225,4 +248,6 @@ internal sealed class RestartLoop(KernelCaches caches) : IControlLoop
     };
 
     private static bool IsHistory(object? before) => before is TaskRecord task && task.Status.State.IsTerminal() && !task.IsCurrent();
+
+    private enum Neighbour { None, RunsBeside, GoesFirst }
 }

@@ -1,17 +1,17 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Which slots go when a service shrinks, as in Swarm (swarmkit manager/orchestrator/replicated): nodes with the most tasks of the
-/// service give first, so that the rest stays spread; of equals those that do not run, then the highest slots. Tasks without a
-/// node go before all others.
+/// Chooses the slots to remove when a service scales down, as Swarm does (swarmkit manager/orchestrator/replicated).
+/// Unassigned tasks go first. Next come the nodes with the most tasks of the service, so that the rest stays spread.
+/// Ties go to tasks that are not running, then to the highest slots.
 /// </summary>
 internal static class ScaleDownOrder
 {
-    /// <param name="taken">One task for each taken slot.</param>
-    /// <param name="count">How many slots to name.</param>
+    /// <param name="taken">One task for each occupied slot.</param>
+    /// <param name="count">The number of slots to return.</param>
     public static IReadOnlyList<int> SlotsToRemove(IReadOnlyList<TaskRecord> taken, int count)
     {
-        // Each task gets its rank on its node, the best ones the lowest; the highest ranks go.
+        // Rank the tasks on each node, best first; the highest ranks are removed.
         Dictionary<NodeId, int> ranks = [];
         List<(int Rank, bool Runs, int Slot)> order = new(taken.Count);
         foreach (TaskRecord task in taken.OrderBy(static t => !Runs(t)).ThenBy(static t => t.Slot))

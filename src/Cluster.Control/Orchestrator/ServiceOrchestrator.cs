@@ -1,76 +1,87 @@
-using Cluster.Control.Allocation;
-using Cluster.Control.Commands;
+using Cluster.Control.Allocator;
+using Cluster.Control.Api;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// The taken slots that each service wants, by its mode: <see cref="ReplicatedSlots"/>, <see cref="GlobalSlots"/> or <see cref="JobSlots"/>; and the
-/// end of a removed service. What happens inside a taken slot is the same for all, and is the restart loop's and the update loop's.
+/// Reconciles each service's slots according to its mode (<see cref="ReplicatedOrchestrator"/>,
+/// <see cref="GlobalOrchestrator"/> or <see cref="JobOrchestrator"/>), and tears down removed services. The restart
+/// supervisor and the updater handle the tasks within a slot, in the same way for all modes.
 /// </summary>
-internal sealed class ServiceOrchestrator(KernelCaches caches) : IControlLoop
+internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLoop
 {
     // Empty between services.
     private readonly ServiceSlots _slots = new();
 
-    /// <summary>Services that are to go when others have gone.</summary>
+    /// <summary>Services whose removal waits for other services.</summary>
     private readonly SortedSet<ServiceId> _kept = [];
 
-    public void Forget() => _kept.Clear();
+    public void Reset() => _kept.Clear();
 
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         if (_kept.Count > 0 && MayEnd(change))
         {
-            dirty.Services.UnionWith(_kept);
+            queue.Services.UnionWith(_kept);
             _kept.Clear();
         }
 
         switch (change)
         {
             case { After: ServiceRecord service }:
-                dirty.Services.Add(service.Id);
+                queue.Services.Add(service.Id);
                 break;
             case { Before: TaskRecord before } when before.TakesSlot() && (change.After is not TaskRecord after || !after.TakesSlot()):
-                dirty.Services.Add(before.ServiceId);
+                queue.Services.Add(before.ServiceId);
                 break;
             case { Before: TaskRecord before } when caches.Jobs.Contains(before.ServiceId) && before.IsGoing()
                 && (change.After is not TaskRecord after || !after.IsGoing() || after.IsCurrent() != before.IsCurrent()):
-                dirty.Services.Add(before.ServiceId);
+                queue.Services.Add(before.ServiceId);
+                break;
+            case { Before: TaskRecord { IsKept: true } kept, After: TaskRecord after } when kept.IsLive() && !after.IsLive():
+                if (caches.Global.Contains(kept.ServiceId)) queue.Services.Add(kept.ServiceId);
                 break;
             case { Before: TaskRecord deleted, After: null }:
-                dirty.Slots.Add(DirtySet.SlotOf(deleted));
-                if (caches.Global.Contains(deleted.ServiceId)) dirty.Services.Add(deleted.ServiceId);
+                queue.Slots.Add(WorkQueue.SlotOf(deleted));
+                if (caches.Global.Contains(deleted.ServiceId)) queue.Services.Add(deleted.ServiceId);
+                break;
+            case { Table: Table.CsiVolumes } when Csi.CsiAssignments.FreesNode(change):
+                queue.Services.UnionWith(caches.Global);
                 break;
             case { Table: Table.Nodes } when change is not { Before: NodeRecord was, After: NodeRecord node } || !NodeFacts.AreSame(was, node):
-                dirty.Services.UnionWith(caches.Global);
-                dirty.Services.UnionWith(caches.Jobs);
+                queue.Services.UnionWith(caches.Global);
+                queue.Services.UnionWith(caches.Jobs);
                 break;
         }
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        // The last task of a removed service is gone; asking the slots is cheaper than walking the service for each of its tasks.
-        foreach (SlotKey slot in dirty.Slots)
+        // Detect that a removed service's last task is gone. Going by slots is cheaper than scanning the service for
+        // each of its tasks.
+        foreach (SlotKey slot in queue.Slots)
         {
             if (transaction.GetService(slot.ServiceId) is { Removing: true } && !transaction.TasksOfService(slot.ServiceId).Any())
-                dirty.Services.Add(slot.ServiceId);
+                queue.Services.Add(slot.ServiceId);
         }
 
-        dirty.Slots.Clear();
+        queue.Slots.Clear();
         ServiceId? last = null;
-        while (NextAfter(dirty.Services, last) is { } id && context.MayStart(1))
+        while (NextAfter(queue.Services, last) is { } id && context.MayStart(1))
         {
             last = id;
             bool complete = transaction.GetService(id) is not { } service
                 || (service.Removing ? Remove(transaction, service, context) : Reconcile(transaction, service, context));
-            if (complete) dirty.Services.Remove(id);
+            if (complete) queue.Services.Remove(id);
         }
 
-        return Decision.Done with { MoreWork = !dirty.IsEmpty };
+        return ReconcileResult.Done with { MoreWork = !queue.IsEmpty };
     }
 
-    /// <summary>Another service has gone, or there is one that has the name of a kept one, or a task has ended that needed it.</summary>
+    /// <summary>
+    /// Whether the change may end a kept service: another service is gone, a service has taken its name, or a task that
+    /// needed it has stopped.
+    /// </summary>
     private static bool MayEnd(Change change) => change.Table is Table.Services or Table.Nodes
         || change is { Before: TaskRecord before } && before.HoldsNode() && (change.After as TaskRecord)?.HoldsNode() != true;
 
@@ -86,9 +97,9 @@ internal sealed class ServiceOrchestrator(KernelCaches caches) : IControlLoop
         return null;
     }
 
-    private bool Remove(WorkingTransaction transaction, ServiceRecord service, DecisionContext context)
+    private bool Remove(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
-        // What has been told to go does not come back, whoever begins to need it now.
+        // Once its tasks are marked for removal, the service is not kept, even for a new dependent.
         bool isThere = transaction.TasksOfService(service.Id).Any(static task => task.DesiredState < TaskState.Remove);
         if (isThere && RemovalOrder.IsKept(transaction, service, caches.Dependent.Concat(caches.Updated)))
         {
@@ -96,7 +107,7 @@ internal sealed class ServiceOrchestrator(KernelCaches caches) : IControlLoop
             return true;
         }
 
-        // Those that it was kept for have found it until now.
+        // Its dependents have been able to reach the service until now.
         if (!service.Addresses.IsEmpty || !service.PublishedPorts.IsEmpty)
         {
             if (!context.HasRoom(1 + service.Addresses.Count + service.PublishedPorts.Count)) return false;
@@ -108,9 +119,9 @@ internal sealed class ServiceOrchestrator(KernelCaches caches) : IControlLoop
         {
             context.Examined(1);
             empty = false;
-            if (task.DesiredState == TaskState.Remove) continue;
+            if (task is { DesiredState: TaskState.Remove, IsKept: false }) continue;
             if (!context.HasRoom(1)) return false;
-            context.Put(task, task with { DesiredState = TaskState.Remove });
+            context.Put(task, task with { DesiredState = TaskState.Remove, IsKept = false });
         }
 
         if (!empty) return true;
@@ -120,31 +131,40 @@ internal sealed class ServiceOrchestrator(KernelCaches caches) : IControlLoop
             context.Delete(history);
         }
 
+        // A claim on a removed node can go, unless a new service of this name waits for it.
+        bool isReplaced = transaction.FindServiceByName(service.Spec.Name) is not null;
+        foreach (VolumeClaim claim in transaction.VolumeClaimsOfService(service.Spec.Name))
+        {
+            if (isReplaced || transaction.GetNode(claim.NodeId) is not null) continue;
+            if (!context.HasRoom(2)) return false;
+            context.Delete(claim);
+        }
+
         if (!context.HasRoom(1 + RevisionHistory.Kept)) return false;
         RevisionHistory.Forget(transaction, service.Id.Value, context);
         context.Delete(service);
         return true;
     }
 
-    private bool Reconcile(WorkingTransaction transaction, ServiceRecord service, DecisionContext context)
+    private bool Reconcile(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
-        _slots.Read(transaction, service.Id);
+        _slots.Read(transaction, service);
         context.Examined(_slots.TaskCount);
         bool complete = RemoveSurplus(context)
             && service.Spec.Mode switch
             {
-                ServiceMode.Global or ServiceMode.GlobalJob => GlobalSlots.Reconcile(transaction, service, _slots.Taken, context),
-                ServiceMode.ReplicatedJob => JobSlots.Reconcile(transaction, service, _slots.Taken, context),
-                _ => ReplicatedSlots.Reconcile(transaction, service, _slots.Taken, context),
+                ServiceMode.Global or ServiceMode.GlobalJob => GlobalOrchestrator.Reconcile(transaction, service, _slots.Taken, context),
+                ServiceMode.ReplicatedJob => JobOrchestrator.Reconcile(transaction, service, _slots.Taken, context),
+                _ => ReplicatedOrchestrator.Reconcile(transaction, service, _slots.Taken, context),
             };
         if (complete && service.Spec.Mode.IsJob()) complete = FollowRun(transaction, service, context);
         _slots.Clear();
         return complete;
     }
 
-    private bool FollowRun(WorkingTransaction transaction, ServiceRecord service, DecisionContext context)
+    private bool FollowRun(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
-        _slots.Read(transaction, service.Id);
+        _slots.Read(transaction, service);
         JobStatus status = JobHistory.Follow(transaction, service, _slots.Taken);
         if (status == service.Job) return true;
         if (!context.HasRoom(1)) return false;
@@ -152,13 +172,13 @@ internal sealed class ServiceOrchestrator(KernelCaches caches) : IControlLoop
         return true;
     }
 
-    /// <summary>A slot has one current task; a second one can only come from a bug, and goes.</summary>
-    private bool RemoveSurplus(DecisionContext context)
+    /// <summary>Shuts down replacements for tasks that can stay after all.</summary>
+    private bool RemoveSurplus(ReconcileContext context)
     {
         foreach (TaskRecord surplus in _slots.SurplusTasks)
         {
             if (!context.HasRoom(1)) return false;
-            context.Put(surplus, surplus with { DesiredState = TaskState.Remove });
+            TaskReplacement.Retire(surplus, context);
         }
 
         return true;

@@ -1,43 +1,43 @@
-using Cluster.Control.Allocation;
-using Cluster.Control.Commands;
+using Cluster.Control.Allocator;
+using Cluster.Control.Api;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Ends stacks that are to be removed: after their services the networks, secrets and configs that nothing uses, then the row. And networks that a
-/// stack has no more.
+/// Tears down stacks that are being removed: first their services, then their unused networks, secrets and configs,
+/// then the stack record. It also deletes networks that were dropped from a stack.
 /// </summary>
 internal sealed class StackLoop : IControlLoop
 {
     /// <summary>
-    /// What a stack waits for is that something is deleted, or that a task is over, which may have used a secret from before its service changed.
-    /// Stacks are few, and those that are to go are looked for in the rows.
+    /// A stack's removal waits for deletions, and for the end of tasks that may still use a secret from an earlier
+    /// spec. Stacks are few, so the loop scans the records for those being removed.
     /// </summary>
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         if (change is { After: StackRecord { Removing: true } or StackRecord { Leaving.IsEmpty: false } }
             or { After: null, Before: ServiceRecord or TaskTemplate or AddressClaim }
             or { Before: ServiceRecord { Update.IsGoingOn: true } }) // what it may go back to counts
-            dirty.Other = true;
+            queue.Other = true;
         else if (change.Before is TaskRecord { IsOver: false } && (change.After as TaskRecord)?.IsOver != false)
-            dirty.Other = true;
+            queue.Other = true;
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        if (!dirty.Other) return Decision.Done;
+        if (!queue.Other) return ReconcileResult.Done;
         foreach (StackRecord stack in transaction.Stacks)
         {
             context.Examined(1);
             if (!(stack.Removing ? Remove(transaction, stack, context) : EndLeaving(transaction, stack, context)))
-                return Decision.Done with { MoreWork = true };
+                return ReconcileResult.Done with { MoreWork = true };
         }
 
-        dirty.Other = false;
-        return Decision.Done;
+        queue.Other = false;
+        return ReconcileResult.Done;
     }
 
-    private static bool EndLeaving(WorkingTransaction transaction, StackRecord stack, DecisionContext context)
+    private static bool EndLeaving(WorkingTransaction transaction, StackRecord stack, ReconcileContext context)
     {
         NetworkId[] unused = [.. stack.Leaving.Where(id => !transaction.IsNetworkUsed(id) && !MayGoBack(transaction, stack, id))];
         if (unused.Length == 0) return true;
@@ -47,12 +47,12 @@ internal sealed class StackLoop : IControlLoop
         return true;
     }
 
-    /// <summary>An update that fails needs the network again.</summary>
+    /// <summary>An update that fails needs the network again for its rollback.</summary>
     private static bool MayGoBack(StoreView view, StackRecord stack, NetworkId network) => StackMembers.ServicesOf(view, stack.Name)
         .Any(service => service is { Update.IsGoingOn: true, PreviousSpec: { } previous } && previous.Networks.Any(old => old.Id == network));
 
-    /// <summary>False: the budget ended before all was done that can be done now.</summary>
-    private static bool Remove(WorkingTransaction transaction, StackRecord stack, DecisionContext context)
+    /// <summary>Returns false if the budget ran out before all currently possible work was done.</summary>
+    private static bool Remove(WorkingTransaction transaction, StackRecord stack, ReconcileContext context)
     {
         bool hasServices = false;
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, stack.Name))
@@ -60,7 +60,7 @@ internal sealed class StackLoop : IControlLoop
             hasServices = true;
             if (service.Removing) continue;
 
-            // Somebody gave it the label in the meantime.
+            // The service was given the stack's label in the meantime.
             if (!context.MayStart(1 + service.Addresses.Count + service.PublishedPorts.Count)) return false;
             context.Put(service, ServiceEndpoints.Release(transaction, service, context) with { Removing = true });
         }
@@ -73,9 +73,9 @@ internal sealed class StackLoop : IControlLoop
             else if (!TryDelete(network, context)) return false;
         }
 
-        foreach (FileRecord file in StackMembers.FilesOf(transaction, stack.Name))
+        foreach (SecretRecord file in StackMembers.SecretsOf(transaction, stack.Name))
         {
-            if (transaction.IsFileUsed(file.Id)) isEmpty = false;
+            if (transaction.IsSecretUsed(file.Id)) isEmpty = false;
             else if (!TryDelete(file, context)) return false;
         }
 
@@ -86,7 +86,7 @@ internal sealed class StackLoop : IControlLoop
         return true;
     }
 
-    private static bool TryDelete<TRow>(TRow row, DecisionContext context) where TRow : class, IEquatable<TRow>
+    private static bool TryDelete<TRow>(TRow row, ReconcileContext context) where TRow : class, IEquatable<TRow>
     {
         if (!context.MayStart(1)) return false;
         context.Delete(row);

@@ -1,41 +1,42 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// A stack is there as long as something has its label, whoever made it: Docker's clients make and remove the services, networks, secrets and configs
-/// of one by themselves. So there is a row for each stack that has a service, and one of which nothing is left is removed.
+/// Keeps stack records in sync with stack labels. A stack exists as long as any object has its label, because Docker
+/// clients create and remove a stack's services, networks, secrets and configs individually. The loop creates a record
+/// for each stack that has a service, and removes a stack that has no objects left.
 /// </summary>
 internal sealed class StackPresenceLoop : IControlLoop
 {
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         string? before = NameOf(change.Before), after = NameOf(change.After);
         if (before == after) return;
-        if (before is not null) dirty.Stacks.Add(before);
-        if (after is not null) dirty.Stacks.Add(after);
+        if (before is not null) queue.Stacks.Add(before);
+        if (after is not null) queue.Stacks.Add(after);
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        if (dirty.Stacks.Count == 0) return Decision.Done;
-        HashSet<string?> present = transaction.Services.Concat<object>(transaction.Networks).Concat(transaction.Files)
+        if (queue.Stacks.Count == 0) return ReconcileResult.Done;
+        HashSet<string?> present = transaction.Services.Concat<object>(transaction.Networks).Concat(transaction.Secrets)
             .Select(StackMembers.StackOf).ToHashSet(StringComparer.Ordinal);
-        foreach (string name in dirty.Stacks.ToArray())
+        foreach (string name in queue.Stacks.ToArray())
         {
-            if (!context.MayStart(1)) return Decision.Done with { MoreWork = true };
-            dirty.Stacks.Remove(name);
+            if (!context.MayStart(1)) return ReconcileResult.Done with { MoreWork = true };
+            queue.Stacks.Remove(name);
             StackRecord? stack = transaction.FindStackByName(name);
             if (stack is null && present.Contains(name)) Begin(transaction, name, context);
             else if (stack is { Removing: false } && !present.Contains(name)) context.Put(stack, stack with { Removing = true });
         }
 
-        return Decision.Done;
+        return ReconcileResult.Done;
     }
 
-    /// <summary>As it was deployed by whoever made the service.</summary>
-    private static void Begin(StoreView view, string name, DecisionContext context)
+    /// <summary>Creates the stack record, attributing the deployment to the creator of the service.</summary>
+    private static void Begin(StoreView view, string name, ReconcileContext context)
     {
         if (StackSpecValidator.Name(name) is not null || StackMembers.ServicesOf(view, name).FirstOrDefault() is not { } service) return;
         context.Put(new StackRecord { Id = context.NewStackId(), Name = name, Revision = service.Revision with { Number = 1 } });

@@ -1,63 +1,67 @@
-using Cluster.Control.Allocation;
+using Cluster.Control.Allocator;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Deletes what nobody needs: tasks to be removed that have ended (or cannot be waited for), history beyond the limit, tasks of
-/// removed nodes, templates and restart counts without a user. Gives up tasks of nodes that have
-/// been down for too long.
+/// Deletes records that are no longer needed: tasks marked for removal that have terminated or cannot be waited for,
+/// history beyond the limit, tasks of removed nodes, and unused templates and restart counts. It also orphans the tasks
+/// of nodes that have been down for too long.
 /// </summary>
-internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
+internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
 {
     private ClusterTime _orphanedUntil;
 
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         switch (change)
         {
             case { After: TaskRecord after }:
-                // A new task in a slot of which only a memory was left: that may go now.
+                // A new task in a slot that held only a terminated task lets that task be deleted.
                 bool isSuccessor = change.Before is null && after.DesiredState == TaskState.Ready;
                 if (isSuccessor || after.DesiredState >= TaskState.Shutdown || after.Status.State.IsTerminal())
-                    dirty.Slots.Add(DirtySet.SlotOf(after));
-                if (change.Before is null && !after.NodeId.IsNone && caches.Load.IsGone(after.NodeId)) dirty.Nodes.Add(after.NodeId);
+                    queue.Slots.Add(WorkQueue.SlotOf(after));
+                if (change.Before is null && !after.NodeId.IsNone && caches.Load.IsGone(after.NodeId)) queue.Nodes.Add(after.NodeId);
 
-                // What was kept for a lost node's return may be given up now.
+                // A task that was kept for a lost node's return may be orphaned now.
                 if (!after.SlotNode.IsNone && change.Before is TaskRecord earlier && earlier.IsCurrent() && !after.IsCurrent())
-                    dirty.Nodes.Add(after.NodeId);
+                    queue.Nodes.Add(after.NodeId);
                 break;
             case { Before: TaskRecord deleted, After: null }:
-                dirty.Slots.Add(DirtySet.SlotOf(deleted));
-                dirty.Templates.Add(deleted.Template);
+                queue.Slots.Add(WorkQueue.SlotOf(deleted));
+                queue.Templates.Add(deleted.Template);
                 break;
             case { Before: ServiceRecord before }:
-                if (change.After is not ServiceRecord now || now.Template != before.Template) dirty.Templates.Add(before.Template);
+                if (change.After is not ServiceRecord now || now.Template != before.Template) queue.Templates.Add(before.Template);
+                if (NeedsFailures(before) && !NeedsFailures(change.After as ServiceRecord)) queue.Services.Add(before.Id);
                 break;
             case { After: TaskTemplate template }:
-                dirty.Templates.Add(template.Id);
+                queue.Templates.Add(template.Id);
                 break;
             case { After: RestartHistory history }:
-                dirty.Slots.Add(history.Key);
+                queue.Slots.Add(history.Key);
                 break;
             case { Table: Table.Nodes, After: null or NodeRecord { Status.State: NodeState.Down } }:
-                dirty.Nodes.Add(((NodeRecord)change.Row).Id);
+                queue.Nodes.Add(((NodeRecord)change.Row).Id);
                 break;
         }
     }
 
-    public void Forget() => _orphanedUntil = ClusterTime.Zero;
+    public void Reset() => _orphanedUntil = ClusterTime.Zero;
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
         ClusterSpec spec = transaction.Cluster?.Spec ?? new();
-        ClusterTime? nextOrphan = MarkOverdueNodes(dirty, spec, context.Now);
-        bool complete = Work(dirty.Nodes, context, id => DecideNode(transaction, id, spec, dirty, context))
-            && Work(dirty.Slots, context, slot => DecideSlot(transaction, slot, spec, context))
-            && Work(dirty.Templates, context, id => DecideTemplate(transaction, id, context));
-        return new(!complete || !dirty.IsEmpty, nextOrphan, []);
+        ClusterTime? nextOrphan = MarkOverdueNodes(queue, spec, context.Now);
+        if (spec.TaskHistoryLimit == 0)
+            queue.Slots.UnionWith(queue.Services.SelectMany(id => transaction.TasksOfService(id)).Select(WorkQueue.SlotOf));
+        queue.Services.Clear();
+        bool complete = Work(queue.Nodes, context, id => ReconcileNode(transaction, id, spec, queue, context))
+            && Work(queue.Slots, context, slot => ReconcileSlot(transaction, slot, spec, context))
+            && Work(queue.Templates, context, id => ReconcileTemplate(transaction, id, context));
+        return new(!complete || !queue.IsEmpty, nextOrphan, []);
     }
 
-    private static bool Work<TKey>(SortedSet<TKey> keys, DecisionContext context, Func<TKey, bool> decide)
+    private static bool Work<TKey>(SortedSet<TKey> keys, ReconcileContext context, Func<TKey, bool> decide)
     {
         while (keys.Count > 0)
         {
@@ -70,7 +74,7 @@ internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
         return true;
     }
 
-    private ClusterTime? MarkOverdueNodes(DirtySet dirty, ClusterSpec spec, ClusterTime now)
+    private ClusterTime? MarkOverdueNodes(WorkQueue queue, ClusterSpec spec, ClusterTime now)
     {
         ClusterTime? next = null;
         foreach ((ClusterTime since, NodeId id) in caches.Down.Nodes)
@@ -82,15 +86,17 @@ internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
                 break;
             }
 
-            if (due > _orphanedUntil) dirty.Nodes.Add(id);
+            if (due > _orphanedUntil) queue.Nodes.Add(id);
         }
 
         _orphanedUntil = now;
         return next;
     }
 
-    /// <summary>A removed node will not report again, and one that was down for long is not waited for.</summary>
-    private static bool DecideNode(WorkingTransaction transaction, NodeId id, ClusterSpec spec, DirtySet dirty, DecisionContext context)
+    /// <summary>
+    /// A removed node will not report again, and a node that has been down for long is not waited for.
+    /// </summary>
+    private static bool ReconcileNode(WorkingTransaction transaction, NodeId id, ClusterSpec spec, WorkQueue queue, ReconcileContext context)
     {
         NodeRecord? node = transaction.GetNode(id);
         if (node is not null && node.Status.State != NodeState.Down) return true;
@@ -98,22 +104,21 @@ internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
         foreach (TaskRecord task in transaction.TasksOfNode(id))
         {
             context.Examined(1);
-            if (node is null || task.DesiredState == TaskState.Remove) dirty.Slots.Add(DirtySet.SlotOf(task));
+            if (node is null || task.DesiredState == TaskState.Remove) queue.Slots.Add(WorkQueue.SlotOf(task));
             if (!givenUp || !task.IsLive()) continue;
 
-            // What a global service has there is kept until the node is back or removed: nothing could run in its place.
+            // A global service's task is kept until its node is back or removed, because nothing could replace it.
             if (node is not null && !task.SlotNode.IsNone && task.IsCurrent()) continue;
             if (!context.HasRoom(1 + TaskClaims.CountOf(task))) return false;
             context.ReleaseClaims(task);
             string message = node is null ? "its node was removed from the cluster" : "its node has been down for too long";
-            context.Put(
-                task, task with { Status = task.Status with { State = TaskState.Orphaned, Since = context.Now, Message = message, Pid = 0 } });
+            context.Put(task, task.ToOrphan(message, context.Now));
         }
 
         return true;
     }
 
-    private static bool DecideSlot(WorkingTransaction transaction, SlotKey slot, ClusterSpec spec, DecisionContext context)
+    private static bool ReconcileSlot(WorkingTransaction transaction, SlotKey slot, ClusterSpec spec, ReconcileContext context)
     {
         List<TaskRecord> ended = [];
         bool hasCurrent = false;
@@ -121,18 +126,19 @@ internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
         foreach (TaskRecord task in transaction.TasksOfSlot(slot.ServiceId, slot.Slot))
         {
             context.Examined(1);
-            if (task.DesiredState == TaskState.Remove && CanGo(transaction, task))
+            if (task is { DesiredState: TaskState.Remove, IsKept: false } && CanGo(transaction, task))
             {
                 if (!Delete(task, context)) return false;
                 continue;
             }
 
-            any = true;
+            any |= !task.IsKept;
             if (task.IsCurrent()) hasCurrent = true;
-            else if (task.DesiredState == TaskState.Shutdown && !IsAwaited(task)) ended.Add(task);
+            else if (task.ShownDesiredState == TaskState.Shutdown && !IsAwaited(task)) ended.Add(task);
         }
 
-        if (!Trim(transaction, ended, hasCurrent, spec.TaskHistoryLimit, context)) return false;
+        int limit = spec.TaskHistoryLimit == 0 && NeedsFailures(transaction.GetService(slot.ServiceId)) ? 1 : spec.TaskHistoryLimit;
+        if (!Trim(transaction, ended, hasCurrent, limit, context)) return false;
         if (!any && transaction.GetRestartHistory(slot) is { } history)
         {
             if (!context.HasRoom(1)) return false;
@@ -142,25 +148,32 @@ internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
         return true;
     }
 
-    /// <summary>Keeps the newest ended tasks; the last one also when it is all that a slot without restart remembers.</summary>
-    private static bool Trim(StoreView view, List<TaskRecord> ended, bool hasCurrent, int limit, DecisionContext context)
+    /// <summary>An update knows by a slot's failed task that it has tried there. Without the task it would try for ever.</summary>
+    private static bool NeedsFailures(ServiceRecord? service) => service is { Update: { IsGoingOn: true, Failures: > 0 } };
+
+    /// <summary>
+    /// Keeps the newest terminated tasks. The last one is kept regardless of the limit if it is all that occupies a
+    /// slot that is not restarted.
+    /// </summary>
+    private static bool Trim(StoreView view, List<TaskRecord> ended, bool hasCurrent, int limit, ReconcileContext context)
     {
-        int keep = limit < 0 ? int.MaxValue : hasCurrent ? limit : Math.Max(limit, 1);
+        bool isMemory = !hasCurrent && ended.Exists(static task => task.TakesSlot());
+        int keep = limit < 0 ? int.MaxValue : isMemory ? Math.Max(limit, 1) : limit;
         List<TaskRecord> newestFirst = [.. ended.OrderByDescending(static t => t.Meta.CreatedVersion).ThenByDescending(static t => t.Id)];
         for (int i = 0; i < newestFirst.Count; i++)
         {
             TaskRecord task = newestFirst[i];
 
-            // One that never had a node tells nothing, and would keep the addresses that it was given.
+            // A task that never had a node has no useful history, and would keep its allocated addresses.
             bool hasNode = view.GetNode(task.NodeId) is not null;
-            if (i < keep && (hasNode || (!hasCurrent && i == 0))) continue;
+            if (i < keep && (hasNode || (isMemory && i == 0))) continue;
             if (!Delete(task, context)) return false;
         }
 
         return true;
     }
 
-    private static bool Delete(TaskRecord task, DecisionContext context)
+    private static bool Delete(TaskRecord task, ReconcileContext context)
     {
         if (!context.HasRoom(1 + TaskClaims.CountOf(task))) return false;
         context.ReleaseClaims(task);
@@ -168,13 +181,16 @@ internal sealed class ReaperLoop(KernelCaches caches) : IControlLoop
         return true;
     }
 
-    /// <summary>Ended, never sent to a node, or on a node that is not there: a node that comes back removes what is not assigned to it.</summary>
+    /// <summary>
+    /// Whether the task has terminated, was never assigned, or is on a node that is down or gone. A returning node
+    /// removes tasks that are not assigned to it.
+    /// </summary>
     private static bool CanGo(StoreView view, TaskRecord task) =>
         !IsAwaited(task) || view.GetNode(task.NodeId) is not { Status.State: not NodeState.Down };
 
     private static bool IsAwaited(TaskRecord task) => task.HoldsNode();
 
-    private static bool DecideTemplate(WorkingTransaction transaction, TemplateId id, DecisionContext context)
+    private static bool ReconcileTemplate(WorkingTransaction transaction, TemplateId id, ReconcileContext context)
     {
         if (!transaction.IsTemplateUsed(id) && transaction.GetTemplate(id) is { } template) context.Delete(template);
         return true;

@@ -1,37 +1,42 @@
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// The one way in which a slot's task is exchanged: old one to Shutdown and new one made, in the same transaction. A successor is made from the
-/// template of the task before it; only an update brings another one, so that a restart never gets ahead of it.
-///
-/// <see cref="TaskRecord.StartAfter"/> is also how an update knows the tasks that it waits for: none for the first of their kind in a slot, set for
-/// those that follow a failure, and for slots that the service takes meanwhile (see <see cref="SlotChanges.Take"/>).
+/// The only way to replace a slot's task: the old task is set to Shutdown and the new one is created in the same
+/// transaction. A replacement uses its predecessor's template. Only an update changes the template, so a restart never
+/// overtakes an update. <see cref="TaskRecord.StartAfter"/> also shows an update which tasks to wait for: it is unset
+/// for the first task of a template in a slot, and set for restarts after a failure and for slots added during the
+/// update (see <see cref="SlotChanges.Take"/>).
 /// </summary>
-internal static class SlotReplacement
+internal static class TaskReplacement
 {
-    /// <summary>Rows that one exchange writes at most: both tasks and the slot's history.</summary>
+    /// <summary>The maximum number of records that one replacement writes: both tasks and the slot's history.</summary>
     public const int Rows = 3;
 
-    /// <summary>For a task that ended by itself. The policy decides; without a successor the ended task stays as the slot's memory.</summary>
-    /// <param name="view">With the slot's history.</param>
-    /// <param name="service">Whose policy counts.</param>
-    /// <param name="waitForEnd">Others of the slot still run: it had been prepared ahead of time.</param>
-    /// <param name="isOver">There is no successor.</param>
-    public static Report? AfterEnd(StoreView view, ServiceRecord service, TaskRecord ended, bool waitForEnd, DecisionContext context, out bool isOver)
+    /// <summary>
+    /// Applies the restart policy to a task that exited on its own. Without a replacement, the terminated task keeps
+    /// occupying the slot.
+    /// </summary>
+    /// <param name="view">Contains the slot's history.</param>
+    /// <param name="service">The service whose policy applies.</param>
+    /// <param name="waitForEnd">Whether other tasks of the slot still run, because this one was prepared ahead of
+    /// time.</param>
+    /// <param name="isOver">Whether there is no replacement.</param>
+    public static Report? AfterEnd(
+        StoreView view, ServiceRecord service, TaskRecord ended, bool waitForEnd, ReconcileContext context, out bool isOver)
     {
         isOver = true;
         var policy = service.Spec.Restart;
-        if (!RestartRules.WantsSuccessor(service, ended))
+        if (!RestartPolicyRules.WantsSuccessor(service, ended))
         {
             Retire(ended, context);
             return null;
         }
 
-        SlotKey slot = DirtySet.SlotOf(ended);
+        SlotKey slot = WorkQueue.SlotOf(ended);
         RestartHistory? history = view.GetRestartHistory(slot);
-        if (!RestartRules.HasAttemptsLeft(policy, history, context.Now))
+        if (!RestartPolicyRules.HasAttemptsLeft(policy, history, context.Now))
         {
             Retire(ended, context);
             return new(
@@ -40,70 +45,84 @@ internal static class SlotReplacement
 
         isOver = false;
         Retire(ended, context);
-        if (RestartRules.CountsAttempts(policy)) context.Put(history, RestartRules.WithAttempt(policy, history, slot, context.Now));
-        ClusterTime startAfter = context.Now + RestartRules.DelayAfter(policy, ended);
+        if (RestartPolicyRules.CountsAttempts(policy)) context.Put(history, RestartPolicyRules.WithAttempt(policy, history, slot, context.Now));
+        ClusterTime startAfter = context.Now + RestartPolicyRules.DelayAfter(policy, ended);
         Make(
             service, ended, ended.Template, startAfter, waitForEnd || startAfter > context.Now ? TaskState.Ready : TaskState.Running,
-            $"restart of {ended.Id}", context);
+            $"restart of {ended.Id}", context, ends: RestartPolicyRules.EndsWith(view, ended));
         return null;
     }
 
     /// <summary>
-    /// For a task that its node cannot run any more: no delay, no attempt counted. With <paramref name="waitForEnd"/> the new one is
-    /// prepared and started when the slot's old tasks have stopped. One that was waiting itself hands on what is left of its delay.
+    /// Replaces a task that its node can no longer run, without a delay and without counting an attempt. With
+    /// <paramref name="waitForEnd"/>, the new task is prepared, and started once the slot's old tasks have stopped. A
+    /// task that was itself waiting passes on its remaining delay.
     /// </summary>
-    /// <returns>Whether there is a new one.</returns>
-    public static bool AwayFromNode(ServiceRecord service, TaskRecord old, bool waitForEnd, string reason, DecisionContext context)
+    /// <returns>Whether a new task was created.</returns>
+    public static bool AwayFromNode(ServiceRecord service, TaskRecord old, bool waitForEnd, string reason, ReconcileContext context)
     {
         Retire(old, context);
-        if (!RestartRules.WantsSuccessor(service, old)) return false;
+        if (!RestartPolicyRules.WantsSuccessor(service, old)) return false;
         ClusterTime startAfter = old.StartAfter.IsNone || old.StartAfter > context.Now ? old.StartAfter : context.Now;
         bool wait = waitForEnd || startAfter > context.Now;
-        Make(service, old, old.Template, startAfter, wait ? TaskState.Ready : TaskState.Running, reason, context);
+        (int, ClusterTime) ends = old.Status.State < TaskState.Running ? (old.EndedBefore, old.FirstEndedAt) : default;
+        Make(service, old, old.Template, startAfter, wait ? TaskState.Ready : TaskState.Running, reason, context, ends: ends);
         return true;
     }
 
-    /// <summary>For a task that waits for its image, when a node has got it: the delay is over, and the next one begins small again.</summary>
-    public static void WithImage(ServiceRecord service, TaskRecord old, DecisionContext context)
+    /// <summary>
+    /// Creates a replacement while the old task keeps running. <see cref="DrainLoop"/> stops the old task when the
+    /// replacement is ready.
+    /// </summary>
+    public static void Beside(ServiceRecord service, TaskRecord old, string reason, ReconcileContext context) =>
+        Make(service, old, old.Template, old.StartAfter.IsNone ? default : context.Now, TaskState.Ready, reason, context);
+
+    /// <summary>
+    /// Replaces a task that waits for its image, once a node has that image. The delay ends and the back-off is reset.
+    /// </summary>
+    public static void WithImage(ServiceRecord service, TaskRecord old, ReconcileContext context)
     {
         Retire(old, context);
         Make(service, old, old.Template, context.Now, TaskState.Ready, $"restart of {old.Id}: a node has got its image", context);
     }
 
     /// <summary>
-    /// To the service's present template. The old task goes first; or, with <paramref name="startFirst"/>, it stays until the new one runs (see
-    /// <see cref="UpdateLoop"/>). The new one starts when nothing of the slot is left that was told to stop.
+    /// Replaces a task with one of the service's current template. The old task is stopped first or, with
+    /// <paramref name="isBeside"/>, stays until the new one is ready (see <see cref="Updater"/>). The new task starts
+    /// once all stopping tasks of the slot are gone.
     /// </summary>
-    /// <param name="view">With the slot's history, which is of the old template.</param>
-    /// <param name="service">With the new template.</param>
-    /// <param name="old">The slot's current task, or what is remembered of it.</param>
-    /// <param name="startFirst">The old one is to run on for now.</param>
-    public static void ToNewTemplate(StoreView view, ServiceRecord service, TaskRecord old, bool startFirst, DecisionContext context)
+    /// <param name="view">Contains the slot's history, which belongs to the old template.</param>
+    /// <param name="service">The service with the new template.</param>
+    /// <param name="old">The slot's current task, or its last terminated one.</param>
+    /// <param name="isBeside">Whether the old task keeps running for now.</param>
+    public static void ToNewTemplate(StoreView view, ServiceRecord service, TaskRecord old, bool isBeside, ReconcileContext context)
     {
-        if (view.GetRestartHistory(DirtySet.SlotOf(old)) is { } history) context.Delete(history);
-        if (!startFirst && old.IsCurrent()) Retire(old, context);
+        if (view.GetRestartHistory(WorkQueue.SlotOf(old)) is { } history) context.Delete(history);
+        if (!isBeside && old.IsCurrent()) Retire(old, context);
 
-        // What fitted nowhere before is not waited for now.
+        // If the old task fitted nowhere, the update does not wait for its replacement.
         Make(service, old, service.Template, HasNoPlace(old) ? context.Now : default, TaskState.Ready, $"update of {old.Id}", context);
     }
 
-    /// <summary>For a job that runs again: what is left of the run before is stopped first.</summary>
-    public static void ToNewRun(StoreView view, ServiceRecord service, TaskRecord old, DecisionContext context)
+    /// <summary>Creates the task for a job's next run. The previous run's task is stopped first.</summary>
+    public static void ToNewRun(StoreView view, ServiceRecord service, TaskRecord old, ReconcileContext context)
     {
-        if (view.GetRestartHistory(DirtySet.SlotOf(old)) is { } history) context.Delete(history);
+        if (view.GetRestartHistory(WorkQueue.SlotOf(old)) is { } history) context.Delete(history);
         if (old.IsCurrent()) Retire(old, context);
         Make(service, old, service.Template, default, TaskState.Ready, $"runs again after {old.Id}", context, !service.Spec.DependsOn.IsEmpty);
     }
 
-    /// <summary>There is no node for it, or no address, and it was told why.</summary>
+    /// <summary>Whether the task is pending with an error because no node or no address is available.</summary>
     public static bool HasNoPlace(TaskRecord task) => task is { Status.State: TaskState.New or TaskState.Pending, Status.Error.Length: > 0 };
 
-    public static void Retire(TaskRecord task, DecisionContext context) => context.Put(task, task with { DesiredState = TaskState.Shutdown });
+    public static void Retire(TaskRecord task, ReconcileContext context) => context.Put(task, task with { DesiredState = TaskState.Shutdown });
 
-    /// <param name="waitsForOthers">Null: as the old one did, if it was never allowed to start.</param>
+    /// <param name="waitsForOthers">Null inherits the value from the old task, which has it set if it was never allowed
+    /// to start.</param>
+    /// <param name="ends">The consecutive exits of its predecessors.</param>
     private static void Make(
         ServiceRecord service, TaskRecord old, TemplateId template, ClusterTime startAfter, TaskState desired, string reason,
-        DecisionContext context, bool? waitsForOthers = null)
+        ReconcileContext context, bool? waitsForOthers = null, (int Count, ClusterTime Since) ends = default)
     {
         bool waits = waitsForOthers ?? old.WaitsForOthers;
         context.Put(null, new TaskRecord
@@ -116,6 +135,8 @@ internal static class SlotReplacement
             DesiredState = waits ? TaskState.Ready : desired,
             WaitsForOthers = waits,
             StartAfter = startAfter,
+            EndedBefore = ends.Count,
+            FirstEndedAt = ends.Since,
             Status = TaskStatus.New with { Since = context.Now, Message = reason },
         });
     }

@@ -1,6 +1,6 @@
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
-/// <summary>How far an update is, read from the slots at one time.</summary>
+/// <summary>The progress of an update, computed from the slots at one point in time.</summary>
 internal sealed class UpdateProgress
 {
     private readonly List<UpdateSlot> _outdated = [];
@@ -9,29 +9,34 @@ internal sealed class UpdateProgress
     {
     }
 
-    /// <summary>Slots without anything of the new template: those whose task fitted nowhere, those where nothing runs, the rest.</summary>
+    /// <summary>
+    /// The slots without a task of the new template: first those whose task fitted nowhere, then those where nothing
+    /// runs, then the rest.
+    /// </summary>
     public IEnumerable<UpdateSlot> Outdated => _outdated;
 
-    /// <summary>How many more slots may be exchanged now.</summary>
+    /// <summary>The number of further slots that may be updated now.</summary>
     public int MayExchange { get; private set; }
 
-    /// <summary>Slots whose new task should have come to run long ago.</summary>
+    /// <summary>The number of slots whose new task has missed its deadline to run.</summary>
     public int Overdue { get; private set; }
 
-    /// <summary>One of them.</summary>
+    /// <summary>One of the overdue tasks.</summary>
     public TaskRecord? LateTask { get; private set; }
 
-    /// <summary>How long that was waited for.</summary>
-    public TimeSpan LatePatience { get; private set; }
+    /// <summary>The timeout that <see cref="LateTask"/> has exceeded.</summary>
+    public TimeSpan LateTimeout { get; private set; }
 
-    /// <summary>When time alone makes a difference.</summary>
+    /// <summary>The next time at which the progress changes without an event.</summary>
     public ClusterTime? NextChange { get; private set; }
 
-    /// <summary>Every slot that is there has been exchanged, and what is watched has run for long enough.</summary>
+    /// <summary>
+    /// Whether every available slot has been updated and all monitored tasks have run for long enough.
+    /// </summary>
     public bool IsOver { get; private set; }
 
     public static UpdateProgress Of(
-        StoreView view, IReadOnlyList<UpdateSlot> slots, ServiceRecord service, UpdatePolicy policy, ClusterTime isHeardBy, DecisionContext context,
+        StoreView view, IReadOnlyList<UpdateSlot> slots, ServiceRecord service, UpdatePolicy policy, ClusterTime isHeardBy, ReconcileContext context,
         Func<TaskRecord?, bool> runs)
     {
         UpdateProgress progress = new();
@@ -42,18 +47,25 @@ internal sealed class UpdateProgress
         {
             anyRuns |= runs(slot.New) || runs(slot.Old);
             if (slot.IsAway) continue;
-            if (slot.IsOutdated(service.Template)) progress._outdated.Add(slot);
+            if (slot.IsOutdated(service)) progress._outdated.Add(slot);
+            if (slot.IsMoving) (open, isQuiet) = (open + 1, false);
 
-            // Those that follow a failure are not waited for, nor further slots that fit nowhere.
+            // The update does not wait for restarts after a failure, nor for added slots that fit nowhere.
             if (slot.New is not { } task || !task.IsLive()) continue;
-            if (!task.StartAfter.IsNone && (!slot.IsNew || SlotReplacement.HasNoPlace(task))) continue;
+            if (runs(task) && slot.Old is not null) isQuiet = false;
+            if (!task.StartAfter.IsNone && (!SlotChanges.IsFirst(view, task) || TaskReplacement.HasNoPlace(task)))
+                continue;
             if (runs(task))
             {
-                if (progress.IsBefore(task.Status.Since + policy.Delay, context)) open++;
+                // A new task next to an old one has not yet proved that it works.
+                if (progress.IsBefore(task.Status.Since + policy.Delay, context) || slot.Old is not null) open++;
                 if (progress.IsBefore(task.Status.Since + policy.Monitor, context)) isQuiet = false;
             }
-            else if (UpdateRules.PatienceFor(view, slot, policy, context.Options) is var patience
-                && (task.WaitsForOthers || progress.IsBefore(UpdateRules.DeadlineOf(slot, service.Update!, patience, isHeardBy), context)))
+            else if (UpdateFailureRules.TimeoutFor(view, slot, service, context.Options) is var timeout
+                && (task.WaitsForOthers
+                || progress.IsBefore(UpdateFailureRules.DeadlineOf(slot, service.Update!, timeout, isHeardBy), context)
+                    || Volumes.VolumeGroup.RecordsOf(view, task)
+                    .Any(volume => progress.IsBefore(DeadlineFor(volume, timeout, context), context))))
             {
                 open++;
                 isQuiet = false;
@@ -61,7 +73,7 @@ internal sealed class UpdateProgress
             else
             {
                 progress.Overdue++;
-                (progress.LateTask, progress.LatePatience) = (task, patience);
+                (progress.LateTask, progress.LateTimeout) = (task, timeout);
             }
         }
 
@@ -72,21 +84,27 @@ internal sealed class UpdateProgress
         return progress;
     }
 
+    /// <summary>The time that a volume needs to move does not count against its task.</summary>
+    private static ClusterTime DeadlineFor(VolumeRecord volume, TimeSpan timeout, ReconcileContext context) =>
+        volume.Move is not null ? context.Now + timeout
+        : volume.Event is { Action: VolumeEvent.Moved or VolumeEvent.Failover } arrival ? arrival.At + timeout
+        : default;
+
     private void Sort(Func<TaskRecord?, bool> runs)
     {
         if (_outdated.Count < 2) return;
         List<UpdateSlot> bySlot = [.. _outdated];
         _outdated.Clear();
-        _outdated.AddRange(bySlot.Where(static slot => slot.Old is { } old && SlotReplacement.HasNoPlace(old)));
-        _outdated.AddRange(bySlot.Where(slot => !runs(slot.Old) && !(slot.Old is { } old && SlotReplacement.HasNoPlace(old))));
+        _outdated.AddRange(bySlot.Where(static slot => slot.Old is { } old && TaskReplacement.HasNoPlace(old)));
+        _outdated.AddRange(bySlot.Where(slot => !runs(slot.Old) && !(slot.Old is { } old && TaskReplacement.HasNoPlace(old))));
         _outdated.AddRange(bySlot.Where(slot => runs(slot.Old)));
     }
 
-    /// <summary>Whether the time is still to come; then it is a time to look again.</summary>
-    private bool IsBefore(ClusterTime time, DecisionContext context)
+    /// <summary>Whether the time is in the future. If so, it is also noted as a time to check again.</summary>
+    private bool IsBefore(ClusterTime time, ReconcileContext context)
     {
         if (context.Now >= time) return false;
-        NextChange = Decision.Earlier(NextChange, time);
+        NextChange = ReconcileResult.Earlier(NextChange, time);
         return true;
     }
 }

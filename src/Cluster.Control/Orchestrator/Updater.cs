@@ -1,105 +1,118 @@
-using Cluster.Control.Allocation;
-using Cluster.Control.Commands;
-using Cluster.Control.Scheduling;
+using Cluster.Control.Allocator;
+using Cluster.Control.Api;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Hashing;
+using Cluster.Model.Naming;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Orchestration;
+namespace Cluster.Control.Orchestrator;
 
 /// <summary>
-/// Exchanges the tasks that are not of their service's template, so many slots at a time as its policy says, and takes the policy's action when too
-/// many fail. What it goes by is in the rows of the service and its tasks, so a new leader goes on where the old one stopped.
-///
-/// A slot is open from its exchange until the new task has run for the policy's delay. Slots in which nothing runs come first, and where nothing of
-/// the service runs at all they come all at once: there is nothing to lose. What fails is restarted by the <see cref="RestartLoop"/> as ever, and is
-/// not waited for any more; its failure was counted when it ended (<see cref="UpdateRules.NoteEnd"/>).
+/// Performs rolling updates. It replaces tasks that have an outdated template or violate the constraints, with the
+/// policy's parallelism, and takes the policy's failure action when too many fail. All its state is in the service and
+/// task records, so a new leader continues where the old one stopped. A running task is stopped when its replacement is
+/// ready (<see cref="TaskHandover"/>) or, if there is no room for both, when its node has the new image
+/// (<see cref="PrePull"/>). A slot is in progress from its replacement until the new task has run for the policy's
+/// delay. Slots in which nothing runs go first, and all go at once if no task of the service runs, since there is
+/// nothing to lose. The <see cref="RestartSupervisor"/> restarts failed tasks as usual and the update no longer waits
+/// for them; the failure was counted when the task terminated (<see cref="UpdateFailureRules.NoteEnd"/>).
 /// </summary>
-internal sealed class UpdateLoop(KernelCaches caches) : IControlLoop
+internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
 {
-    /// <summary>What nodes have to report comes within that time after a leader has begun, also when the whole cluster was off.</summary>
-    private static readonly TimeSpan ReportPatience = TimeSpan.FromMinutes(2);
+    /// <summary>
+    /// Nodes report their status within this time after a leader takes over, even if the whole cluster was down.
+    /// </summary>
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Before, nobody is late. None: not known yet.</summary>
+    /// <summary>No task counts as overdue before this time. None until it is known.</summary>
     private ClusterTime _isHeardBy;
 
-    /// <summary>When time alone changes something for a service; read from the rows again after each change.</summary>
+    /// <summary>
+    /// The next time at which each service needs a check without an event. It is recomputed from the records after each
+    /// change.
+    /// </summary>
     private readonly SortedDictionary<ServiceId, ClusterTime> _due = [];
 
     /// <summary>
-    /// Services with a new task that fits nowhere, not in the place of the old one either: any change of a node may help; and those that wait for
-    /// another service.
+    /// Services that wait for another service, or whose new task fits nowhere, not even in the old task's place. Any
+    /// node change may unblock the latter.
     /// </summary>
     private readonly SortedSet<ServiceId> _blocked = [];
 
     // Empty between services.
     private readonly UpdateSlots _slots = new();
 
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         if (_blocked.Count > 0 && change.Row is NodeRecord or ServiceRecord or PortClaim or TaskRecord { NodeId.IsNone: false })
-            dirty.Services.UnionWith(_blocked);
+            queue.Services.UnionWith(_blocked);
+        if (change.Row is ServiceRecord row && (change.IsDeletion || !UpdateWatch.IsNeeded(row)))
+            _watches.Remove(row.Id);
         switch (change)
         {
             case { After: ServiceRecord { Update: { IsGoingOn: true } or { IsPaused: true } } service }:
-                dirty.Services.Add(service.Id);
+                queue.Services.Add(service.Id);
                 break;
             case { Table: Table.Tasks } when caches.Updated.Contains(((TaskRecord)change.Row).ServiceId)
                 && IsNews((TaskRecord?)change.Before, (TaskRecord?)change.After):
-                dirty.Services.Add(((TaskRecord)change.Row).ServiceId);
+                queue.Services.Add(((TaskRecord)change.Row).ServiceId);
                 break;
-            case { Before: NodeRecord before, After: NodeRecord after } when before.IsAvailable() != after.IsAvailable():
-            case { Before: TaskTemplate, After: null }: // it said how long its tasks may take to end
-                dirty.Services.UnionWith(caches.Updated);
+            case { Table: Table.Volumes }:
+            case { Before: NodeRecord before, After: NodeRecord after } when !NodeFacts.AreSame(before, after):
+                queue.Services.UnionWith(caches.Updated);
                 break;
         }
     }
 
-    public void Forget()
+    public void Reset()
     {
         _due.Clear();
         _blocked.Clear();
+        _watches.Clear();
         _isHeardBy = default;
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        if (_isHeardBy.IsNone) _isHeardBy = context.Now + ReportPatience;
+        if (_isHeardBy.IsNone) _isHeardBy = context.Now + ReportTimeout;
         foreach ((ServiceId id, ClusterTime due) in _due)
         {
-            if (due <= context.Now) dirty.Services.Add(id);
+            if (due <= context.Now) queue.Services.Add(id);
         }
 
-        while (dirty.Services.Count > 0 && context.MayStart(SlotReplacement.Rows))
+        while (queue.Services.Count > 0 && context.MayStart(TaskReplacement.Rows))
         {
-            ServiceId id = dirty.Services.Min;
+            ServiceId id = queue.Services.Min;
             _due.Remove(id);
             _blocked.Remove(id);
-            if (!Decide(transaction, id, context)) break;
+            if (!Reconcile(transaction, id, context)) break;
 
-            // After the decision, so that its own writes do not mark the service again.
-            dirty.Services.Remove(id);
+            // Dequeue afterwards, so that the loop's own writes do not enqueue the service again.
+            queue.Services.Remove(id);
         }
 
         ClusterTime? next = null;
-        foreach (ClusterTime due in _due.Values) next = Decision.Earlier(next, due);
-        return Decision.Done with { MoreWork = !dirty.IsEmpty, NextWake = next };
+        foreach (ClusterTime due in _due.Values) next = ReconcileResult.Earlier(next, due);
+        return ReconcileResult.Done with { MoreWork = !queue.IsEmpty, NextWake = next };
     }
 
-    /// <summary>What makes a task run, end, or fit nowhere; not each step on its way.</summary>
+    /// <summary>
+    /// Whether the task became ready, running, terminal or unschedulable. Intermediate steps are ignored.
+    /// </summary>
     private static bool IsNews(TaskRecord? before, TaskRecord? after) =>
         before is null || after is null || before.DesiredState != after.DesiredState
-        || (before.Status.State != after.Status.State && after.Status.State >= TaskState.Running)
-        || (after.Status.State <= TaskState.Pending && before.Status.Error != after.Status.Error);
+        || (before.Status.State != after.Status.State && after.Status.State >= TaskState.Ready)
+        || (before.Status.State <= TaskState.Pending && before.Status.Error != after.Status.Error);
 
-    /// <summary>False: the budget ended before all was done.</summary>
-    private bool Decide(WorkingTransaction transaction, ServiceId id, DecisionContext context)
+    /// <summary>Returns false if the budget ran out before the work was done.</summary>
+    private bool Reconcile(WorkingTransaction transaction, ServiceId id, ReconcileContext context)
     {
-        // Going back is a second look at the same service.
+        // A rollback reconciles the same service a second time.
         while (transaction.GetService(id) is { Removing: false, Update: { } update } service && (update.IsGoingOn || update.IsPaused))
         {
             _slots.Read(transaction, service, caches.Load);
             context.Examined(_slots.TaskCount);
-            bool? complete = Decide(transaction, service, update, context);
+            bool? complete = Reconcile(transaction, service, update, context);
             _slots.Clear();
             if (complete is { } answer) return answer;
         }
@@ -107,22 +120,54 @@ internal sealed class UpdateLoop(KernelCaches caches) : IControlLoop
         return true;
     }
 
-    /// <summary>Null: the service has another spec now.</summary>
-    private bool? Decide(WorkingTransaction transaction, ServiceRecord service, UpdateStatus update, DecisionContext context)
+    /// <summary>Returns null if the service's spec has changed and it must be reconciled again.</summary>
+    private bool? Reconcile(WorkingTransaction transaction, ServiceRecord service, UpdateStatus update, ReconcileContext context)
     {
+        if (!update.Withdrawn.IsNone) return Withdraw(transaction, service, context);
+        if (FindFault(transaction, service, context) is { } fault)
+            return Fail(transaction, service, goesBack: true, fault, context);
+        if (update.Trial is { } trial) return Try(transaction, service, trial, context);
         if (!StopReplaced(transaction, service, context)) return false;
-        if (update.IsPaused) return true;
-        UpdatePolicy policy = UpdateRules.PolicyOf(service);
-        UpdateProgress progress = UpdateProgress.Of(transaction, _slots.Slots, service, policy, _isHeardBy, context, Runs);
-        if (!update.IsCatchingUp && UpdateRules.IsTooMany(policy, update.Failures + progress.Overdue, _slots.Slots.Count))
+        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        if (update.IsPaused)
         {
-            string reason = progress.LateTask is { } late ? Late(service, late, progress.LatePatience) : update.Message;
-            return Fail(transaction, service, policy, reason, context);
+            // A paused update that only moved tasks is over when nothing is left to move.
+            bool isOver = !update.CompletedAt.IsNone && _slots.Slots.All(slot => slot.Old is null && !slot.IsOutdated(service));
+            return !isOver || Complete(service, update, context);
+        }
+
+        UpdateProgress progress = UpdateProgress.Of(transaction, _slots.Slots, service, policy, _isHeardBy, context, Runs);
+        bool goesBack = policy.FailureAction == UpdateFailureAction.Rollback;
+        bool mayFail = update.IsCatchingUp && service.Spec.Mode.IsGlobal();
+        if (!mayFail && UpdateFailureRules.IsTooMany(policy, update.Failures + progress.Overdue, _slots.Slots.Count))
+        {
+            string reason = progress.LateTask is { } late ? Late(service, late, progress.LateTimeout) : update.Message;
+            return Fail(transaction, service, goesBack, reason, context);
         }
 
         if (!Exchange(transaction, service, policy, progress, context)) return false;
-        if (progress.NextChange is { } next) _due[service.Id] = next;
-        return progress.IsOver ? Complete(service, update, context) : true;
+        LookAgain(service.Id, progress.NextChange);
+        if (!progress.IsOver) return true;
+        if (GlobalOrchestrator.KeepsUnwanted(service) && _slots.Slots.Any(static slot => slot.IsUnwanted)
+            && _slots.Slots.All(static slot => slot.IsAway))
+        {
+            // The user may be about to set the missing label.
+            ClusterTime end = update.StartedAt + (policy.ProgressDeadline ?? context.Options.UpdateTimeout);
+            if (context.Now >= end)
+                return Fail(transaction, service, goesBack, "no node meets the placement constraints", context);
+            LookAgain(service.Id, end);
+            return true;
+        }
+
+        int kept = _slots.Slots.Count(slot => !slot.IsAway && Runs(slot.Old));
+        return kept == 0 ? Complete(service, update, context)
+            : Pause(service,
+                $"{kept} of {_slots.Slots.Count} tasks keep running unchanged, because their replacements failed: {update.Message}", context);
+    }
+
+    private void LookAgain(ServiceId service, ClusterTime? at)
+    {
+        if (ReconcileResult.Earlier(at, _due.TryGetValue(service, out ClusterTime due) ? due : null) is { } next) _due[service] = next;
     }
 
     private bool Runs(TaskRecord? task) =>
@@ -130,60 +175,96 @@ internal sealed class UpdateLoop(KernelCaches caches) : IControlLoop
             && caches.Load.Find(task.NodeId) is { Node.Status.State: not NodeState.Down };
 
     /// <summary>
-    /// Ends old tasks whose new ones run; those that are in the way of a new one, which fits nowhere but in their place; what an update had begun
-    /// before another one took its place; and one of two that are not to run side by side any more, since the order is another one now.
+    /// Shuts down old tasks whose replacements are ready or fit only in their place, and tasks of a superseded update.
+    /// It also shuts down one of two tasks that may no longer coexist because the update has paused or its order has
+    /// changed.
     /// </summary>
-    private bool StopReplaced(WorkingTransaction transaction, ServiceRecord service, DecisionContext context)
+    private bool StopReplaced(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
         foreach (TaskRecord task in _slots.Superseded)
         {
             if (!context.HasRoom(1)) return false;
-            SlotReplacement.Retire(task, context);
+            TaskReplacement.Retire(task, context);
         }
 
-        // What goes anyway may leave just the room that a new task lacks for the place of its old one.
-        return StopOld(transaction, service, Runs, context) && StopOld(transaction, service, static _ => true, context);
+        // Tasks that stop anyway go first: they may free just the room that a new task lacks to fit in its old task's
+        // place.
+        return StopOld(transaction, service, Runs, context) && StopOld(transaction, service, static _ => true, context)
+            && EndPrePulls(service, context);
     }
 
-    /// <param name="transaction">With the service's tasks.</param>
-    /// <param name="service">That is updated.</param>
-    /// <param name="isMeant">The new tasks of the slots that are looked at.</param>
-    private bool StopOld(WorkingTransaction transaction, ServiceRecord service, Predicate<TaskRecord> isMeant, DecisionContext context)
+    /// <param name="transaction">Contains the service's tasks.</param>
+    /// <param name="service">The service being updated.</param>
+    /// <param name="isMeant">Selects the slots to process by their new task.</param>
+    private bool StopOld(WorkingTransaction transaction, ServiceRecord service, Predicate<TaskRecord> isMeant, ReconcileContext context)
     {
-        bool isStartFirst = UpdateRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        bool isStartFirst = policy.Order == UpdateOrder.StartFirst, isGoingOn = service.Update!.IsGoingOn;
         for (int i = 0; i < _slots.Slots.Count; i++)
         {
             if (_slots.Slots[i] is not { New: { } task, Old: { } old } slot || !isMeant(task)) continue;
-            bool isReplaced = Runs(task) || IsInTheWay(transaction, service, task, old);
-            if (!isReplaced && isStartFirst)
+            if (!context.HasRoom(1 + PrePull.Rows)) return false;
+
+            // While an update is paused, no task is stopped for a replacement that has not started.
+            bool isReady = TaskHandover.IsReady(transaction, task, policy, context.Now, out ClusterTime? again);
+            bool isReplaced = isReady ? isGoingOn || Runs(task) : Runs(task) && !Runs(old);
+            if (!isReplaced) LookAgain(service.Id, again);
+            if (!isReplaced && isGoingOn && IsInTheWay(transaction, service, task, old))
             {
-                if (SlotReplacement.HasNoPlace(task)) _blocked.Add(service.Id);
+                isReplaced = !TaskHandover.IsAllowed(transaction) || !Runs(old) || slot.PrePull is { } ready && PrePull.IsDone(ready);
+                if (!isReplaced && slot.PrePull is null)
+                {
+                    PrePull.Begin(transaction, task, old, context);
+                    continue;
+                }
+            }
+
+            bool hasFailed = slot.PrePull is { } failed && PrePull.HasFailed(failed);
+            bool mayWait = isStartFirst || (isGoingOn && task.DesiredState == TaskState.Ready && TaskHandover.IsAllowed(transaction));
+            if (!isReplaced && !hasFailed && mayWait)
+            {
+                if (TaskReplacement.HasNoPlace(task)) _blocked.Add(service.Id);
                 continue;
             }
 
-            if (!context.HasRoom(1)) return false;
-
-            // What runs stays until it is the slot's turn again.
+            // A running task stays until the update reaches the slot again.
             bool staysOld = !isReplaced && (Runs(old) || slot.IsAway);
-            SlotReplacement.Retire(staysOld ? task : old, context);
-            _slots.Set(i, staysOld ? slot with { New = null } : slot with { Old = null });
+            TaskReplacement.Retire(staysOld ? task : old, context);
+            _slots.Set(i, staysOld ? slot with { New = null, Tried = hasFailed ? slot.PrePull : slot.Tried } : slot with { Old = null });
+        }
+
+        return true;
+    }
+
+    /// <summary>Ends the pre-pull tasks that are finished or no longer needed.</summary>
+    private bool EndPrePulls(ServiceRecord service, ReconcileContext context)
+    {
+        for (int i = 0; i < _slots.Slots.Count; i++)
+        {
+            if (_slots.Slots[i] is not { PrePull: { } task } slot) continue;
+            bool isNeeded = service.Update!.IsGoingOn && !PrePull.HasFailed(task) && slot is { New: { } next, Old: { } old }
+                && TaskReplacement.HasNoPlace(next) && old.NodeId == task.NodeId;
+            if (isNeeded) continue;
+            if (!context.HasRoom(1)) return false;
+            PrePull.End(task, context);
+            _slots.Set(i, slot with { PrePull = null });
         }
 
         return true;
     }
 
     private bool IsInTheWay(StoreView view, ServiceRecord service, TaskRecord task, TaskRecord old) =>
-        SlotReplacement.HasNoPlace(task) && old.HoldsNode()
+        TaskReplacement.HasNoPlace(task) && old.HoldsNode()
         && caches.Load.Find(old.NodeId) is { } node && view.GetTemplate(task.Template) is { } template
         && (task.Status.State != TaskState.New
             || TaskNetworks.Of(template).All(network => old.Addresses.Any(address => address.NetworkId == network)))
-        && new NodeFilters(service, template, task.SlotNode.IsNone ? task.Slot : 0) { Load = caches.Load }
+        && new NodeFilters(view, service, template, task.SlotNode.IsNone ? task.Slot : 0) { Load = caches.Load }
             .FitsInPlaceOf(view, node, caches.Load.SharesOf(service.Id)?.GetValueOrDefault(node.Id)?.Active ?? 0, old);
 
     private bool Exchange(
-        WorkingTransaction transaction, ServiceRecord service, UpdatePolicy policy, UpdateProgress progress, DecisionContext context)
+        WorkingTransaction transaction, ServiceRecord service, UpdatePolicy policy, UpdateProgress progress, ReconcileContext context)
     {
-        // What an update has broken may be what the others miss, so the way back does not wait.
+        // A rollback does not wait for dependencies, because they may be failing for lack of what the update broke.
         if (service.Update!.State == UpdateState.Updating && progress.Outdated.Any() && !Dependencies.Hold(transaction, service))
         {
             _blocked.Add(service.Id);
@@ -194,59 +275,77 @@ internal sealed class UpdateLoop(KernelCaches caches) : IControlLoop
         foreach (UpdateSlot slot in progress.Outdated)
         {
             TaskRecord old = slot.Old ?? slot.Ended!;
-            bool isWaitedFor = !SlotReplacement.HasNoPlace(old);
+            bool isWaitedFor = !TaskReplacement.HasNoPlace(old);
             if (isWaitedFor && free-- <= 0) return true;
-            if (!context.HasRoom(SlotReplacement.Rows)) return false;
-            SlotReplacement.ToNewTemplate(transaction, service, old, startFirst: policy.Order == UpdateOrder.StartFirst && Runs(old), context);
+            if (!context.HasRoom(TaskReplacement.Rows)) return false;
+            bool isBeside = Runs(old) && (TaskHandover.IsAllowed(transaction)
+                || (policy.Order == UpdateOrder.StartFirst && old.Template != service.Template));
+            TaskReplacement.ToNewTemplate(transaction, service, old, isBeside, context);
         }
 
         return true;
     }
 
-    private static string Late(ServiceRecord service, TaskRecord task, TimeSpan patience) =>
-        $"task {service.Spec.Name}.{task.Slot} ({task.Id}) has not come to run within "
-            + GoDuration.Format(patience) + (task.Status.Error.Length > 0 ? $": {task.Status.Error}" : "");
+    private static string Late(ServiceRecord service, TaskRecord task, TimeSpan timeout) =>
+        $"task {TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode)} did not start running within "
+            + GoDuration.Format(timeout) + (task.Status.Error.Length > 0 ? $": {task.Status.Error}" : "");
 
-    private static bool? Fail(WorkingTransaction transaction, ServiceRecord service, UpdatePolicy policy, string reason, DecisionContext context)
+    private static bool? Fail(
+        WorkingTransaction transaction, ServiceRecord service, bool goesBack, string reason, ReconcileContext context)
     {
         UpdateStatus update = service.Update!;
-        if (policy.FailureAction == UpdateFailureAction.Rollback && update.State == UpdateState.Updating && service.PreviousSpec is { } previous)
+        if (goesBack && update is { State: UpdateState.Updating, IsCatchingUp: false } or { Trial: not null }
+            && service.PreviousSpec is { } previous)
         {
-            // Somebody may have taken a port that it published before, or removed a secret that it used.
+            // A port that the service published before may be taken by now, or a secret that it used may have been
+            // removed.
             Result<ServiceSpec> spec = ServiceBinding.Bind(transaction, previous);
-            Result<ServiceRecord> back = spec.Refusal is { } missing ? missing
+            Result<ServiceRecord> back = spec.Error is { } missing ? missing
                 : ServiceEndpoints.Allocate(
                     transaction, ServiceRevisions.RollBack(transaction, service, spec.Value, previous: null, $"rolled back: {reason}"), context);
             if (back.IsOk)
             {
-                TaskTemplate template = TaskTemplates.From(spec.Value);
-                if (transaction.GetTemplate(template.Id) is null) context.Put(template);
+                if (transaction.GetTemplate(back.Value.Template) is null) context.Put(TaskTemplates.From(spec.Value));
                 RevisionHistory.Keep(transaction, service, back.Value, context);
                 context.Put(service, back.Value);
                 return null;
             }
 
-            reason = $"{reason}; it cannot go back: {back.Refusal!.Message}";
+            reason = $"{reason}; it cannot be rolled back: {back.Error!.Message}";
         }
 
-        UpdateState state = update.State == UpdateState.Updating ? UpdateState.Paused : UpdateState.RollbackPaused;
-        context.Put(service, service with { Update = update with { State = state, Message = $"paused: {reason}" } });
-        return true;
+        return Pause(service, reason, context);
     }
 
-    private bool Complete(ServiceRecord service, UpdateStatus update, DecisionContext context)
+    /// <returns>Always null, for a second look: a paused update ends the tasks that it has only prepared.</returns>
+    private static bool? Pause(ServiceRecord service, string reason, ReconcileContext context)
     {
-        // Of failures that the policy allows: the new tasks are restarted, and the old ones were all that ran there. A node that is away keeps the
-        // old one, and gets a new one when it is back.
+        UpdateState state =
+            service.Update!.State == UpdateState.RollbackStarted ? UpdateState.RollbackPaused : UpdateState.Paused;
+
+        // A failed trial that cannot be rolled back at least loses its traffic.
+        UpdateTrial? trial = service.Update.Trial is { } failed ? failed with { Share = 0, ReachedAt = default } : null;
+        context.Put(service, service with
+        {
+            Update = service.Update with { State = state, Message = $"paused: {reason}", Trial = trial },
+        });
+        return null;
+    }
+
+    private bool Complete(ServiceRecord service, UpdateStatus update, ReconcileContext context)
+    {
+        // Slots with two tasks remain from tolerated failures: the new tasks are restarted, and the old ones were no
+        // longer running. An unavailable node keeps the old task, and gets a new one when it is back.
         foreach (UpdateSlot slot in _slots.Slots)
         {
             if (slot is not { New: { } task, Old: { } old }) continue;
-            if (!context.HasRoom(1)) return false;
-            SlotReplacement.Retire(slot.IsAway ? task : old, context);
+            if (!context.HasRoom(2)) return false;
+            TaskReplacement.Retire(slot.IsAway ? task : old, context);
+            if (slot.PrePull is { } prePull) PrePull.End(prePull, context);
         }
 
         if (!context.HasRoom(1)) return false;
-        bool isForward = update.State == UpdateState.Updating;
+        bool isForward = update.State is UpdateState.Updating or UpdateState.Paused;
         context.Put(service, service with
         {
             Update = update with

@@ -1,39 +1,84 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>Ranks nodes for one service at one time.</summary>
-/// <param name="historyLimit">How many tasks that have ended each slot keeps; negative: all.</param>
-internal sealed class CandidateRanking(ClusterLoad load, ServiceId service, ClusterTime now, int historyLimit)
+/// <param name="historyLimit">The number of terminated tasks that each slot keeps; negative keeps all.</param>
+internal sealed class CandidateRanking(NodeSet load, ServiceId service, ClusterTime now, int historyLimit)
 {
     /// <summary>A node on which the service failed this often within <see cref="FailureWindow"/> comes last.</summary>
     private const int ManyFailures = 5;
 
-    /// <summary>So many failures fit into it also when a restart waits for as long as it ever does.</summary>
+    /// <summary>Long enough to hold that many failures even at the maximum restart back-off.</summary>
     private static readonly TimeSpan FailureWindow = TimeSpan.FromMinutes(25);
 
-    /// <summary>No more than are remembered, with the one that has just come.</summary>
+    /// <summary>The threshold is capped at the number of failures in the history plus the newest one.</summary>
     private readonly int _manyFailures = historyLimit < 0 ? ManyFailures : Math.Min(ManyFailures, historyLimit + 1);
 
-    // Made with the service's first share, which may come while its tasks are placed.
+    // Created with the service's first share, which may appear while its tasks are being placed.
     private Dictionary<NodeId, ServiceShare>? _shares;
+
+    /// <summary>The tasks per node that stop before the tasks being placed start, and so are not counted.</summary>
+    public required IReadOnlyDictionary<NodeId, int> Leaving { get; init; }
 
     private readonly ClusterTime _failuresSince = now.Ticks > FailureWindow.Ticks ? new(now.Ticks - FailureWindow.Ticks) : ClusterTime.Zero;
 
-    /// <summary>In no order.</summary>
+    /// <summary>The nodes that have a share of the service, unordered.</summary>
     public IEnumerable<NodeId> NodesWithShare => load.SharesOf(service)?.Keys ?? Enumerable.Empty<NodeId>();
 
-    /// <summary>Whether something of the service has failed lately, wherever it was.</summary>
+    /// <summary>Whether a task of the service has failed recently on any node.</summary>
     public bool HasFailures => load.SharesOf(service)?.Values.Any(share => share.FailuresSince(_failuresSince) > 0) == true;
 
     public bool HasShare(NodeId node) => ShareOn(node) is not null;
 
-    public int ActiveOn(NodeId node) => ShareOn(node)?.Active ?? 0;
+    public int ActiveOn(NodeId node) => Math.Max(0, (ShareOn(node)?.Active ?? 0) - Leaving.GetValueOrDefault(node));
 
-    public Candidate Rank(NodeLoad node)
+    public Candidate Rank(NodeInfo node)
     {
         ServiceShare? share = ShareOn(node.Id);
         bool isPenalised = share is not null && share.FailuresSince(_failuresSince) >= _manyFailures;
-        return new(isPenalised, share?.Active ?? 0, node.Active, node.Id);
+        return new(isPenalised, ActiveOn(node.Id), node.Active, node.Id);
     }
 
     private ServiceShare? ShareOn(NodeId node) => (_shares ??= load.SharesOf(service))?.GetValueOrDefault(node);
+}
+
+/// <summary>
+/// A node's rank for a service, lowest first. Nodes are ordered by whether the service failed there repeatedly, then by
+/// their number of its tasks, then by their total number of tasks, then by id.
+/// </summary>
+internal readonly record struct Candidate(bool Penalised, int ActiveOfService, int Active, NodeId Id) : IComparable<Candidate>
+{
+    public int CompareTo(Candidate other)
+    {
+        int order = Penalised.CompareTo(other.Penalised);
+        if (order == 0) order = ActiveOfService.CompareTo(other.ActiveOfService);
+        if (order == 0) order = Active.CompareTo(other.Active);
+        return order == 0 ? Id.CompareTo(other.Id) : order;
+    }
+}
+
+/// <summary>
+/// Yields nodes for the tasks of a group, best first. The caller either returns each node or drops it.
+/// </summary>
+internal interface ICandidateSource
+{
+    bool TryTake(out NodeInfo node);
+
+    /// <summary>Returns the node that was taken last, which got a task and may be offered again.</summary>
+    void Return(NodeInfo node);
+}
+
+/// <summary>Yields the node of a global service's slot, once.</summary>
+internal sealed class OneCandidate(NodeInfo? only) : ICandidateSource
+{
+    private NodeInfo? _node = only;
+
+    public bool TryTake(out NodeInfo node)
+    {
+        (node, _node) = (_node!, null);
+        return node is not null;
+    }
+
+    public void Return(NodeInfo node)
+    {
+    }
 }

@@ -1,37 +1,37 @@
 using System.Globalization;
-using Cluster.Control.Allocation;
+using Cluster.Control.Allocator;
 using Cluster.Model.Parsing;
 using Cluster.Model.Placement;
 
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
-/// <summary>Words for what the filters find.</summary>
-internal static class Obstacles
+/// <summary>Builds the messages that explain filter results.</summary>
+internal static class FilterReasons
 {
-    public static readonly Obstacle Encryption = new(
+    public static readonly FilterReason Encryption = new(
         "encrypted networks", "its kernel has no WireGuard", "load the kernel's module wireguard there, or use a network without encryption");
 
-    public static Obstacle OfAvailability(NodeRecord node) => node switch
+    public static FilterReason OfAvailability(NodeRecord node) => node switch
     {
         { Status.State: not NodeState.Ready } => new(
             "ready nodes", $"it is {node.Status.State.ToString().ToLowerInvariant()}",
-            $"see that {node.Spec.Name} and its clusterd run and reach a manager"),
+            $"make sure that {node.Spec.Name} and its clusterd are running and can reach a manager"),
         _ => new(
             "active nodes", $"its availability is {node.Spec.Availability.ToString().ToLowerInvariant()}",
             $"cluster node update --availability active {node.Spec.Name}"),
     };
 
-    public static IEnumerable<Obstacle> OfResources(NodeLoad load, Resources wanted)
+    public static IEnumerable<FilterReason> OfResources(NodeInfo load, Resources wanted)
     {
         Resources has = load.Node!.Description.Resources, free = has - load.Reserved;
-        const string Remedy = "reserve less, here or for what runs there already";
+        const string Remedy = "reserve less for this service or for others on that node";
         if (wanted.NanoCpus > 0 && free.NanoCpus < wanted.NanoCpus)
             yield return new("CPUs", Lack(wanted.NanoCpus, free.NanoCpus, has.NanoCpus, CpuCount.Format), $"{Remedy} (--reserve-cpu)");
         if (wanted.MemoryBytes > 0 && free.MemoryBytes < wanted.MemoryBytes)
             yield return new("memory", Lack(wanted.MemoryBytes, free.MemoryBytes, has.MemoryBytes, ByteSize.Format), $"{Remedy} (--reserve-memory)");
     }
 
-    public static IEnumerable<Obstacle> OfGeneric(NodeLoad load, ValueList<GenericResource> wanted)
+    public static IEnumerable<FilterReason> OfGeneric(NodeInfo load, ValueList<GenericResource> wanted)
     {
         foreach (GenericResource one in wanted)
         {
@@ -41,45 +41,54 @@ internal static class Obstacles
                 ? new(one.Kind, "its clusterd declares none", $"start clusterd there with --generic-resource {one.Kind}=NUMBER, if it has any")
                 : new(
                     one.Kind, Lack(one.Amount, free, has, static count => count.ToString(CultureInfo.InvariantCulture)),
-                    "reserve less, here or for what runs there already (--generic-resource)");
+                    "reserve less for this service or for others on that node (--generic-resource)");
         }
     }
 
-    public static Obstacle OfConstraint(ConstraintExpression expression, NodeRecord node, string service)
+    public static FilterReason OfConstraint(
+        ConstraintExpression expression, NodeRecord node, string service, bool isDataElsewhere)
     {
         string? value = expression.ValueOn(node);
         string label = expression.Key.StartsWith(ConstraintExpression.NodeLabelPrefix, StringComparison.Ordinal)
             ? expression.Key[ConstraintExpression.NodeLabelPrefix.Length..]
             : "";
+        string? useless = isDataElsewhere ? "a label does not help there: the data are on another node"
+            : node.Status.State != NodeState.Ready ? "a label does not help while the node is down" : null;
         return new(
             $"constraint {expression.Text}",
-            value switch { null => "it does not hold", "" => "it has no such label", _ => $"there it is {value}" },
+            value switch { null => "the node does not match", "" => "it has no such label", _ => $"its {expression.Key} is {value}" },
             label.Length > 0 && expression is { Operator: "==", Value: { } wanted }
-                ? $"cluster node update --label-add {label}={wanted} {node.Spec.Name}"
+                ? useless ?? $"cluster node update --label-add {label}={wanted} {node.Spec.Name}"
                 : $"cluster service update --constraint-rm '{expression.Text}' {service}");
     }
 
-    public static Obstacle OfPlatform(ValueList<ImagePlatform> platforms, NodeRecord node, string service) => new(
+    public static FilterReason OfPlatform(ValueList<ImagePlatform> platforms, NodeRecord node, string service) => new(
         "the image's platform",
         $"the image is for {string.Join(", ", platforms)}, and the node is {new ImagePlatform(node.Description.Os, node.Description.Architecture)}",
-        $"build the image for that too; if it runs there as it is, cluster service update --no-resolve-image --image IMAGE {service}");
+        $"build the image for that platform too; if it runs there as it is, cluster service update --no-resolve-image --image IMAGE {service}");
 
-    /// <param name="why">What else there is to say of the service; may be empty.</param>
-    public static Obstacle OfGrant(string grant, string why) => new(
-        $"leave for {grant}", $"its clusterd allows no container that{why}", $"start clusterd there with --allow {grant}");
+    /// <param name="why">Additional detail about the service; may be empty.</param>
+    public static FilterReason OfPrivilege(string grant, string why) => new(
+        $"permission for {grant}", $"its clusterd does not allow that for containers{why}", $"start clusterd there with --allow {grant}");
 
-    public static Obstacle OfVolume(string volume, NodeRecord node)
+    public static FilterReason OfVolume(string volume, NodeRecord node)
     {
         string like = NearestName.Of(volume, node.Description.Volumes) is { } nearest ? $", but {nearest}" : "";
-        return new($"external volume {volume}", $"it has none of this name{like}", $"cluster volume create {volume}, on {node.Spec.Name}");
+        return new($"external volume {volume}", $"it has no volume of this name{like}", $"cluster volume create {volume}, on {node.Spec.Name}");
     }
 
-    public static Obstacle OfNeighbour(ConstraintExpression expression, string service) => new(
+    /// <param name="node">The name of the node that has the data.</param>
+    public static FilterReason OfData(string volume, string node, string service) => new(
+        $"data of volume {volume}", $"the data are on {node}",
+        $"let the service run on {node}, which must be up, active and suitable; "
+            + $"or cluster service update --release-volumes {service}, to start without the data");
+
+    public static FilterReason OfNeighbour(ConstraintExpression expression, string service) => new(
         $"constraint {expression.Text}",
         expression.IsPositive ? $"no task of {expression.Value} runs there" : $"a task of {expression.Value} runs there",
         $"cluster service update --constraint-rm '{expression.Text}' {service}");
 
-    public static Obstacle OfPort(StoreView view, NodeRecord node, PortSpec port)
+    public static FilterReason OfPort(StoreView view, NodeRecord node, PortSpec port)
     {
         string protocol = port.Protocol.ToString().ToLowerInvariant();
         if (port.PublishedPort == 0)
@@ -89,19 +98,30 @@ internal static class Obstacles
         string name = string.Create(CultureInfo.InvariantCulture, $"{port.PublishedPort}/{protocol}");
         TaskRecord? holder = view.GetPortClaim(new(node.Id, port.Protocol, port.PublishedPort)) is { } claim ? view.GetTask(claim.TaskId) : null;
         string detail = holder is not null
-            ? $"task {holder.Id} of {view.GetService(holder.ServiceId)?.Spec.Name} has it"
+            ? $"a task of {view.GetService(holder.ServiceId)?.Spec.Name} has it"
             : view.GetPublishedPort(new(port.Protocol, port.PublishedPort)) is { } published
                 ? $"{view.GetService(published.ServiceId)?.Spec.Name} has it on every node"
-                : "a program of the node has it";
+                : "a program on the node uses it";
         return new($"host port {name}", detail, "publish another one, or with mode=ingress");
     }
 
-    public static readonly Obstacle OneForEach = new("one task for each node", "it has its task", "none is missing there");
+    public static readonly FilterReason OneForEach = new("one task for each node", "it has its task", "none is missing there");
 
-    public static Obstacle OfReplicas(int most) => new(
+    public static FilterReason OfReplicas(int most) => new(
         "tasks per node", string.Create(CultureInfo.InvariantCulture, $"it has {most}, which is the most"),
         "raise --replicas-max-per-node, or add nodes");
 
     private static string Lack(long wanted, long free, long has, Func<long, string> format) =>
-        $"each task needs {format(wanted)}, free are {format(Math.Max(0, free))} of {format(has)}";
+        $"each task needs {format(wanted)}, but {format(Math.Max(0, free))} of {format(has)} are free";
 }
+
+/// <summary>Explains to the user why a node can take no more tasks of a service.</summary>
+/// <param name="Filter">The filter's name, which is the same for all nodes that it rejects.</param>
+/// <param name="Detail">The situation on this node.</param>
+/// <param name="Remedy">A way to fix it.</param>
+public sealed record FilterReason(string Filter, string Detail, string Remedy);
+
+/// <summary>Describes how well a node fits a service.</summary>
+/// <param name="Active">The number of the service's tasks on the node that should run.</param>
+/// <param name="Reasons">Empty if the node can take one more task.</param>
+public sealed record NodeFit(NodeRecord Node, int Active, IReadOnlyList<FilterReason> Reasons, string Volume);

@@ -1,10 +1,13 @@
 using System.Globalization;
 using System.Text;
 
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
-/// <summary>What the tasks of a node have of its generic resources: a function of their rows, whichever order these come in.</summary>
-internal sealed class GenericUse
+/// <summary>
+/// Tracks how much of a node's generic resources its tasks use. It is a function of the task records, in whatever order
+/// they arrive.
+/// </summary>
+internal sealed class GenericResourceUsage
 {
     private readonly SortedDictionary<string, KindUse> _kinds = new(StringComparer.Ordinal);
 
@@ -25,8 +28,11 @@ internal sealed class GenericUse
         }
     }
 
-    /// <summary>How many are left of what the node has. With names, those that nobody has; tasks of before the node had names count, too.</summary>
-    /// <param name="returned">What a task is about to give back.</param>
+    /// <summary>
+    /// Returns how many units of the node's resource are free. For named resources it counts the unassigned names, and
+    /// also accounts for tasks from before the node had names.
+    /// </summary>
+    /// <param name="returned">The resources that a task is about to release.</param>
     public long FreeOf(GenericResource has, ValueList<GenericResource> returned = default)
     {
         GenericResource? back = returned.FirstOrDefault(one => one.Kind == has.Kind);
@@ -37,7 +43,10 @@ internal sealed class GenericUse
             : Math.Min(left, has.Names.Count(name => use.Names.GetValueOrDefault(name) == 0 || back?.Names.Contains(name) == true));
     }
 
-    /// <summary>As many as are wanted: of those with names the first that are free. That they are there has been seen.</summary>
+    /// <summary>
+    /// Returns the requested number of units; for named resources, the first free names. The caller has checked that
+    /// enough are free.
+    /// </summary>
     public GenericResource Take(GenericResource has, long count)
     {
         if (has.Names.IsEmpty) return new(has.Kind, count);
@@ -58,7 +67,10 @@ internal sealed class GenericUse
     {
         public long Count { get; set; }
 
-        /// <summary>How many tasks have it: never two, but changes may be counted before those that make room for them.</summary>
+        /// <summary>
+        /// The number of tasks that hold each name. Two never do, but an allocation may be counted before the release
+        /// that made room for it.
+        /// </summary>
         public SortedDictionary<string, int> Names { get; } = new(StringComparer.Ordinal);
     }
 }

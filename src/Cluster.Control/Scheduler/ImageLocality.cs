@@ -1,24 +1,26 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
-/// <summary>Before all others the nodes that alone can have the image. Tasks are spread over these as always.</summary>
-internal sealed class HolderCandidates : ICandidateSource
+/// <summary>
+/// Prefers the nodes that have an image which other nodes cannot get. Tasks are spread over those nodes as usual.
+/// </summary>
+internal sealed class ImageLocality : ICandidateSource
 {
     private readonly CandidateRanking _ranking;
     private readonly ICandidateSource _others;
-    private readonly PriorityQueue<NodeLoad, Candidate> _holders = new();
+    private readonly PriorityQueue<NodeInfo, Candidate> _holders = new();
 
-    /// <summary>The node that was taken last.</summary>
+    /// <summary>Whether the node that was taken last has the image.</summary>
     private bool _isHolder;
 
-    public HolderCandidates(IEnumerable<NodeLoad> holders, CandidateRanking ranking, ICandidateSource others)
+    public ImageLocality(IEnumerable<NodeInfo> holders, CandidateRanking ranking, ICandidateSource others)
     {
         (_ranking, _others) = (ranking, others);
-        foreach (NodeLoad node in holders) _holders.Enqueue(node, ranking.Rank(node));
+        foreach (NodeInfo node in holders) _holders.Enqueue(node, ranking.Rank(node));
     }
 
-    public bool TryTake(out NodeLoad node) => (_isHolder = _holders.TryDequeue(out node!, out _)) || _others.TryTake(out node);
+    public bool TryTake(out NodeInfo node) => (_isHolder = _holders.TryDequeue(out node!, out _)) || _others.TryTake(out node);
 
-    public void Return(NodeLoad node)
+    public void Return(NodeInfo node)
     {
         if (_isHolder) _holders.Enqueue(node, _ranking.Rank(node));
         else _others.Return(node);

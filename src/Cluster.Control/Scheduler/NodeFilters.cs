@@ -1,14 +1,16 @@
-using Cluster.Control.Allocation;
+using Cluster.Control.Allocator;
+using Cluster.Control.Csi;
 using Cluster.Model.Parsing;
 using Cluster.Model.Placement;
 using Cluster.Model.SystemCalls;
 
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Whether a node can take one more task of a service, and if not, the first reason in a fixed order: available, resources (those that all nodes
-/// have, then generic ones), constraints, the image's platforms, privileges, encryption, volumes that others make, other services there, host ports,
-/// replicas per node. Holds the service's wishes, which change with the service row only.
+/// Checks whether a node can take one more task of a service, and returns the first failing filter in a fixed order:
+/// availability, resources (standard, then generic), constraints, image platform, privileges, encryption, external
+/// volumes, constraints on other services, host ports, replicas per node. It caches the service's requirements, which
+/// change only with the service record.
 /// </summary>
 internal sealed class NodeFilters
 {
@@ -24,10 +26,11 @@ internal sealed class NodeFilters
     private readonly int _maxReplicasPerNode;
     private readonly bool _isGlobal;
 
-    /// <param name="service">Whose tasks look for places.</param>
-    /// <param name="template">The tasks'.</param>
-    /// <param name="slot">The only one that counts; 0: any.</param>
-    public NodeFilters(ServiceRecord service, TaskTemplate template, int slot = 0)
+    /// <param name="view">Contains the location of the service's data.</param>
+    /// <param name="service">The service whose tasks are being placed.</param>
+    /// <param name="template">The tasks' template.</param>
+    /// <param name="slot">The slot being placed, or 0 for any.</param>
+    public NodeFilters(StoreView view, ServiceRecord service, TaskTemplate template, int slot = 0)
     {
         _constraints = PlacementConstraints.Of(service.Spec.Placement);
         _spreadOver = service.Spec.Placement.SpreadOver;
@@ -36,57 +39,77 @@ internal sealed class NodeFilters
         _generic = template.Resources.Generic;
         _networks = template.Networks;
         _container = template.Container;
-        _grants = [.. template.Container.Grants()];
+        _grants = [.. template.Container.NeededPrivileges()];
         _ports = [.. HostPortClaims.HostPorts(template)];
         _maxReplicasPerNode = service.Spec.Placement.MaxReplicasPerNode;
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
         ServiceName = service.Spec.Name;
+        Csi = new CsiPlacement(template.Container);
         Volumes = new ServiceVolumes(service, template, slot);
+        Data = VolumeAffinity.Of(view, service, Volumes, slot);
     }
 
     public string ServiceName { get; }
 
+    public CsiPlacement Csi { get; }
+
     public ServiceVolumes Volumes { get; }
 
-    /// <summary>What runs where.</summary>
-    public required ClusterLoad Load { get; init; }
+    /// <summary>The nodes that have the slot's data.</summary>
+    public VolumeAffinity Data { get; }
 
-    /// <summary>The only node that counts; none: any.</summary>
+    /// <summary>The constraints that the node does not meet.</summary>
+    public IEnumerable<string> UnmetOn(NodeRecord node) => _constraints.Unmet(node).Select(static one => one.Text);
+
+    /// <summary>The nodes and the tasks on them.</summary>
+    public required NodeSet Load { get; init; }
+
+    /// <summary>The only eligible node, or none if any node is eligible.</summary>
     public NodeId SlotNode { get; init; }
+
+    /// <summary>The node that owns the slot or has its data, or none if several nodes are eligible.</summary>
+    public NodeId OnlyNode => Data is { IsOfClaims: true, Nodes: [var home] } ? home : SlotNode;
 
     public IReadOnlyList<PortSpec> Ports => _ports;
 
-    public Verdict Check(StoreView view, NodeLoad node, int activeOfService) => Check(view, node, activeOfService, out _);
+    /// <summary>Whether the task's volumes move with it, so that the node need not have the external ones.</summary>
+    public bool BringsVolumes { get; init; }
 
-    /// <param name="activeOfService">Tasks that the service has on the node already.</param>
-    /// <param name="hostPorts">The host ports that the task gets there.</param>
-    public Verdict Check(StoreView view, NodeLoad node, int activeOfService, out ValueList<HostPort> hostPorts)
+    public FilterResult Check(StoreView view, NodeInfo node, int activeOfService) => Check(view, node, activeOfService, out _);
+
+    /// <param name="activeOfService">The number of tasks that the service already has on the node.</param>
+    /// <param name="hostPorts">The host ports that the task gets on the node.</param>
+    public FilterResult Check(StoreView view, NodeInfo node, int activeOfService, out ValueList<HostPort> hostPorts)
     {
         hostPorts = [];
-        if (!SlotNode.IsNone && node.Id != SlotNode) return Verdict.None;
-        if (!node.IsAvailable) return Verdict.NotAvailable;
-        if (!node.Has(_reservation)) return Verdict.Resources;
-        if (!_generic.IsEmpty && node.FindLack(_generic) is >= 0 and var lack) return Verdict.Lacks(lack);
-        if (!node.Meets(_constraints)) return Verdict.Constraints;
-        if (!_platforms.Suit(node.Node!.Description)) return Verdict.Platform;
-        if (FindGrant(node.Node!) is not null) return Verdict.Grants;
-        if (!HasKeys(view, node.Node!)) return Verdict.Encryption;
-        if (Volumes.FindMissing(node.Node!) is not null) return Verdict.Volume;
-        if (FindNeighbour(node) is not null) return Verdict.Neighbours;
+        if ((!SlotNode.IsNone && node.Id != SlotNode) || !Data.Allows(node.Id)) return FilterResult.None;
+        if (!IsOpen(view, node)) return FilterResult.NotAvailable;
+        if (!node.Has(_reservation)) return FilterResult.Resources;
+        if (!_generic.IsEmpty && node.FindLack(_generic) is >= 0 and var lack) return FilterResult.Lacks(lack);
+        if (!node.Meets(_constraints)) return FilterResult.Constraints;
+        if (!_platforms.Suit(node.Node!.Description)) return FilterResult.Platform;
+        if (FindForbiddenPrivilege(node.Node!) is not null) return FilterResult.Privileges;
+        if (!HasKeys(view, node.Node!)) return FilterResult.Encryption;
+        if (!BringsVolumes && Volumes.FindMissing(node.Node!) is not null) return FilterResult.Volume;
+        if (Csi.FindObstacle(view, node.Node!) is not null) return FilterResult.ClusterVolume;
+        if (FindNeighbour(node) is not null) return FilterResult.Neighbours;
         if (_ports.Length > 0)
         {
             if (HostPortClaims.Choose(view, node.Id, _ports, out PortSpec? taken) is not { } chosen)
-                return Verdict.PortInUse(Array.IndexOf(_ports, taken));
+                return FilterResult.PortInUse(Array.IndexOf(_ports, taken));
             hostPorts = chosen;
         }
 
-        return _maxReplicasPerNode > 0 && activeOfService >= _maxReplicasPerNode ? Verdict.MaxReplicas : Verdict.Fits;
+        return _maxReplicasPerNode > 0 && activeOfService >= _maxReplicasPerNode ? FilterResult.MaxReplicas : FilterResult.Fits;
     }
 
-    /// <summary>The nodes worth asking, in the service's order.</summary>
-    public NodeBranches FindAvailable() => Load.Available(_constraints, _spreadOver);
+    /// <summary>Returns the nodes worth checking, in the service's order of preference.</summary>
+    public NodesByLabel FindAvailable() => Load.Available(_constraints, _spreadOver);
 
-    /// <summary>The only ones of these worth asking, where the task is to be near services that run on few nodes; null: all are.</summary>
+    /// <summary>
+    /// Narrows the candidates for a task that must run next to services that are on few nodes. Returns null if all
+    /// nodes remain candidates.
+    /// </summary>
     public IEnumerable<NodeId>? FindNear()
     {
         IEnumerable<NodeId>? near = null;
@@ -102,15 +125,15 @@ internal sealed class NodeFilters
         return near;
     }
 
-    /// <summary>What a task gets of a node that fits.</summary>
-    public ValueList<GenericResource> TakeGeneric(NodeLoad node) => node.Take(_generic);
+    /// <summary>Returns the generic resources that a task gets on a node that fits.</summary>
+    public ValueList<GenericResource> TakeGeneric(NodeInfo node) => node.Take(_generic);
 
-    /// <summary>Whether the node could take a task if another one of the service were not there.</summary>
-    public bool FitsInPlaceOf(StoreView view, NodeLoad node, int activeOfService, TaskRecord other)
+    /// <summary>Whether the node could take a task if another task of the service were gone.</summary>
+    public bool FitsInPlaceOf(StoreView view, NodeInfo node, int activeOfService, TaskRecord other)
     {
-        if (!node.IsAvailable || !node.Meets(_constraints) || !_platforms.Suit(node.Node!.Description)
-            || FindGrant(node.Node!) is not null || !HasKeys(view, node.Node!) || Volumes.FindMissing(node.Node!) is not null
-            || FindNeighbour(node) is not null
+        if (!node.IsAvailable || !Data.Allows(node.Id) || !node.Meets(_constraints) || !_platforms.Suit(node.Node!.Description)
+            || FindForbiddenPrivilege(node.Node!) is not null || !HasKeys(view, node.Node!) || Volumes.FindMissing(node.Node!) is not null
+            || FindNeighbour(node) is not null || Csi.FindObstacle(view, node.Node!, other.Id) is not null
             || (_maxReplicasPerNode > 0 && activeOfService > _maxReplicasPerNode))
             return false;
         return node.Has(_reservation - (view.GetTemplate(other.Template)?.Resources.Reservations ?? default))
@@ -119,77 +142,109 @@ internal sealed class NodeFilters
     }
 
     /// <summary>
-    /// All that keeps the node from taking one more task, where <see cref="Check(StoreView, NodeLoad, int)"/> is content with the first.
+    /// Returns all reasons why the node cannot take one more task, whereas
+    /// <see cref="Check(StoreView, NodeInfo, int)"/> stops at the first.
     /// </summary>
-    public IEnumerable<Obstacle> FindAll(StoreView view, NodeLoad load, int activeOfService)
+    public IEnumerable<FilterReason> FindAll(StoreView view, NodeInfo load, int activeOfService)
     {
         NodeRecord node = load.Node!;
-        if (!load.IsAvailable) yield return Obstacles.OfAvailability(node);
-        foreach (Obstacle missing in Obstacles.OfResources(load, _reservation)) yield return missing;
-        foreach (Obstacle missing in Obstacles.OfGeneric(load, _generic)) yield return missing;
-        foreach (ConstraintExpression expression in _constraints.Unmet(node)) yield return Obstacles.OfConstraint(expression, node, ServiceName);
-        if (!_platforms.Suit(node.Description)) yield return Obstacles.OfPlatform(_platforms, node, ServiceName);
-        if (FindGrant(node) is { } grant) yield return Obstacles.OfGrant(grant, OpenedCalls.Explain(_container));
-        if (!HasKeys(view, node)) yield return Obstacles.Encryption;
-        if (Volumes.FindMissing(node) is { } volume) yield return Obstacles.OfVolume(volume, node);
-        if (FindNeighbour(load) is { } neighbour) yield return Obstacles.OfNeighbour(neighbour, ServiceName);
-        if (HostPortClaims.Choose(view, node.Id, _ports, out PortSpec? taken) is null) yield return Obstacles.OfPort(view, node, taken!);
-        if (_maxReplicasPerNode > 0 && activeOfService >= _maxReplicasPerNode) yield return Obstacles.OfReplicas(_maxReplicasPerNode);
-        if (_isGlobal && activeOfService > 0) yield return Obstacles.OneForEach;
+        if (!load.IsAvailable) yield return FilterReasons.OfAvailability(node);
+        foreach (FilterReason missing in FilterReasons.OfResources(load, _reservation)) yield return missing;
+        foreach (FilterReason missing in FilterReasons.OfGeneric(load, _generic)) yield return missing;
+        foreach (ConstraintExpression expression in _constraints.Unmet(node))
+            yield return FilterReasons.OfConstraint(expression, node, ServiceName, !Data.Allows(node.Id));
+        if (!_platforms.Suit(node.Description)) yield return FilterReasons.OfPlatform(_platforms, node, ServiceName);
+        if (FindForbiddenPrivilege(node) is { } grant) yield return FilterReasons.OfPrivilege(grant, ExtraSystemCalls.Explain(_container));
+        if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
+        if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
+        if (Data.FindElsewhere(node.Id) is { } data) yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName);
+        if (Csi.FindObstacle(view, node) is { } obstacle) yield return obstacle;
+        if (FindNeighbour(load) is { } neighbour) yield return FilterReasons.OfNeighbour(neighbour, ServiceName);
+        if (HostPortClaims.Choose(view, node.Id, _ports, out PortSpec? taken) is null) yield return FilterReasons.OfPort(view, node, taken!);
+        if (_maxReplicasPerNode > 0 && activeOfService >= _maxReplicasPerNode) yield return FilterReasons.OfReplicas(_maxReplicasPerNode);
+        if (_isGlobal && activeOfService > 0) yield return FilterReasons.OneForEach;
     }
 
-    /// <summary>What a refusal says about this many nodes, in Swarm's words where it has them.</summary>
-    public string Explain(Verdict verdict, int nodes)
+    /// <summary>Describes a filter result for this many nodes, in Swarm's wording where Swarm has one.</summary>
+    public string Explain(FilterResult result, int nodes)
     {
         string on = nodes == 1 ? "on 1 node" : $"on {nodes} nodes";
-        if (verdict == Verdict.NotAvailable) return nodes == 1 ? "1 node not available for new tasks" : $"{nodes} nodes not available for new tasks";
-        if (verdict == Verdict.Resources) return $"insufficient resources {on}";
-        if (verdict == Verdict.Constraints) return $"scheduling constraints not satisfied {on}";
-        if (verdict == Verdict.Platform) return $"unsupported platform {on}";
-        if (verdict == Verdict.Encryption) return $"no WireGuard for encrypted networks {on}";
-        if (verdict == Verdict.Volume) return $"no volume {Volumes.DescribeExternal()} {on}";
-        if (verdict == Verdict.Grants) return $"{string.Join(" and ", _grants)} not allowed for containers {on}{OpenedCalls.Explain(_container)}";
-        if (verdict == Verdict.Neighbours) return $"constraints on other services not satisfied {on}";
-        if (verdict == Verdict.MaxReplicas) return $"max replicas per node limit reached {on}";
-        if (verdict.GenericIndex >= 0) return $"insufficient {_generic[verdict.GenericIndex].Kind} {on}";
-        PortSpec port = _ports[verdict.PortIndex];
+        if (result == FilterResult.NotAvailable)
+            return nodes == 1 ? "1 node not available for new tasks" : $"{nodes} nodes not available for new tasks";
+        if (result == FilterResult.Resources) return $"insufficient resources {on}";
+        if (result == FilterResult.Constraints) return $"scheduling constraints not satisfied {on}: {_constraints.Describe()}";
+        if (result == FilterResult.Platform) return $"unsupported platform {on}";
+        if (result == FilterResult.Encryption) return $"no WireGuard for encrypted networks {on}";
+        if (result == FilterResult.Volume) return $"no volume {Volumes.DescribeExternal()} {on}";
+        if (result == FilterResult.ClusterVolume) return Csi.Explain(on);
+        if (result == FilterResult.Privileges)
+            return $"{string.Join(" and ", _grants)} not allowed for containers {on}{ExtraSystemCalls.Explain(_container)}";
+        if (result == FilterResult.Neighbours) return $"constraints on other services not satisfied {on}";
+        if (result == FilterResult.MaxReplicas) return $"max replicas per node limit reached {on}";
+        if (result.GenericIndex >= 0) return $"insufficient {_generic[result.GenericIndex].Kind} {on}";
+        PortSpec port = _ports[result.PortIndex];
         string protocol = port.Protocol switch { PortProtocol.Udp => "udp", PortProtocol.Sctp => "sctp", _ => "tcp" };
         return port.PublishedPort == 0
             ? $"no free {protocol} port of {HostPortClaims.FirstDynamic}-{HostPortClaims.LastDynamic} {on}"
             : $"host port {port.PublishedPort}/{protocol} in use {on}";
     }
 
-    /// <summary>Those of the template's own image: while an update goes on, what is restarted may have the one of before.</summary>
+    /// <summary>
+    /// A node takes no task while one of the task's volumes is closed there. A drained node still takes the task of a
+    /// volume that has yet to leave it.
+    /// </summary>
+    private bool IsOpen(StoreView view, NodeInfo node)
+    {
+        bool isKept = false;
+        foreach (string name in view.CountOf(Table.Volumes) > 0 ? Volumes.All : [])
+        {
+            if (view.FindVolume(node.Id, name) is not { } volume) continue;
+            if (volume.IsClosed) return false;
+            isKept |= volume.KeepsTasks && Data.IsOfClaims && Data.IsBound;
+        }
+
+        return node.IsAvailable || (isKept && node.Node is { Status.State: NodeState.Ready });
+    }
+
+    /// <summary>
+    /// Returns the platforms of the template's own image. During an update, a restarted task may still have the
+    /// previous image.
+    /// </summary>
     private static ValueList<ImagePlatform> PlatformsOf(ServiceRecord service, string image) =>
         service.Spec.Container.Image == image ? service.Spec.Placement.Platforms
         : service.PreviousSpec is { } previous && previous.Container.Image == image ? previous.Placement.Platforms
         : [];
 
-    /// <summary>What the task needs and the node does not allow; null: nothing.</summary>
-    private string? FindGrant(NodeRecord node)
+    /// <summary>
+    /// Returns a privilege that the task needs and the node does not allow, or null if there is none.
+    /// </summary>
+    private string? FindForbiddenPrivilege(NodeRecord node)
     {
         foreach (string grant in _grants)
-            if (!node.Description.Grants.Contains(grant)) return grant;
+            if (!node.Description.AllowedPrivileges.Contains(grant)) return grant;
         return null;
     }
 
-    /// <summary>The first constraint on what else is to run there that does not hold; null: all do.</summary>
-    private ConstraintExpression? FindNeighbour(NodeLoad node)
+    /// <summary>Returns the first unmet constraint on other services on the node, or null if all are met.</summary>
+    private ConstraintExpression? FindNeighbour(NodeInfo node)
     {
         foreach (ConstraintExpression expression in _constraints.Neighbours)
             if (RunOn(node, expression.Values) != expression.IsPositive) return expression;
         return null;
     }
 
-    /// <summary>Whether one of the services does.</summary>
-    private bool RunOn(NodeLoad node, IReadOnlyList<string> services)
+    /// <summary>Whether any of the services runs on the node.</summary>
+    private bool RunOn(NodeInfo node, IReadOnlyList<string> services)
     {
         foreach (string name in services)
             if (Load.SharesOf(name)?.GetValueOrDefault(node.Id) is { Active: > 0 }) return true;
         return false;
     }
 
-    /// <summary>Those that the task needs on an encrypted network. A node that says none cannot be on one.</summary>
+    /// <summary>
+    /// Whether the node has the keys that the task needs for an encrypted network. A node that reports no keys cannot
+    /// join one.
+    /// </summary>
     private bool HasKeys(StoreView view, NodeRecord node) =>
         !node.Description.TunnelKeys.IsEmpty || !_networks.Any(network => view.GetNetwork(network.Id) is { Spec.IsEncrypted: true });
 }

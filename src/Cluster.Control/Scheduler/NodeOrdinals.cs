@@ -1,6 +1,6 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
-/// <summary>Small numbers for nodes, to index arrays by. They decide nothing.</summary>
+/// <summary>Assigns small numbers to nodes for use as array indexes. The numbers affect no decision.</summary>
 internal sealed class NodeOrdinals
 {
     private readonly Dictionary<NodeId, int> _ordinals = [];
@@ -15,7 +15,7 @@ internal sealed class NodeOrdinals
 
     public bool TryGet(NodeId id, out int ordinal) => _ordinals.TryGetValue(id, out ordinal);
 
-    /// <summary>The number may be given again: the caller has cleared what it stands for.</summary>
+    /// <summary>Frees the node's number for reuse. The caller has cleared the data at that index.</summary>
     public void Remove(NodeId id)
     {
         if (_ordinals.Remove(id, out int ordinal)) _free.Push(ordinal);

@@ -1,52 +1,57 @@
 using System.Globalization;
 using System.Text;
+using Cluster.Control.Orchestrator;
 using Cluster.Model.Parsing;
 
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Who runs what, counted: a cache of node, task and template rows, and of the services' names. Available nodes are also kept in the order in which
-/// services that have nothing there would take them, so that placing a task does not walk all nodes.
+/// Counts which tasks run on which nodes. It is a cache of node, task and template records and of service names.
+/// Available nodes are also kept sorted in the order in which a service without tasks on them would choose them, so
+/// that placing a task does not scan all nodes.
 /// </summary>
-internal sealed class ClusterLoad
+internal sealed class NodeSet
 {
-    /// <summary>Orders for services with other wishes. More than that are made again each time.</summary>
+    /// <summary>
+    /// The number of preference trees cached for different placement requirements. With more, they are rebuilt each
+    /// time.
+    /// </summary>
     private const int MaxBranches = 8;
 
-    // Looked up, or walked where the order changes nothing.
-    private readonly Dictionary<NodeId, NodeLoad> _nodes = [];
+    // Used for lookups, and enumerated only where the order does not matter.
+    private readonly Dictionary<NodeId, NodeInfo> _nodes = [];
     private readonly Dictionary<ServiceId, Dictionary<NodeId, ServiceShare>> _services = [];
     private readonly Dictionary<string, ServiceId> _names = new(StringComparer.Ordinal);
     private readonly Dictionary<TemplateId, TemplateUse> _templates = [];
-    private readonly Dictionary<(ValueList<string> Constraints, ValueList<string> Keys), NodeBranches> _branches = [];
+    private readonly Dictionary<(ValueList<string> Constraints, ValueList<string> Keys), NodesByLabel> _branches = [];
 
-    /// <summary>Who has an image that was loaded there, by its name.</summary>
-    private readonly Dictionary<string, HashSet<NodeLoad>> _holders = new(StringComparer.Ordinal);
+    /// <summary>The nodes that have a locally loaded image, by image name.</summary>
+    private readonly Dictionary<string, HashSet<NodeInfo>> _holders = new(StringComparer.Ordinal);
 
-    /// <summary>All nodes, in no order; also removed ones that tasks still name.</summary>
-    public IReadOnlyCollection<NodeLoad> Nodes => _nodes.Values;
+    /// <summary>All nodes, unordered, including removed nodes that tasks still refer to.</summary>
+    public IReadOnlyCollection<NodeInfo> Nodes => _nodes.Values;
 
     /// <summary>
-    /// Ready and active nodes that meet the constraints, divided by what they have under the keys: fewest active tasks first, then by id. Not to be
-    /// walked while tasks are placed.
+    /// Returns the ready and active nodes that meet the constraints, grouped by their values for the label keys, and
+    /// sorted by active tasks and then by id. The result must not be enumerated while tasks are being placed.
     /// </summary>
-    public NodeBranches Available(PlacementConstraints constraints, ValueList<string> keys)
+    public NodesByLabel Available(PlacementConstraints constraints, ValueList<string> keys)
     {
-        if (!_branches.TryGetValue((constraints.OfNode, keys), out NodeBranches? branches))
+        if (!_branches.TryGetValue((constraints.OfNode, keys), out NodesByLabel? branches))
         {
             if (_branches.Count == MaxBranches) _branches.Clear();
-            _branches[(constraints.OfNode, keys)] = branches = new NodeBranches(constraints, keys);
-            foreach (NodeLoad node in _nodes.Values)
+            _branches[(constraints.OfNode, keys)] = branches = new NodesByLabel(constraints, keys);
+            foreach (NodeInfo node in _nodes.Values)
                 if (node.IsAvailable) branches.Add(node);
         }
 
         return branches;
     }
 
-    /// <summary>For a look at a state that nobody keeps up to date.</summary>
-    public static ClusterLoad Of(StoreView view)
+    /// <summary>Builds a one-off node set for a state; it is not kept up to date.</summary>
+    public static NodeSet Of(StoreView view)
     {
-        ClusterLoad load = new();
+        NodeSet load = new();
         foreach (ServiceRecord service in view.Services) load.Apply(null, service);
         foreach (TaskTemplate template in view.Templates) load.Apply(null, template);
         foreach (NodeRecord node in view.Nodes) load.Apply(null, node);
@@ -55,26 +60,29 @@ internal sealed class ClusterLoad
     }
 
     /// <summary>
-    /// The available nodes that have the image, in no order, where others cannot get it from them: what a name means is for managers to say, and none
-    /// has it. Null: it does not matter who has it.
+    /// Returns the available nodes that have the image, unordered, if other nodes cannot fetch it from them: only
+    /// managers resolve image names, and no manager has this image. Returns null if the image's location does not
+    /// matter.
     /// </summary>
-    public IEnumerable<NodeLoad>? FindOnlyHolders(string image) =>
-        _holders.Count > 0 && _holders.TryGetValue(ImageReference.KeyOf(image), out HashSet<NodeLoad>? holders)
+    public IEnumerable<NodeInfo>? FindOnlyHolders(string image) =>
+        _holders.Count > 0 && _holders.TryGetValue(ImageReference.KeyOf(image), out HashSet<NodeInfo>? holders)
             && !holders.Any(static node => node.Node!.Spec.Role == NodeRole.Manager)
             ? holders.Where(static node => node.IsAvailable)
             : null;
 
-    public NodeLoad? Find(NodeId id) => _nodes.GetValueOrDefault(id);
+    public NodeInfo? Find(NodeId id) => _nodes.GetValueOrDefault(id);
 
-    /// <summary>There is no such node (any more), whatever tasks say.</summary>
+    /// <summary>Whether the node does not exist, even if tasks still refer to it.</summary>
     public bool IsGone(NodeId id) => Find(id) is not { Node: not null };
 
-    /// <summary>What the nodes have of the service, in no order; null when nothing.</summary>
+    /// <summary>Returns each node's share of the service, unordered, or null if there is none.</summary>
     public Dictionary<NodeId, ServiceShare>? SharesOf(ServiceId service) => _services.GetValueOrDefault(service);
 
     public Dictionary<NodeId, ServiceShare>? SharesOf(string service) => _names.TryGetValue(service, out ServiceId id) ? SharesOf(id) : null;
 
-    /// <summary>One that is being removed has no name any more, and another one may have it already.</summary>
+    /// <summary>
+    /// A service that is being removed has given up its name, and another service may already have it.
+    /// </summary>
     public void Apply(ServiceRecord? before, ServiceRecord? after)
     {
         if (before is not null && _names.GetValueOrDefault(before.Spec.Name) == before.Id) _names.Remove(before.Spec.Name);
@@ -83,10 +91,10 @@ internal sealed class ClusterLoad
 
     public void Apply(NodeRecord? before, NodeRecord? after)
     {
-        NodeLoad load = GetOrAdd((after ?? before)!.Id);
-        foreach (NodeBranches branches in _branches.Values) branches.Remove(load);
+        NodeInfo load = GetOrAdd((after ?? before)!.Id);
+        foreach (NodesByLabel branches in _branches.Values) branches.Remove(load);
         load.Node = after;
-        if (load.IsAvailable) foreach (NodeBranches branches in _branches.Values) branches.Add(load);
+        if (load.IsAvailable) foreach (NodesByLabel branches in _branches.Values) branches.Add(load);
         if (before?.Description.Images != after?.Description.Images) NoteImages(load, before, after);
         DropUnused(load);
     }
@@ -122,10 +130,10 @@ internal sealed class ClusterLoad
 
     public void AppendTo(StringBuilder text)
     {
-        foreach ((string image, HashSet<NodeLoad> holders) in _holders.OrderBy(static i => i.Key, StringComparer.Ordinal))
+        foreach ((string image, HashSet<NodeInfo> holders) in _holders.OrderBy(static i => i.Key, StringComparer.Ordinal))
             text.Append(CultureInfo.InvariantCulture, $"image {image} on {string.Join(' ', holders.Select(static node => node.Id).Order())}\n");
 
-        foreach (NodeLoad load in _nodes.Values.OrderBy(static n => n.Id))
+        foreach (NodeInfo load in _nodes.Values.OrderBy(static n => n.Id))
         {
             text.Append(CultureInfo.InvariantCulture, $"node {load.Id} cpu {load.Reserved.NanoCpus} memory {load.Reserved.MemoryBytes} live "
                 + $"{load.Live} active {load.Active} available {load.IsAvailable}\n");
@@ -161,11 +169,11 @@ internal sealed class ClusterLoad
         if (!live) return;
 
         // Only live tasks keep the entry of a node that was removed.
-        NodeLoad load = GetOrAdd(task.NodeId);
+        NodeInfo load = GetOrAdd(task.NodeId);
 
-        // They are sorted by what is about to change.
+        // The branches are sorted by the count that is about to change.
         bool isSorted = active && load.IsAvailable;
-        if (isSorted) foreach (NodeBranches branches in _branches.Values) branches.Lift(load);
+        if (isSorted) foreach (NodesByLabel branches in _branches.Values) branches.Lift(load);
         TemplateUse use = _templates.GetValueOrDefault(task.Template) ?? (_templates[task.Template] = new());
         use.Tasks += sign;
         load.Reserved = sign > 0 ? load.Reserved + use.Reservation : load.Reserved - use.Reservation;
@@ -173,7 +181,7 @@ internal sealed class ClusterLoad
         load.Live += sign;
         if (active) load.Active += sign;
         Drop(task.Template, use);
-        if (isSorted) foreach (NodeBranches branches in _branches.Values) branches.PutBack(load);
+        if (isSorted) foreach (NodesByLabel branches in _branches.Values) branches.PutBack(load);
         DropUnused(load);
     }
 
@@ -189,28 +197,28 @@ internal sealed class ClusterLoad
         if (shares.Count == 0) _services.Remove(task.ServiceId);
     }
 
-    private void NoteImages(NodeLoad load, NodeRecord? before, NodeRecord? after)
+    private void NoteImages(NodeInfo load, NodeRecord? before, NodeRecord? after)
     {
         foreach (string image in NamesOf(before))
-            if (_holders.TryGetValue(image, out HashSet<NodeLoad>? holders) && holders.Remove(load) && holders.Count == 0) _holders.Remove(image);
+            if (_holders.TryGetValue(image, out HashSet<NodeInfo>? holders) && holders.Remove(load) && holders.Count == 0) _holders.Remove(image);
         foreach (string image in NamesOf(after))
         {
-            if (!_holders.TryGetValue(image, out HashSet<NodeLoad>? holders)) _holders[image] = holders = [];
+            if (!_holders.TryGetValue(image, out HashSet<NodeInfo>? holders)) _holders[image] = holders = [];
             holders.Add(load);
         }
 
-        // The others are digests.
+        // Entries without a slash are digests.
         static IEnumerable<string> NamesOf(NodeRecord? node) =>
             (node?.Description.Images ?? []).Where(static image => image.Contains('/', StringComparison.Ordinal));
     }
 
-    private NodeLoad GetOrAdd(NodeId id)
+    private NodeInfo GetOrAdd(NodeId id)
     {
-        if (_nodes.TryGetValue(id, out NodeLoad? load)) return load;
-        return _nodes[id] = new NodeLoad(id);
+        if (_nodes.TryGetValue(id, out NodeInfo? load)) return load;
+        return _nodes[id] = new NodeInfo(id);
     }
 
-    private void DropUnused(NodeLoad load)
+    private void DropUnused(NodeInfo load)
     {
         if (load.Node is null && load.Live == 0) _nodes.Remove(load.Id);
     }
@@ -227,5 +235,80 @@ internal sealed class ClusterLoad
         public Resources Reservation { get; set; }
 
         public int Tasks { get; set; }
+    }
+}
+
+/// <summary>A node and the resources that its tasks use.</summary>
+internal sealed class NodeInfo(NodeId id)
+{
+    /// <summary>Fewest active tasks first, then by id.</summary>
+    public static readonly IComparer<NodeInfo> Order = Comparer<NodeInfo>.Create(static (a, b) =>
+        a.Active != b.Active ? a.Active.CompareTo(b.Active) : a.Id.CompareTo(b.Id));
+
+    public NodeId Id { get; } = id;
+
+    private NodeRecord? _node;
+    private ValueList<string> _asked;
+    private bool? _meets;
+
+    /// <summary>Null if the node was removed and tasks still refer to it.</summary>
+    public NodeRecord? Node
+    {
+        get => _node;
+        set => (_node, _meets) = (value, null);
+    }
+
+    /// <summary>The resources reserved by non-terminal tasks, including those that are stopping.</summary>
+    public Resources Reserved { get; set; }
+
+    /// <summary>The generic resources assigned to non-terminal tasks.</summary>
+    public GenericResourceUsage Generic { get; } = new();
+
+    /// <summary>The number of non-terminal tasks.</summary>
+    public int Live { get; set; }
+
+    /// <summary>The number of non-terminal tasks that should run. Spreading balances this number.</summary>
+    public int Active { get; set; }
+
+    public bool IsAvailable => Node?.IsAvailable() == true;
+
+    /// <summary>
+    /// Whether the node record meets the constraints. The last result is cached, because services tend to share
+    /// constraints, and nodes that few services accept stay empty and are checked for every task.
+    /// </summary>
+    public bool Meets(PlacementConstraints constraints)
+    {
+        if (_meets is null || !_asked.Equals(constraints.OfNode)) (_asked, _meets) = (constraints.OfNode, constraints.Matches(_node!));
+        return _meets.Value;
+    }
+
+    public bool Has(Resources wanted) =>
+        (wanted.NanoCpus <= 0 || Node!.Description.Resources.NanoCpus - Reserved.NanoCpus >= wanted.NanoCpus)
+        && (wanted.MemoryBytes <= 0 || Node!.Description.Resources.MemoryBytes - Reserved.MemoryBytes >= wanted.MemoryBytes);
+
+    /// <summary>
+    /// Returns the index of the first generic resource that the node lacks, or -1 if it has enough of all.
+    /// </summary>
+    /// <param name="returned">The resources that a task is about to release.</param>
+    public int FindLack(ValueList<GenericResource> wanted, ValueList<GenericResource> returned = default)
+    {
+        for (int i = 0; i < wanted.Count; i++)
+            if (FreeOf(wanted[i].Kind, returned) < wanted[i].Amount) return i;
+        return -1;
+    }
+
+    public long FreeOf(string kind, ValueList<GenericResource> returned = default) => Find(kind) is { } has ? Generic.FreeOf(has, returned) : 0;
+
+    /// <summary>
+    /// Returns the generic resources for one more task. <see cref="FindLack"/> must have found no shortage.
+    /// </summary>
+    public ValueList<GenericResource> Take(ValueList<GenericResource> wanted) =>
+        wanted.IsEmpty ? [] : wanted.Select(one => Generic.Take(Find(one.Kind)!, one.Amount)).ToValueList();
+
+    private GenericResource? Find(string kind)
+    {
+        foreach (GenericResource one in Node!.Description.Generic)
+            if (one.Kind == kind) return one;
+        return null;
     }
 }

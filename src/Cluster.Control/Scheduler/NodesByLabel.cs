@@ -1,43 +1,46 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Available nodes that meet some constraints, divided by what they have under some label keys: a cache beside <see cref="ClusterLoad"/>, which
-/// keeps it. Without keys there is one branch.
+/// The available nodes that meet a set of constraints, grouped by their values for a list of label keys. It is a cache
+/// that <see cref="NodeSet"/> maintains. Without keys there is one branch.
 /// </summary>
-internal sealed class NodeBranches(PlacementConstraints constraints, ValueList<string> keys)
+internal sealed class NodesByLabel(PlacementConstraints constraints, ValueList<string> keys)
 {
     private const string NodeLabel = "node.labels.", EngineLabel = "engine.labels.";
 
-    /// <summary>By their values, joined: values of labels have no such character.</summary>
-    private readonly SortedDictionary<string, NodeBranch> _branches = new(StringComparer.Ordinal);
-    private readonly Dictionary<NodeId, NodeBranch> _branchOf = [];
+    /// <summary>Keyed by the label values, joined with a character that cannot occur in them.</summary>
+    private readonly SortedDictionary<string, LabelBranch> _branches = new(StringComparer.Ordinal);
+    private readonly Dictionary<NodeId, LabelBranch> _branchOf = [];
 
-    public IEnumerable<NodeBranch> All => _branches.Values;
+    public IEnumerable<LabelBranch> All => _branches.Values;
 
-    /// <summary>Null: the node is not available, or does not meet the constraints.</summary>
-    public NodeBranch? Find(NodeId node) => _branchOf.GetValueOrDefault(node);
+    /// <summary>Returns null if the node is unavailable or does not meet the constraints.</summary>
+    public LabelBranch? Find(NodeId node) => _branchOf.GetValueOrDefault(node);
 
-    public void Add(NodeLoad node)
+    public void Add(NodeInfo node)
     {
         if (!node.Meets(constraints)) return;
         string[] values = [.. keys.Select(key => ValueOf(node.Node!, key))];
         string name = string.Join('\0', values);
-        if (!_branches.TryGetValue(name, out NodeBranch? branch)) _branches[name] = branch = new NodeBranch(name, values);
+        if (!_branches.TryGetValue(name, out LabelBranch? branch)) _branches[name] = branch = new LabelBranch(name, values);
         branch.Nodes.Add(node);
         _branchOf[node.Id] = branch;
     }
 
-    public void Remove(NodeLoad node)
+    public void Remove(NodeInfo node)
     {
-        if (!_branchOf.Remove(node.Id, out NodeBranch? branch)) return;
+        if (!_branchOf.Remove(node.Id, out LabelBranch? branch)) return;
         branch.Nodes.Remove(node);
         if (branch.Nodes.Count == 0) _branches.Remove(branch.Name);
     }
 
-    /// <summary>Before and after its tasks are counted anew, by which the nodes of a branch are sorted. The branch stays the same.</summary>
-    public void Lift(NodeLoad node) => Find(node.Id)?.Nodes.Remove(node);
+    /// <summary>
+    /// Takes the node out before its task count, by which a branch is sorted, changes. It is put back into the same
+    /// branch afterwards.
+    /// </summary>
+    public void Lift(NodeInfo node) => Find(node.Id)?.Nodes.Remove(node);
 
-    public void PutBack(NodeLoad node) => Find(node.Id)?.Nodes.Add(node);
+    public void PutBack(NodeInfo node) => Find(node.Id)?.Nodes.Add(node);
 
     private static string ValueOf(NodeRecord node, string key) =>
         key.StartsWith(NodeLabel, StringComparison.OrdinalIgnoreCase) ? node.Spec.Labels.Get(key[NodeLabel.Length..]) ?? ""
@@ -45,9 +48,9 @@ internal sealed class NodeBranches(PlacementConstraints constraints, ValueList<s
         : "";
 }
 
-/// <param name="Name">Of this branch among all.</param>
-/// <param name="Values">One for each key; empty where its nodes lack the label.</param>
-internal sealed record NodeBranch(string Name, IReadOnlyList<string> Values)
+/// <param name="Name">The branch's unique name.</param>
+/// <param name="Values">One value for each key; empty if the branch's nodes lack the label.</param>
+internal sealed record LabelBranch(string Name, IReadOnlyList<string> Values)
 {
-    public SortedSet<NodeLoad> Nodes { get; } = new(NodeLoad.Order);
+    public SortedSet<NodeInfo> Nodes { get; } = new(NodeInfo.Order);
 }

@@ -1,17 +1,28 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
-/// <summary>Which nodes could take one more task of a service, and what keeps the others from it: by the filters that the scheduler uses.</summary>
+/// <summary>
+/// Reports which nodes could take one more task of a service and why the others cannot, using the scheduler's filters.
+/// </summary>
 public static class PlacementReport
 {
-    /// <summary>By the nodes' names. Looks at all tasks of the cluster: for people's questions, not for a loop.</summary>
-    public static IReadOnlyList<NodeFit> Of(StoreView view, ServiceRecord service)
+    /// <summary>
+    /// Returns the nodes ordered by name. If a task is pending, the report is for that task, whose data may be on a
+    /// specific node. It scans all tasks of the cluster, so it is meant for user requests, not for a control loop.
+    /// </summary>
+    public static IReadOnlyList<NodeFit> Of(StoreView view, ServiceRecord service) => Of(view, service, NodeSet.Of(view));
+
+    /// <param name="load">The node set of the same state, for callers that ask about several services.</param>
+    internal static IReadOnlyList<NodeFit> Of(StoreView view, ServiceRecord service, NodeSet load)
     {
-        ClusterLoad load = ClusterLoad.Of(view);
         if (view.GetTemplate(service.Template) is not { } template) return [];
-        NodeFilters filters = new(service, template) { Load = load };
-        IEnumerable<int> slots =
-            filters.Volumes.IsOfEachSlot ? view.TasksOfService(service.Id).Select(static task => task.Slot).Distinct().Order() : [0];
+        TaskRecord? waiting = view.TasksOfService(service.Id)
+            .FirstOrDefault(static task => task.IsCurrent() && task.NodeId.IsNone && task.SlotNode.IsNone);
+        NodeFilters filters = new(view, service, template, waiting?.Slot ?? 0) { Load = load };
+        IEnumerable<int> slots = new ServiceVolumes(service, template, 0).IsOfEachSlot
+            ? view.TasksOfService(service.Id).Select(static task => task.Slot).Distinct().Order()
+            : [0];
         ServiceVolumes[] volumes = [.. slots.Select(slot => new ServiceVolumes(service, template, slot))];
+        VolumeClaim[] claims = [.. view.VolumeClaimsOfService(service.Spec.Name)];
         return
         [
             .. view.Nodes.OrderBy(static node => node.Spec.Name, StringComparer.Ordinal).Select(node =>
@@ -21,6 +32,9 @@ public static class PlacementReport
             }),
         ];
 
-        string VolumeOn(NodeRecord node) => Array.Find(volumes, one => one.AreOn(node))?.FindOn(node) ?? "";
+        // If the data's location is known, a volume of that name on another node is older or has another owner.
+        string VolumeOn(NodeRecord node) => claims.Length > 0 && !claims.Any(claim => claim.NodeId == node.Id)
+            ? ""
+            : Array.Find(volumes, one => one.AreOn(node))?.FindOn(node) ?? "";
     }
 }

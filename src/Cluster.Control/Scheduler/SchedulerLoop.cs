@@ -1,65 +1,86 @@
 using System.Collections.Immutable;
+using Cluster.Control.Orchestrator;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Chooses nodes for pending tasks, by groups of like tasks, and claims their host ports in the same transaction. A task that fits
-/// nowhere is told why and looked at again only when a node or its service changed so that it could fit.
+/// Assigns nodes to pending tasks, in groups of equivalent tasks, and claims their host ports in the same transaction.
+/// A task that fits nowhere gets an explanation, and is retried only when a change to a node or its service could make
+/// it fit.
 /// </summary>
-internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
+internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 {
     private readonly SortedDictionary<GroupKey, PlacementGroup> _groups = [];
     private readonly Dictionary<TaskId, (GroupKey Key, PendingTask Task)> _groupOf = [];
     private readonly NodeOrdinals _ordinals = new();
 
-    /// <summary>Drops the memory of tried tasks; the rebuild that follows marks all pending tasks.</summary>
-    public void Forget()
+    /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
+    public void Reset()
     {
         _groups.Clear();
         _groupOf.Clear();
         _ordinals.Clear();
     }
 
-    public void Note(Change change, DirtySet dirty)
+    public void OnEvent(Change change, WorkQueue queue)
     {
         switch (change.Table)
         {
             case Table.Tasks:
-                NoteTask((TaskRecord?)change.Before, (TaskRecord?)change.After, dirty);
+                OnTask((TaskRecord?)change.Before, (TaskRecord?)change.After, queue);
                 break;
             case Table.Nodes:
-                dirty.Nodes.Add(((NodeRecord)change.Row).Id);
+                queue.Nodes.Add(((NodeRecord)change.Row).Id);
+                if (Csi.CsiVolumeLoop.ChangesDrivers(change)) WakeUsersOfClusterVolumes(queue);
                 break;
             case Table.PortClaims:
-                dirty.Nodes.Add(((PortClaim)change.Row).Key.NodeId);
+                queue.Nodes.Add(((PortClaim)change.Row).Key.NodeId);
                 break;
             case Table.PublishedPorts when change.IsDeletion:
-                // It was taken on every node.
+                // The port was in use on every node.
                 foreach (PlacementGroup group in _groups.Values)
-                    if (group.Waiting.Count > 0 && group.Filters is { Ports.Count: > 0 }) dirty.Services.Add(group.Key.ServiceId);
+                    if (group.Waiting.Count > 0 && group.Filters is { Ports.Count: > 0 }) queue.Services.Add(group.Key.ServiceId);
                 break;
             case Table.Services:
-                dirty.Services.Add(((ServiceRecord)change.Row).Id);
+                queue.Services.Add(((ServiceRecord)change.Row).Id);
+                break;
+            case Table.Volumes:
+                foreach (PlacementGroup group in _groups.Values)
+                    if (group.Filters is { Volumes.All.Count: > 0 }) queue.Services.Add(group.Key.ServiceId);
+                break;
+            case Table.CsiVolumes:
+                WakeUsersOfClusterVolumes(queue);
+                break;
+            case Table.VolumeClaims:
+                foreach (PlacementGroup group in _groups.Values)
+                    if (group.Filters is { Data.IsBound: true }) queue.Services.Add(group.Key.ServiceId);
                 break;
         }
     }
 
-    public Decision Decide(WorkingTransaction transaction, DirtySet dirty, DecisionContext context)
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        foreach (TaskId id in dirty.Tasks) Sort(transaction, id);
-        dirty.Tasks.Clear();
-        foreach (ServiceId id in dirty.Services) NoteService(id);
-        dirty.Services.Clear();
-        if (_groups.Values.Any(static g => g.Waiting.Count > 0)) foreach (NodeId id in dirty.Nodes) Ask(transaction, id);
+        foreach (TaskId id in queue.Tasks) Sort(transaction, id);
+        queue.Tasks.Clear();
+        foreach (ServiceId id in queue.Services) OnService(id);
+        queue.Services.Clear();
+        if (_groups.Values.Any(static g => g.Waiting.Count > 0)) foreach (NodeId id in queue.Nodes) Ask(transaction, id);
         else _ordinals.Clear();
-        dirty.Nodes.Clear();
+        queue.Nodes.Clear();
 
         ImmutableArray<Report>.Builder reports = ImmutableArray.CreateBuilder<Report>();
         bool moreWork = false;
         ClusterTime? nextWake = null;
+        ClusterTime? heldUntil = _groups.Values.Any(static group => group.Queue.Count > 0) ? NodeReturn.WaitsUntil(transaction, context.Now) : null;
         foreach (PlacementGroup group in _groups.Values.ToArray())
         {
+            if (group.Queue.Count > 0 && heldUntil is { } until && !HasOwnNode(transaction, group))
+            {
+                nextWake = ReconcileResult.Earlier(nextWake, until);
+                continue;
+            }
+
             if (group.Queue.Count > 0)
             {
                 if (!context.HasRoom(1)) moreWork = true;
@@ -68,28 +89,40 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
             }
 
             moreWork |= group.Queue.Count > 0;
-            if (group.Waiting.Count > 0) nextWake = Decision.Earlier(nextWake, Tell(transaction, group, context, reports));
+            if (group.Waiting.Count > 0) nextWake = ReconcileResult.Earlier(nextWake, Tell(transaction, group, context, reports));
             moreWork |= group.MustTell;
             if (group.Queue.Count == 0 && group.Waiting.Count == 0) _groups.Remove(group.Key);
         }
 
-        dirty.Other = moreWork;
-        return new(!dirty.IsEmpty, nextWake, reports.ToImmutable());
+        queue.Other = moreWork;
+        return new(!queue.IsEmpty, nextWake, reports.ToImmutable());
     }
 
-    private void NoteTask(TaskRecord? before, TaskRecord? after, DirtySet dirty)
+    private void WakeUsersOfClusterVolumes(WorkQueue queue)
     {
-        // One that has just got its place is in no group any more.
-        if (IsPending(after) || (IsPending(before) && _groupOf.ContainsKey(before!.Id))) dirty.Tasks.Add((after ?? before)!.Id);
+        foreach (PlacementGroup group in _groups.Values)
+            if (group.Filters is { Csi.IsEmpty: false }) queue.Services.Add(group.Key.ServiceId);
+    }
 
-        // What it takes of its node may have changed, and with it whether others fit there.
+    /// <summary>Whether the group's tasks are bound to specific nodes.</summary>
+    private static bool HasOwnNode(StoreView view, PlacementGroup group) =>
+        !group.Key.SlotNode.IsNone || (view.GetService(group.Key.ServiceId) is { } service && VolumeClaims.HaveAny(view, service));
+
+    private void OnTask(TaskRecord? before, TaskRecord? after, WorkQueue queue)
+    {
+        // A task that has just been assigned is no longer in a group.
+        if (IsPending(after) || (IsPending(before) && _groupOf.ContainsKey(before!.Id))) queue.Tasks.Add((after ?? before)!.Id);
+
+        // The task's use of its node may have changed, and with it whether other tasks fit there.
         if (before is { NodeId.IsNone: false }
             && (after is null || before.Status.State.IsTerminal() != after.Status.State.IsTerminal() || before.DesiredState != after.DesiredState))
-            dirty.Nodes.Add(before.NodeId);
-        if (after is { NodeId.IsNone: false } && before?.NodeId != after.NodeId) dirty.Nodes.Add(after.NodeId);
+            queue.Nodes.Add(before.NodeId);
+        if (after is { NodeId.IsNone: false } && before?.NodeId != after.NodeId) queue.Nodes.Add(after.NodeId);
     }
 
-    /// <summary>One that waits for other services gets no place before: it might be the one that they need.</summary>
+    /// <summary>
+    /// A task that waits for other services is not scheduled yet, because it might take the place that they need.
+    /// </summary>
     private static bool IsPending(TaskRecord? task) =>
         task is { Status.State: TaskState.Pending, DesiredState: <= TaskState.Running, WaitsForOthers: false };
 
@@ -116,7 +149,7 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
         group.Queue.Add(task);
     }
 
-    /// <summary>By slots.</summary>
+    /// <summary>Splits the group by slot.</summary>
     private void Divide(StoreView view, PlacementGroup group)
     {
         foreach (PendingTask task in group.Queue)
@@ -129,7 +162,7 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
         group.Queue.Clear();
     }
 
-    private void NoteService(ServiceId id)
+    private void OnService(ServiceId id)
     {
         foreach (PlacementGroup group in _groups.Values.Where(g => g.Key.ServiceId == id))
         {
@@ -138,7 +171,7 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
         }
     }
 
-    /// <summary>Asks a changed node anew for all tasks that wait.</summary>
+    /// <summary>Reruns the filters on a changed node for all waiting tasks.</summary>
     private void Ask(StoreView view, NodeId id)
     {
         if (caches.Load.Find(id) is { Node: not null } node)
@@ -146,19 +179,29 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
             int ordinal = _ordinals.GetOrAdd(id);
             foreach (PlacementGroup group in _groups.Values.Where(g => g.Waiting.Count > 0 && (g.Key.SlotNode.IsNone || g.Key.SlotNode == id)))
             {
-                Verdict verdict = group.Filters!.Check(view, node, ActiveOn(group, id));
-                group.SetVerdict(ordinal, verdict);
-                if (verdict == Verdict.Fits) group.Wake();
+                FilterResult result = group.Filters!.Check(view, node, ActiveOn(group, id));
+                group.SetResult(ordinal, result);
+                bool isNewToVolumes = group.Filters.Data is { IsBound: true, IsOfClaims: false };
+                if (group.Filters.Data.IsBound) group.ForgetReasons();
+
+                // The nodes' volumes decide where the task first starts.
+                if (isNewToVolumes) group.Filters = null;
+                if (isNewToVolumes || result == FilterResult.Fits) group.Wake();
             }
         }
         else if (_ordinals.TryGet(id, out int ordinal))
         {
-            foreach (PlacementGroup group in _groups.Values) group.SetVerdict(ordinal, Verdict.None);
+            foreach (PlacementGroup group in _groups.Values)
+            {
+                group.SetResult(ordinal, FilterResult.None);
+                group.ForgetReasons();
+            }
+
             _ordinals.Remove(id);
         }
     }
 
-    /// <summary>Where their like fit nowhere, new tasks do not either.</summary>
+    /// <summary>New tasks cannot fit where equivalent tasks do not.</summary>
     private static void Join(PlacementGroup group)
     {
         group.Waiting.UnionWith(group.Queue);
@@ -166,42 +209,48 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
         group.MustTell = true;
     }
 
-    /// <summary>False: it was divided into groups that come next.</summary>
-    private bool Place(WorkingTransaction transaction, PlacementGroup group, DecisionContext context)
+    /// <summary>Returns false if the group was split into groups that are placed next.</summary>
+    private bool Place(WorkingTransaction transaction, PlacementGroup group, ReconcileContext context)
     {
         if (transaction.GetService(group.Key.ServiceId) is not { } service || transaction.GetTemplate(group.Key.Template) is not { } template)
         {
-            // Without its service the task is about to go; the orchestrator sees to it.
+            // The service is gone, so the orchestrator is about to remove the task.
             foreach (PendingTask pending in group.Queue) _groupOf.Remove(pending.Id);
             group.Queue.Clear();
             return true;
         }
 
-        NodeFilters filters = group.Filters ??= new(service, template, group.Key.Slot) { Load = caches.Load, SlotNode = group.Key.SlotNode };
-        if (filters is { SlotNode.IsNone: true, Volumes.IsOfEachSlot: true })
+        NodeFilters filters = group.Filters ??=
+            new(transaction, service, template, group.Key.Slot) { Load = caches.Load, SlotNode = group.Key.SlotNode };
+        bool isOfSlots = filters.Volumes.IsOfEachSlot || (!filters.Volumes.IsEmpty && VolumeClaims.AreKept(transaction));
+        if (filters.SlotNode.IsNone && group.Key.Slot == 0 && isOfSlots)
         {
             Divide(transaction, group);
             return false;
         }
 
-        CandidateRanking ranking = new(caches.Load, service.Id, context.Now, transaction.Cluster?.Spec.TaskHistoryLimit ?? -1);
-        HomeCandidates? homes = filters.SlotNode.IsNone && !filters.Volumes.IsEmpty
+        CandidateRanking ranking = new(caches.Load, service.Id, context.Now, transaction.Cluster?.Spec.TaskHistoryLimit ?? -1)
+        {
+            Leaving = TaskHandover.FindLeaving(transaction, service),
+        };
+        VolumeLocality? homes = filters.OnlyNode.IsNone && !filters.Volumes.IsEmpty
             ? new(transaction, service, filters.Volumes, caches.Load, ranking, Spread)
             : null;
-        ICandidateSource source = !filters.SlotNode.IsNone ? new OneCandidate(caches.Load.Find(filters.SlotNode)) : homes ?? Spread();
+        ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode)) : homes ?? Spread();
         while (group.Queue.Count > 0)
         {
             if (!context.HasRoom(1 + filters.Ports.Count)) return true;
-            if (!source.TryTake(out NodeLoad node)) break;
-            if (filters.Check(transaction, node, ranking.ActiveOn(node.Id), out ValueList<HostPort> ports) != Verdict.Fits)
+            if (!source.TryTake(out NodeInfo node)) break;
+            if (filters.Check(transaction, node, ActiveOn(group, node.Id), out ValueList<HostPort> ports) != FilterResult.Fits)
             {
-                if (homes?.IsSoonFree(node, filters, ranking.ActiveOn(node.Id)) == true) break;
+                if (homes?.IsSoonFree(node, filters, ActiveOn(group, node.Id)) == true) break;
                 continue;
             }
 
             PendingTask next = group.Queue.Min;
             group.Queue.Remove(next);
             Assign(transaction.GetTask(next.Id)!, node.Id, ports, filters.TakeGeneric(node), context);
+            filters.Csi.Take(transaction, next.Id, node.Node!, context);
             source.Return(node);
         }
 
@@ -210,17 +259,18 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
 
         ICandidateSource Spread()
         {
-            SpreadCandidates all = new(
-                caches.Load, filters.FindAvailable(), ranking, filters.FindNear(), node => filters.Check(transaction, node, 0) == Verdict.Fits);
+            SpreadByPreference all = new(
+                caches.Load, filters.FindAvailable(), ranking, filters.FindNear(), node => filters.Check(transaction, node, 0) == FilterResult.Fits);
 
-            // Others may have a registry to get it from: only when that has failed, what a node says to have decides.
+            // Other nodes may be able to pull the image from a registry, so image locality applies only after a
+            // failure.
             return ranking.HasFailures && caches.Load.FindOnlyHolders(template.Container.Image) is { } holders
-                ? new HolderCandidates(holders, ranking, all)
+                ? new ImageLocality(holders, ranking, all)
                 : all;
         }
     }
 
-    private void Assign(TaskRecord task, NodeId node, ValueList<HostPort> ports, ValueList<GenericResource> generic, DecisionContext context)
+    private void Assign(TaskRecord task, NodeId node, ValueList<HostPort> ports, ValueList<GenericResource> generic, ReconcileContext context)
     {
         _groupOf.Remove(task.Id);
         foreach (HostPort port in ports) context.Put(new PortClaim(new(node, port.Protocol, port.PublishedPort), task.Id));
@@ -230,23 +280,24 @@ internal sealed class SchedulerLoop(KernelCaches caches) : IControlLoop
 
     private void Refuse(StoreView view, PlacementGroup group)
     {
-        group.ForgetVerdicts();
-        IEnumerable<NodeLoad> asked = group.Key.SlotNode.IsNone ? caches.Load.Nodes : caches.Load.Find(group.Key.SlotNode) is { } own ? [own] : [];
-        foreach (NodeLoad node in asked)
+        group.ForgetResults();
+        NodeId only = group.Filters!.OnlyNode;
+        IEnumerable<NodeInfo> asked = only.IsNone ? caches.Load.Nodes : caches.Load.Find(only) is { } own ? [own] : [];
+        foreach (NodeInfo node in asked)
         {
-            if (node.Node is not null) group.SetVerdict(_ordinals.GetOrAdd(node.Id), group.Filters!.Check(view, node, ActiveOn(group, node.Id)));
+            if (node.Node is not null) group.SetResult(_ordinals.GetOrAdd(node.Id), group.Filters.Check(view, node, ActiveOn(group, node.Id)));
         }
 
         Join(group);
     }
 
     /// <summary>
-    /// Writes the explanation into the waiting tasks. New ones get the present one at once; a changed one goes to all, but not
-    /// more often than the options say: the answer is when it may.
+    /// Writes the explanation to the waiting tasks. New tasks get the current one at once. A changed one goes to all
+    /// tasks, rate-limited by the options; the result is the time at which it may be written.
     /// </summary>
-    private ClusterTime? Tell(WorkingTransaction transaction, PlacementGroup group, DecisionContext context, ImmutableArray<Report>.Builder reports)
+    private ClusterTime? Tell(WorkingTransaction transaction, PlacementGroup group, ReconcileContext context, ImmutableArray<Report>.Builder reports)
     {
-        string explanation = group.Explain();
+        string explanation = group.Explain(caches.Load);
         ClusterTime? again = null;
         if (explanation != group.Explanation)
         {

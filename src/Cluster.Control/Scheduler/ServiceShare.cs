@@ -1,9 +1,11 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
-/// <summary>What one node has of one service: active tasks, and the times of failures whose tasks are still kept.</summary>
+/// <summary>
+/// One node's share of one service: its active tasks, and the failure times of tasks that are still in the history.
+/// </summary>
 internal sealed class ServiceShare
 {
-    // Sorted; few, because the reaper keeps few ended tasks for a slot.
+    // Sorted. The list is short, because the reaper keeps few terminated tasks per slot.
     private readonly List<ClusterTime> _failures = [];
 
     public int Active { get; set; }

@@ -3,37 +3,43 @@ using System.Text.Json.Nodes;
 using Cluster.Model.Templates;
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// The volumes that a service's tasks find by name on their node, and not as well from any other. Where slots have their own
-/// (<c>data-{{.Task.Slot}}</c>), these alone draw a task: what all share would draw all to one node.
+/// The named volumes of a service that are local to a node. If slots have their own volumes
+/// (<c>data-{{.Task.Slot}}</c>), only those attract a task, because a volume common to all slots would attract all
+/// tasks to one node.
 /// </summary>
 internal sealed class ServiceVolumes
 {
     private readonly string[] _names;
 
-    /// <summary>Those that no task makes.</summary>
+    /// <summary>The external volumes, which no task creates.</summary>
     private readonly string[] _external;
 
-    /// <param name="service">Fills in its name.</param>
-    /// <param name="template">Mounts them.</param>
-    /// <param name="slot">The only one that counts; 0: any.</param>
+    /// <param name="service">Supplies the service name for volume name templates.</param>
+    /// <param name="template">The template with the mounts.</param>
+    /// <param name="slot">The slot being placed, or 0 for any.</param>
     public ServiceVolumes(ServiceRecord service, TaskTemplate template, int slot)
     {
-        Slot = slot;
         Mount[] mounts =
             [.. template.Container.Mounts.Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0, Storage: null })];
         Mount[] own = [.. mounts.Where(mount => NameOf(mount, service, 0) is null && NameOf(mount, service, 1) is not null)];
         IsOfEachSlot = slot == 0 && own.Length > 0;
+        Slot = own.Length > 0 ? slot : 0;
         _names = [.. (slot > 0 && own.Length > 0 ? own : mounts).Select(mount => NameOf(mount, service, slot)).OfType<string>()];
+        All = [.. mounts.Select(mount => NameOf(mount, service, slot)).OfType<string>().Distinct(StringComparer.Ordinal)];
         _external = [.. mounts.Where(static mount => mount.IsExternal).Select(mount => NameOf(mount, service, slot)).OfType<string>()];
     }
 
-    /// <summary>Other slots' tasks look for others.</summary>
+    /// <summary>Whether each slot has different volumes.</summary>
     public bool IsOfEachSlot { get; }
 
+    /// <summary>The slot whose volumes these are, or 0 if all slots have the same volumes.</summary>
     public int Slot { get; }
+
+    /// <summary>All volumes of one slot, both its own and the common ones.</summary>
+    public IReadOnlyList<string> All { get; }
 
     public bool IsEmpty => _names.Length == 0;
 
@@ -41,7 +47,10 @@ internal sealed class ServiceVolumes
 
     public int CountOn(NodeRecord node) => _names.Count(name => node.Description.Volumes.Contains(name));
 
-    /// <summary>The first that must be there and is not; null: none. A node with more than it tells may have it.</summary>
+    /// <summary>
+    /// Returns the first external volume that the node lacks, or null if there is none. A node whose volume list is
+    /// truncated is assumed to have it.
+    /// </summary>
     public string? FindMissing(NodeRecord node)
     {
         ValueList<string> told = node.Description.Volumes;
@@ -50,7 +59,7 @@ internal sealed class ServiceVolumes
 
     public string DescribeExternal() => string.Join(" and ", _external);
 
-    /// <summary>The first that is there; empty: none.</summary>
+    /// <summary>Returns the first volume that the node has, or an empty string if there is none.</summary>
     public string FindOn(NodeRecord node)
     {
         foreach (string name in _names)
@@ -58,8 +67,8 @@ internal sealed class ServiceVolumes
         return "";
     }
 
-    /// <summary>Null: it depends on more than service and slot, such as the node.</summary>
-    private static string? NameOf(Mount mount, ServiceRecord service, int slot)
+    /// <summary>Returns null if the name depends on more than service and slot, such as the node.</summary>
+    public static string? NameOf(Mount mount, ServiceRecord service, int slot)
     {
         if (!mount.Source.Contains(TextRules.Placeholder, StringComparison.Ordinal)) return mount.Source;
         if (GoTemplate.Parse(mount.Source) is not { IsOk: true, Value: var template }) return null;

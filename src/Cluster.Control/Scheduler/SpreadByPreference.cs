@@ -1,27 +1,27 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Spreading over nodes, and over label values first: a tree of branches, one level for each label. On each level the branch with the fewest tasks
-/// of the service is taken among those that still have a node to offer; nodes without the label are a branch of their own (as in Swarm).
-/// Best effort: a branch that is full does not hold up the others.
+/// Spreads tasks over label values and then over nodes, using a tree with one level per label. On each level it takes
+/// the branch with the fewest tasks of the service among those that still have a node to offer. Nodes without the label
+/// form their own branch, as in Swarm. Spreading is best effort: a full branch does not block the others.
 /// </summary>
-internal sealed class SpreadCandidates : ICandidateSource
+internal sealed class SpreadByPreference : ICandidateSource
 {
     private readonly Branch _root = new(null);
 
-    /// <summary>Of the node that was taken last.</summary>
+    /// <summary>The leaf of the node that was taken last.</summary>
     private Branch _leaf;
 
-    /// <param name="load">Knows the nodes.</param>
-    /// <param name="branches">Where they are.</param>
-    /// <param name="ranking">For this service.</param>
-    /// <param name="near">The only nodes that count, when the service is to be near others; null: all.</param>
-    /// <param name="fits">Asked for nodes that have nothing of the service.</param>
-    public SpreadCandidates(
-        ClusterLoad load, NodeBranches branches, CandidateRanking ranking, IEnumerable<NodeId>? near, Func<NodeLoad, bool> fits)
+    /// <param name="load">The node set.</param>
+    /// <param name="branches">The nodes grouped by label values.</param>
+    /// <param name="ranking">The ranking for this service.</param>
+    /// <param name="near">The only eligible nodes if the service must run next to others, or null for all.</param>
+    /// <param name="fits">The filter for nodes without a share of the service.</param>
+    public SpreadByPreference(
+        NodeSet load, NodesByLabel branches, CandidateRanking ranking, IEnumerable<NodeId>? near, Func<NodeInfo, bool> fits)
     {
         _leaf = _root;
-        foreach (NodeBranch branch in branches.All) LeafOf(branch).Nodes = new NodeQueue(near is null ? branch.Nodes : null, ranking, fits);
+        foreach (LabelBranch branch in branches.All) LeafOf(branch).Nodes = new NodeQueue(near is null ? branch.Nodes : null, ranking, fits);
         foreach (NodeId id in ranking.NodesWithShare)
         {
             if (branches.Find(id) is not { } branch) continue;
@@ -35,12 +35,12 @@ internal sealed class SpreadCandidates : ICandidateSource
             if (!ranking.HasShare(id) && branches.Find(id) is { } branch) LeafOf(branch).Nodes!.Add(load.Find(id)!);
     }
 
-    public bool TryTake(out NodeLoad node)
+    public bool TryTake(out NodeInfo node)
     {
         _leaf = _root;
         while (_leaf.Nodes is null)
         {
-            // Sorted by label value, so that the first of equals is always the same.
+            // Children are sorted by label value, so ties are broken deterministically.
             Branch? best = null;
             foreach (Branch child in _leaf.Children.Values)
             {
@@ -55,22 +55,22 @@ internal sealed class SpreadCandidates : ICandidateSource
         return _leaf.Nodes?.TryTake(out node) == true;
     }
 
-    public void Return(NodeLoad node)
+    public void Return(NodeInfo node)
     {
         _leaf.Count(1);
         _leaf.Nodes!.Add(node);
     }
 
-    private Branch LeafOf(NodeBranch branch) => branch.Values.Aggregate(_root, static (parent, value) => parent.Child(value));
+    private Branch LeafOf(LabelBranch branch) => branch.Values.Aggregate(_root, static (parent, value) => parent.Child(value));
 
     private sealed class Branch(Branch? parent)
     {
         public SortedList<string, Branch> Children { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Of a leaf; null: the branch has children.</summary>
+        /// <summary>The nodes of a leaf. Null if the branch has children.</summary>
         public NodeQueue? Nodes { get; set; }
 
-        /// <summary>Tasks of the service on the branch's nodes.</summary>
+        /// <summary>The number of the service's tasks on the branch's nodes.</summary>
         public int Active { get; private set; }
 
         public Branch Child(string value) => Children.TryGetValue(value, out Branch? child) ? child : Children[value] = new Branch(this);
@@ -80,7 +80,7 @@ internal sealed class SpreadCandidates : ICandidateSource
             for (Branch? branch = this; branch is not null; branch = branch.Parent) branch.Active += tasks;
         }
 
-        /// <summary>Whether one of them can still be taken.</summary>
+        /// <summary>Whether the branch still has a node to offer.</summary>
         public bool HasNodes()
         {
             if (Nodes is not null) return !Nodes.IsEmpty;
@@ -90,5 +90,72 @@ internal sealed class SpreadCandidates : ICandidateSource
         }
 
         private Branch? Parent { get; } = parent;
+    }
+}
+
+/// <summary>
+/// A queue of nodes for the tasks of one service, best first. Nodes without a share of the service are already sorted,
+/// and are checked lazily, a few at a time, because checking thousands would dominate the cost.
+/// </summary>
+/// <param name="ordered">Nodes sorted by <see cref="NodeInfo.Order"/>, or null to use only the nodes that are
+/// added.</param>
+/// <param name="ranking">The ranking for this service.</param>
+/// <param name="fits">The filter for nodes without a share of the service.</param>
+internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking ranking, Func<NodeInfo, bool> fits)
+{
+    private const int Step = 4;
+
+    private static readonly NodeInfo End = new(new NodeId(UInt128.MaxValue)) { Active = int.MaxValue };
+
+    private readonly PriorityQueue<NodeInfo, Candidate> _queue = new();
+
+    /// <summary>The position at which the last scan stopped, or null at the end.</summary>
+    private NodeInfo? _place = ordered is null ? null : new(default);
+
+    /// <summary>
+    /// The number of queued nodes without a share of the service. All other such nodes rank after them.
+    /// </summary>
+    private int _fresh;
+
+    public bool IsEmpty
+    {
+        get
+        {
+            if (_fresh == 0) Look();
+            return _queue.Count == 0;
+        }
+    }
+
+    public bool TryTake(out NodeInfo node)
+    {
+        node = null!;
+        if (IsEmpty) return false;
+        node = _queue.Dequeue();
+        if (!ranking.HasShare(node.Id)) _fresh--;
+        return true;
+    }
+
+    public void Add(NodeInfo node)
+    {
+        _queue.Enqueue(node, ranking.Rank(node));
+        if (!ranking.HasShare(node.Id)) _fresh++;
+    }
+
+    private void Look()
+    {
+        if (_place is null) return;
+        NodeInfo? last = null;
+        foreach (NodeInfo node in ordered!.GetViewBetween(_place, End))
+        {
+            // Skip the last node, which is already queued or was taken and has a task now. Nodes that moved behind it
+            // have a task, too.
+            if (node.Id == _place.Id || ranking.HasShare(node.Id) || !fits(node)) continue;
+            Add(node);
+            if (_fresh < Step) continue;
+            last = node;
+            break;
+        }
+
+        _place = last is null ? null : new NodeInfo(last.Id) { Active = last.Active };
     }
 }

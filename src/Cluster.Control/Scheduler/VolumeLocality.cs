@@ -1,32 +1,34 @@
-namespace Cluster.Control.Scheduling;
+namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Before all others the nodes that have a volume of the service and no task of it, the one first where the service ran last: what it has written
-/// there it finds again. Where it has not run, one with all of its volumes comes before one with some. More tasks than that are spread as always.
-/// A slot with volumes of its own goes by these and by its own tasks.
+/// Prefers nodes that have one of the service's volumes but none of its tasks. The node where the service ran last
+/// comes first, so that it finds its data again. Among nodes where it has not run, those with more of its volumes come
+/// first. Further tasks are spread as usual. A slot with its own volumes considers only those volumes and its own
+/// tasks.
 /// </summary>
-internal sealed class HomeCandidates : ICandidateSource
+internal sealed class VolumeLocality : ICandidateSource
 {
     private readonly StoreView _view;
     private readonly ServiceRecord _service;
-    private readonly Queue<NodeLoad> _homes;
+    private readonly Queue<NodeInfo> _homes;
     private readonly Func<ICandidateSource> _makeOthers;
 
     private ICandidateSource? _others;
 
-    /// <param name="view">Knows the service's tasks.</param>
-    /// <param name="service">Whose tasks look for places.</param>
-    /// <param name="volumes">What it finds by name.</param>
-    /// <param name="load">The nodes.</param>
-    /// <param name="ranking">For this service.</param>
-    /// <param name="others">Asked when no such node is left, since the tasks that these got count for the rest.</param>
-    public HomeCandidates(
-        StoreView view, ServiceRecord service, ServiceVolumes volumes, ClusterLoad load, CandidateRanking ranking, Func<ICandidateSource> others)
+    /// <param name="view">Contains the service's tasks.</param>
+    /// <param name="service">The service whose tasks are being placed.</param>
+    /// <param name="volumes">The service's named volumes.</param>
+    /// <param name="load">The node set.</param>
+    /// <param name="ranking">The ranking for this service.</param>
+    /// <param name="others">Creates the fallback source. It is called only when no preferred node is left, since the
+    /// tasks placed so far affect the rest.</param>
+    public VolumeLocality(
+        StoreView view, ServiceRecord service, ServiceVolumes volumes, NodeSet load, CandidateRanking ranking, Func<ICandidateSource> others)
     {
         (_view, _service, _makeOthers) = (view, service, others);
 
-        // A start-first update wants the new task where the old one still is.
-        bool isDoubled = service is { Update.IsGoingOn: true, Spec.Update.Order: UpdateOrder.StartFirst };
+        // An update places the new task on the node where the old one still is.
+        bool isDoubled = service is { Update.IsGoingOn: true };
         Dictionary<NodeId, ulong> lastUse = [];
         HashSet<NodeId> taken = [];
         foreach (TaskRecord task in view.TasksOfService(service.Id))
@@ -37,23 +39,25 @@ internal sealed class HomeCandidates : ICandidateSource
                 taken.Add(task.NodeId);
         }
 
+        // Nodes with claims are kept for the tasks of those claims.
+        foreach (VolumeClaim claim in view.VolumeClaimsOfService(service.Spec.Name)) taken.Add(claim.NodeId);
         _homes = new(load.Nodes.Where(node => node.IsAvailable && volumes.AreOn(node.Node!) && !taken.Contains(node.Id))
             .OrderByDescending(node => lastUse.GetValueOrDefault(node.Id))
             .ThenByDescending(node => volumes.CountOn(node.Node!)).ThenBy(ranking.Rank));
     }
 
-    public bool TryTake(out NodeLoad node)
+    public bool TryTake(out NodeInfo node)
     {
         if (_others is null && _homes.TryDequeue(out node!)) return true;
         return (_others ??= _makeOthers()).TryTake(out node);
     }
 
-    public void Return(NodeLoad node) => _others?.Return(node);
+    public void Return(NodeInfo node) => _others?.Return(node);
 
     /// <summary>
-    /// Whether the node, which is full, is a home where only a task of the service is in the way that is to end: it is worth waiting for, as anywhere
-    /// else the data would be missing.
+    /// Whether a full node has the volumes and is blocked only by a task of the service that is about to stop. Such a
+    /// node is worth waiting for, since the data would be missing anywhere else.
     /// </summary>
-    public bool IsSoonFree(NodeLoad node, NodeFilters filters, int active) => _others is null && _view.TasksOfService(_service.Id).Any(task =>
+    public bool IsSoonFree(NodeInfo node, NodeFilters filters, int active) => _others is null && _view.TasksOfService(_service.Id).Any(task =>
         task.NodeId == node.Id && task.HoldsNode() && task.Template != _service.Template && filters.FitsInPlaceOf(_view, node, active, task));
 }

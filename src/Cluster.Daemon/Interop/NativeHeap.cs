@@ -3,17 +3,17 @@ using System.Runtime.InteropServices;
 namespace Cluster.Daemon;
 
 /// <summary>
-/// Memory of libraries that are not managed, such as those of nftables and OpenSSL. The C library keeps what they free, for each of its heaps, and
-/// has up to eight of these for each processor: 35 MB of a busy manager.
+/// Limits the memory of native libraries, such as those of nftables and OpenSSL. The C library keeps freed memory in
+/// each of its arenas, and has up to eight arenas per processor: 35 MB on a busy manager.
 /// </summary>
 internal static partial class NativeHeap
 {
     private const int ArenaMax = -8, Heaps = 2;
 
-    /// <summary>Before other threads have begun.</summary>
+    /// <summary>Must be called before other threads start.</summary>
     public static void Limit() => _ = SetOption(ArenaMax, Heaps);
 
-    /// <summary>Gives back what is free.</summary>
+    /// <summary>Returns free memory to the system.</summary>
     public static void Trim() => _ = Trim(0);
 
     [LibraryImport("libc", EntryPoint = "mallopt")]

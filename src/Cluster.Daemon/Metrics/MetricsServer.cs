@@ -1,6 +1,9 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Cluster.Daemon.Wiring;
+using Cluster.Manager.Metrics;
 using Cluster.Metrics;
+using Cluster.Rpc;
 using Cluster.Rpc.Server.Listening;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -13,15 +16,17 @@ using Microsoft.Extensions.Options;
 namespace Cluster.Daemon.Metrics;
 
 /// <summary>
-/// Answers Prometheus on one address, in plain HTTP and whoever asks: <c>/metrics</c> and, on managers, <c>/targets</c>. It is the web server that
-/// gRPC brings, without the host, routes and services around it.
+/// Serves Prometheus on one address, in plain HTTP and without authentication: <c>/metrics</c> and, on managers,
+/// <c>/targets</c>. It uses the web server that gRPC already brings, without the host, routing and services around it.
 /// </summary>
 internal sealed class MetricsServer : IHttpApplication<HttpContext>, IAsyncDisposable
 {
     private const int MaxConnections = 32;
 
-    /// <summary>Nobody is known here: Prometheus, too, connects anew when it is over.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    /// <summary>
+    /// No client is authenticated here, so every connection is closed after this time; Prometheus then reconnects.
+    /// </summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
     private readonly NodeMetrics _metrics;
     private readonly DaemonRoles _roles;
@@ -36,19 +41,19 @@ internal sealed class MetricsServer : IHttpApplication<HttpContext>, IAsyncDispo
         options.Listen(address, static listener =>
         {
             listener.Protocols = HttpProtocols.Http1;
-            new StrangerGate(MaxConnections, Patience, TimeProvider.System).AddTo(listener);
+            new UnauthenticatedLimit(MaxConnections, WaitTimeout, TimeProvider.System).AddTo(listener);
         });
         _server = new KestrelServer(
             Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),
             NullLoggerFactory.Instance);
     }
 
-    /// <summary>Until cancelled.</summary>
-    /// <param name="address">HOST:PORT, as the option says it.</param>
-    /// <param name="metrics">What is told.</param>
-    /// <param name="roles">Know the cluster's nodes.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <exception cref="IOException">Something else listens there.</exception>
+    /// <summary>Serves until it is cancelled.</summary>
+    /// <param name="address">The HOST:PORT from the option.</param>
+    /// <param name="metrics">The metrics to serve.</param>
+    /// <param name="roles">Supplies the cluster's nodes.</param>
+    /// <param name="ct">Stops the server.</param>
+    /// <exception cref="IOException">The address is in use.</exception>
     public static async Task RunAsync(string address, NodeMetrics metrics, DaemonRoles roles, CancellationToken ct)
     {
         await using MetricsServer server = new(await ListenAddress.ResolveAsync(address, ct), metrics, roles);
@@ -74,7 +79,7 @@ internal sealed class MetricsServer : IHttpApplication<HttpContext>, IAsyncDispo
 
     public void DisposeContext(HttpContext context, Exception? exception)
     {
-        // It holds nothing of its own.
+        // The context holds no resources.
     }
 
     public async ValueTask DisposeAsync()
@@ -82,4 +87,26 @@ internal sealed class MetricsServer : IHttpApplication<HttpContext>, IAsyncDispo
         await _server.StopAsync(new CancellationToken(canceled: true));
         _server.Dispose();
     }
+}
+
+/// <summary>
+/// Lists the cluster's nodes for Prometheus' HTTP service discovery
+/// (https://prometheus.io/docs/prometheus/latest/http_sd/), so that polling a manager discovers new nodes
+/// automatically.
+/// </summary>
+internal static class ScrapeTargets
+{
+    private const string LabelPrefix = "__meta_cluster_";
+
+    /// <param name="nodes">All nodes.</param>
+    /// <param name="port">This node's metrics port, which the other nodes are assumed to use too.</param>
+    public static string ToJson(IEnumerable<ScrapedNode> nodes, int port) => new JsonArray([.. nodes.Select(node => new JsonObject
+    {
+        ["targets"] = new JsonArray(RpcAddress.Tcp(node.Host, port).ToString()),
+        ["labels"] = new JsonObject
+        {
+            [LabelPrefix + "node"] = node.Name,
+            [LabelPrefix + "role"] = node.Role.ToString().ToLowerInvariant(),
+        },
+    })]).ToJsonString();
 }

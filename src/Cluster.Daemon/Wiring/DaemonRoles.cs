@@ -1,9 +1,10 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
+using Cluster.Api.Roles;
 using Cluster.Containers;
 using Cluster.Manager;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
 using Cluster.Manager.Recovery;
 using Cluster.Model;
 using Cluster.Model.Objects;
@@ -14,24 +15,24 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon.Wiring;
 
-/// <summary>The roles of a node on Cluster.Manager and Cluster.Agent.</summary>
+/// <summary>Implements a node's roles with Cluster.Manager and Cluster.Agent.</summary>
 internal sealed class DaemonRoles(
-    DaemonOptions options, ContainerEngine engine, BridgeNetworkPlane network, LocalContainers containers, HeapTrimmer heap, string version,
+    DaemonOptions options, ContainerEngine engine, NetworkDriver network, StandaloneContainers containers, HeapTrimmer heap, string version,
     TimeProvider timeProvider, ILoggerFactory loggers)
     : INodeRoles
 {
     private volatile RunningManager? _manager;
     private volatile RunningAgent? _agent;
 
-    /// <summary>While it runs. Any thread.</summary>
+    /// <summary>Null unless the role is running. Thread-safe.</summary>
     public RunningManager? Manager => _manager is { Completion.IsCompleted: false } manager ? manager : null;
 
-    /// <summary>While it runs. Any thread.</summary>
+    /// <summary>Null unless the role is running. Thread-safe.</summary>
     public RunningAgent? Agent => _agent is { Completion.IsCompleted: false } agent ? agent : null;
 
-    public async Task<Result<Foundation>> FoundAsync(FoundationRequest request, CancellationToken ct)
+    public async Task<Result<BootstrapState>> BootstrapAsync(BootstrapRequest request, CancellationToken ct)
     {
-        Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterFounder.FoundAsync(
+        Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
             request.CsrDer,
             request.AdvertiseAddress,
             request.RaftMemberId,
@@ -42,64 +43,55 @@ internal sealed class DaemonRoles(
             new SystemIds(),
             timeProvider,
             ct);
-        return founded.Refusal is { } refusal ? refusal : new Foundation(founded.Value.Cluster, founded.Value.Node);
+        return founded.Error is { } error ? error : new BootstrapState(founded.Value.Cluster, founded.Value.Node);
     }
 
-    public ulong Revive(RevivalRequest request)
+    public ulong ForceNewCluster(ForceNewClusterRequest request)
     {
         LogIdentity old = new(request.DirectoryOf(request.Incarnation), request.ClusterId, request.Incarnation, request.RaftMemberId, request.DataKey)
         {
             OlderDataKeys = request.OlderDataKeys,
         };
-        return ClusterRecovery.Revive(old, request.NodeId, request.AdvertiseAddress, request.DirectoryOf, timeProvider.GetUtcNow());
+        return ClusterRecovery.ForceNewCluster(old, request.NodeId, request.AdvertiseAddress, request.DirectoryOf, timeProvider.GetUtcNow());
     }
 
     public async Task<Result<RestoredCluster>> RestoreAsync(RestoreRequest request, CancellationToken ct)
     {
+        ValueList<string> volumes = engine.VolumesOfServices.Select(static volume => volume.Name).Take(NodeDescription.MaxVolumes).ToValueList();
         Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)> restored = await ClusterRecovery.RestoreAsync(
-            request.Backup, request.CsrDer, request.Hostname, request.RaftMemberId, request.AdvertiseAddress, request.DataKey, request.DirectoryOf,
-            new SystemIds(), timeProvider, ct);
-        return restored.Refusal is { } refusal
-            ? refusal
+            request.Backup, request.CsrDer, request.Hostname, volumes, request.RaftMemberId, request.AdvertiseAddress,
+            request.DataKey, request.DirectoryOf, new SystemIds(), timeProvider, ct);
+        return restored.Error is { } error
+            ? error
             : new RestoredCluster(restored.Value.Cluster, restored.Value.Node, restored.Value.Incarnation);
     }
 
-    public async Task<IManagerRole> StartManagerAsync(ManagerRoleSettings settings, CancellationToken ct) =>
+    public async Task<IManagerRole> StartManagerAsync(ManagerRoleOptions settings, CancellationToken ct) =>
         _manager = new RunningManager(await ManagerRole.StartAsync(
-            new ManagerRoleOptions
+            settings with
             {
-                ClusterId = settings.ClusterId,
-                NodeId = settings.NodeId,
-                RaftMemberId = settings.RaftMemberId,
-                Incarnation = settings.Incarnation,
-                DataKey = settings.DataKey,
-                OlderDataKeys = settings.OlderDataKeys,
-                LockChanged = settings.LockChanged,
-                ListenAddress = await ListenAddress.ResolveAsync(settings.ListenAddress, ct),
-                AdvertiseAddress = settings.AdvertiseAddress,
-                Trust = settings.Trust,
-                ServerCertificate = settings.ServerCertificate,
-                LogDirectory = settings.LogDirectory,
-                JoinThrough = settings.JoinThrough,
-                JoinBegins = settings.JoinBegins,
-                Managers = settings.Managers,
-                Foundation = settings.Foundation is { } foundation ? (foundation.Cluster, foundation.Node) : null,
                 FindImageAsync = FindImageAsync,
                 FindPlatformsAsync = FindPlatformsAsync,
                 CheckRegistryAsync = CheckRegistryAsync,
+                ElectionTimeout = options.ElectionTimeout,
+                DnsHook = options.DnsHook,
                 TimeProvider = timeProvider,
                 Loggers = loggers,
             },
             ct));
 
-    public Task<IAgentRole> StartAgentAsync(AgentRoleSettings settings, CancellationToken ct) =>
+    public Task<IAgentRole> StartAgentAsync(AgentRoleOptions settings, CancellationToken ct) =>
         Task.FromResult<IAgentRole>(_agent = new RunningAgent(
-            settings, options, engine, network, containers, ForgetFiles, version, timeProvider, loggers));
+            settings, options, engine, network, containers, ForgetSecrets, version, timeProvider, loggers));
 
-    public Task RemoveTasksAsync(CancellationToken ct) => TaskRemains.RemoveAsync(engine, containers, timeProvider, ct);
+    public Task RemoveTasksAsync(CancellationToken ct)
+    {
+        network.Proxy?.UseSecrets([]);
+        return TaskCleanup.RemoveAsync(engine, containers, timeProvider, ct);
+    }
 
-    /// <summary>A manager has all secrets and configs in memory in any case.</summary>
-    private void ForgetFiles()
+    /// <summary>Skipped on a manager, which has all secrets and configs in memory anyway.</summary>
+    private void ForgetSecrets()
     {
         if (Manager is null) heap.Forget();
     }
@@ -112,7 +104,7 @@ internal sealed class DaemonRoles(
         }
         catch (RuntimeException e)
         {
-            return Refusal.NotFound(e.Message);
+            return ClusterError.NotFound(e.Message);
         }
     }
 
@@ -128,7 +120,7 @@ internal sealed class DaemonRoles(
         }
     }
 
-    private async Task<Refusal?> CheckRegistryAsync(Registry registry, CancellationToken ct)
+    private async Task<ClusterError?> CheckRegistryAsync(Registry registry, CancellationToken ct)
     {
         try
         {
@@ -137,7 +129,7 @@ internal sealed class DaemonRoles(
         }
         catch (RuntimeException e)
         {
-            return Refusal.FailedPrecondition(e.Message);
+            return ClusterError.FailedPrecondition(e.Message);
         }
     }
 }

@@ -1,19 +1,19 @@
 using System.Net;
 using Cluster.Dashboard.Server;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon.Wiring;
 
-/// <summary>The dashboard on this daemon, for people over TLS while the node is a manager.</summary>
+/// <summary>Serves the dashboard to users over TLS while the node is a manager.</summary>
 internal sealed class DashboardServers(string nodeSocket, DaemonRoles roles, TimeProvider time, ILoggerFactory loggers)
 {
     private readonly ILogger _logger = loggers.CreateLogger<DashboardServer>();
 
-    /// <summary>Until cancelled.</summary>
-    /// <param name="address">HOST:PORT, as the option says it.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <exception cref="IOException">Something else listens there.</exception>
+    /// <summary>Serves until it is cancelled.</summary>
+    /// <param name="address">The HOST:PORT from the option.</param>
+    /// <param name="ct">Stops the server.</param>
+    /// <exception cref="IOException">The address is in use.</exception>
     public async Task RunAsync(string address, CancellationToken ct)
     {
         IPEndPoint endPoint = await ListenAddress.ResolveAsync(address, ct);

@@ -1,20 +1,22 @@
 using System.Net;
 using Cluster.DockerApi;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon.Wiring;
 
-/// <summary>Docker's API on this daemon: for root on a unix socket, for people over TLS.</summary>
-internal sealed class DockerServers(string nodeSocket, DaemonRoles roles, TimeProvider time, ILoggerFactory loggers)
+/// <summary>Serves Docker's API: on a unix socket for root and the socket's group, and over TLS for users.</summary>
+internal sealed class DockerServers(
+    string nodeSocket, string stateDirectory, Action<string>? giveSocket, DaemonRoles roles, TimeProvider time,
+    ILoggerFactory loggers)
 {
     private readonly ILogger _logger = loggers.CreateLogger<DockerApiServer>();
 
     public ConnectionCounts Connections { get; } = new();
 
-    /// <summary>Until cancelled.</summary>
-    /// <exception cref="IOException">Something else listens there.</exception>
-    public Task RunSocketAsync(string path, CancellationToken ct) => RunAsync(Options with { SocketPath = path }, ct);
+    /// <summary>Serves until it is cancelled.</summary>
+    /// <exception cref="IOException">The address is in use.</exception>
+    public Task RunSocketAsync(string path, CancellationToken ct) => RunAsync(Options with { SocketPath = path, GiveSocket = giveSocket }, ct);
 
     /// <inheritdoc cref="RunSocketAsync"/>
     /// <param name="address">HOST:PORT, as the option says it.</param>
@@ -38,5 +40,6 @@ internal sealed class DockerServers(string nodeSocket, DaemonRoles roles, TimePr
     private DockerApiOptions Options => new()
     {
         NodeSocketPath = nodeSocket, Connections = Connections, Ids = new SystemIds(), TimeProvider = time, Logger = _logger,
+        StateDirectory = Path.GetFullPath(stateDirectory),
     };
 }

@@ -6,7 +6,7 @@ namespace Cluster.Daemon.Wiring;
 
 internal static class ListenAddress
 {
-    /// <summary>Null: it is one, whether somebody knows the name or not.</summary>
+    /// <summary>Returns why the address is malformed, or null if it is valid. The name need not resolve.</summary>
     public static string? WhyNone(string address)
     {
         const string Advice = "write HOST:PORT, such as 0.0.0.0:2376 or [::1]:2376";
@@ -20,14 +20,9 @@ internal static class ListenAddress
         }
     }
 
-    /// <param name="address">For which <see cref="WhyNone"/> has found nothing.</param>
-    /// <param name="ct">Gives up.</param>
-    /// <exception cref="SocketException">Nobody knows the name.</exception>
-    public static async Task<IPEndPoint> ResolveAsync(string address, CancellationToken ct)
-    {
-        RpcAddress parsed = RpcAddress.Parse(address);
-        if (IPAddress.TryParse(parsed.Host, out IPAddress? ip)) return new IPEndPoint(ip, parsed.Port);
-        IPAddress[] found = await Dns.GetHostAddressesAsync(parsed.Host, ct);
-        return found.Length > 0 ? new IPEndPoint(found[0], parsed.Port) : throw new SocketException((int)SocketError.HostNotFound);
-    }
+    /// <param name="address">An address that <see cref="WhyNone"/> has accepted.</param>
+    /// <param name="ct">Cancels the lookup.</param>
+    /// <exception cref="SocketException">The name does not resolve.</exception>
+    public static Task<IPEndPoint> ResolveAsync(string address, CancellationToken ct) =>
+        RpcAddress.Parse(address).ResolveAsync(ct);
 }

@@ -1,9 +1,11 @@
+using Cluster.Agent.Csi;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Images;
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
+using Cluster.Agent.Standalone;
 using Cluster.Containers;
+using Cluster.Containers.Mounts;
 using Cluster.Metrics;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -16,31 +18,33 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon.Wiring;
 
-/// <summary>The agent role on this machine's containers and network.</summary>
+/// <summary>Runs the agent role on this machine's container engine and network driver.</summary>
 internal sealed class RunningAgent : IAgentRole
 {
-    /// <summary>A complete set of assignments, about 1 KiB a task.</summary>
+    /// <summary>Large enough for a complete assignment set, at about 1 KiB per task.</summary>
     private const int MaxMessageBytes = 64 << 20;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
-    // A connection goes on with the certificate that it began with; a younger one shows the renewed.
+    // A connection keeps the certificate that it started with; only a new one presents the renewed certificate.
     private static readonly TimeSpan MaxConnectionAge = TimeSpan.FromHours(1);
 
     private readonly ContainerEngine _engine;
-    private readonly BridgeNetworkPlane _network;
-    private readonly LocalContainers _containers;
+    private readonly NetworkDriver _network;
+    private readonly StandaloneContainers _containers;
     private readonly AgentHost _host;
+    private readonly CsiNode _csi;
+    private readonly DispatcherClient _dispatcher;
     private readonly CancellationTokenSource _stopping = new();
 
     public RunningAgent(
-        AgentRoleSettings settings,
+        AgentRoleOptions settings,
         DaemonOptions options,
         ContainerEngine engine,
-        BridgeNetworkPlane network,
-        LocalContainers containers,
+        NetworkDriver network,
+        StandaloneContainers containers,
         Action filesDropped,
         string version,
         TimeProvider timeProvider,
@@ -61,6 +65,8 @@ internal sealed class RunningAgent : IAgentRole
             Logger = loggers.CreateLogger<DispatcherClient>(),
         });
         KnownImages images = new(engine.Images);
+        _dispatcher = dispatcher;
+        _csi = new CsiNode(Path.Combine(options.RunDirectory, "csi"), new CsiMounts(), timeProvider, loggers.CreateLogger<CsiNode>());
         _host = new AgentHost(new AgentHostOptions
         {
             ClusterId = settings.ClusterId,
@@ -68,18 +74,32 @@ internal sealed class RunningAgent : IAgentRole
             StatePath = Path.Combine(settings.StateDirectory, "tasks"),
             Runtime = containers.RuntimeOfCluster,
             Images = engine.Images,
+            Volumes = engine.VolumeRuntime,
             Networks = containers.NetworksOfCluster,
             Others = containers,
+            Proxy = network.Proxy,
+            OpenSocketAsync = network.OpenSocketAsync,
+            Csi = _csi,
+            Insight = new Agent.Insight.NodeInsight(
+                settings.StateDirectory,
+                new(containers.RuntimeOfCluster.ReadUsageAsync, ReadRequestsAsync, network.TraceAsync),
+                timeProvider,
+                loggers.CreateLogger<Agent.Insight.NodeInsight>()),
             Dispatcher = dispatcher,
             DescribeAsync = async ct =>
             {
                 (ValueList<int> tcp, ValueList<int> udp) = OccupiedPorts.Read();
-                NodeDescription machine = NodeProbe.Describe(version, options.Labels);
+                (string Name, bool IsShared)[] volumes = [.. engine.VolumesOfServices];
+                NodeDescription machine = NodeDescriber.Describe(version, options.Labels);
                 return machine with
                 {
                     Resources = containers.LeftOf(machine.Resources),
-                    Volumes = engine.VolumeNames.Take(NodeDescription.MaxVolumes).ToValueList(),
-                    Grants = options.Grants.ToValueList(),
+                    Volumes = volumes.Select(static volume => volume.Name).Take(NodeDescription.MaxVolumes).ToValueList(),
+                    SharedVolumes = volumes.Where(static volume => volume.IsShared).Select(static volume => volume.Name)
+                        .Take(NodeDescription.MaxVolumes).ToValueList(),
+                    CopiesVolumes = true,
+                    SnapshotLack = engine.Snapshots.Lack ?? "",
+                    AllowedPrivileges = options.Allowed.ToValueList(),
                     Generic = options.Generic,
                     Images = await images.ListAsync(ct),
                     TcpPorts = tcp.Union(containers.PortsOf(PortProtocol.Tcp)).Order().ToValueList(),
@@ -87,17 +107,24 @@ internal sealed class RunningAgent : IAgentRole
                     TunnelKeys = network.TunnelKeysOf(settings.NodeId),
                     DataPathAddress = settings.DataPathAddress(),
                     BridgeSubnet = network.BridgeSubnet,
+                    RoutedSubnets = network.RoutedSubnets,
                     Attachments = containers.Attachments,
+                    CsiDrivers = _csi.Drivers,
+                    CsiBoot = _csi.Boot,
                 };
             },
+            VolumeRequests = new Agent.Volumes.VolumeRequests(engine.Volumes, engine.Snapshots, containers),
             FilesDropped = filesDropped,
             TimeProvider = timeProvider,
             Logger = loggers.CreateLogger<AgentHost>(),
         });
         engine.Images.Changed += _host.DescribeNow;
+        _csi.Changed += _host.DescribeNow;
         engine.VolumesChanged += _host.DescribeNow;
         containers.TellManagers = _host.DescribeNow;
         engine.ClusterImages = new ClusterImages(
+            () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
+        engine.ClusterSnapshots = new Agent.Volumes.ClusterSnapshots(
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
         Completion = RunAsync(settings.DataPathPort, _stopping.Token);
     }
@@ -105,6 +132,10 @@ internal sealed class RunningAgent : IAgentRole
     public Task Completion { get; }
 
     public string? ConnectedManager => _host.ConnectedManager;
+
+    public bool IsMovingVolumes => _host.IsMovingVolumes;
+
+    public string? ConnectionError => _dispatcher.LastFailure;
 
     public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => _host.WriteMetricsAsync(text, ct);
 
@@ -131,6 +162,7 @@ internal sealed class RunningAgent : IAgentRole
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        await _csi.DisposeAsync();
         _stopping.Dispose();
     }
 
@@ -144,6 +176,11 @@ internal sealed class RunningAgent : IAgentRole
         KeepAlivePingTimeout = PingTimeout,
         MaxConnectionAge = MaxConnectionAge,
     });
+
+    private async Task<Api.V1.ProxyStatus?> ReadRequestsAsync(CancellationToken ct) =>
+        _network.Proxy is not Proxy.Hosting.ProxySupervisor proxy ? null
+        : proxy.HasNoRoutes ? new()
+        : await proxy.ReadCountersAsync(ct);
 
     private async Task RunAsync(int dataPathPort, CancellationToken ct)
     {
@@ -159,6 +196,7 @@ internal sealed class RunningAgent : IAgentRole
         _engine.VolumesChanged -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
+        _engine.ClusterSnapshots = null;
         await Completion.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 }

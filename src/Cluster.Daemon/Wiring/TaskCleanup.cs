@@ -1,20 +1,20 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Containers;
 
 namespace Cluster.Daemon.Wiring;
 
-/// <summary>Containers, logs and networks of tasks whose node leaves the cluster.</summary>
-internal static class TaskRemains
+/// <summary>Removes the containers, logs and networks of tasks when their node leaves the cluster.</summary>
+internal static class TaskCleanup
 {
-    /// <summary>containerd may have begun to start with this daemon.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    /// <summary>containerd may still be starting along with this daemon.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <exception cref="IOException">All but what this says was removed.</exception>
-    public static async Task RemoveAsync(ContainerEngine engine, LocalContainers containers, TimeProvider timeProvider, CancellationToken ct)
+    /// <exception cref="IOException">Everything was removed except what the message names.</exception>
+    public static async Task RemoveAsync(ContainerEngine engine, StandaloneContainers containers, TimeProvider timeProvider, CancellationToken ct)
     {
-        await Task.WhenAny(engine.WaitReadyAsync(ct), Task.Delay(Patience, timeProvider, ct));
+        await Task.WhenAny(engine.WaitReadyAsync(ct), Task.Delay(Timeout, timeProvider, ct));
         IContainerRuntime runtime = containers.RuntimeOfCluster;
         List<string> obstacles = [];
         await TryAsync(async () =>

@@ -1,66 +1,61 @@
-// What the page can change. The cluster decides whether whoever looks may; its refusals are shown as they are.
+// The changes that the page can make. The cluster decides whether the user may, and its refusals are shown as they are.
 
-import {changed, cluster, silence} from './cluster.js';
+import {cluster, redraw, silence} from './cluster.js';
 import {h, patch} from './dom.js';
+import {t} from './language.js';
 
 export const notices = [];
 const pending = new Set();
 
-export function dismiss(notice) {
-  notices.splice(notices.indexOf(notice), 1);
-  changed();
+/** Shows a refusal or a warning until the user closes it, or tries the same again. */
+export function notify(what, text) {
+  notices.push({what, text});
+  redraw();
 }
 
-/** The answer: with an 'error' when it was refused, and the 'field' of a form that it is about. */
+export function dismiss(what) {
+  notices.splice(0, Infinity, ...notices.filter(notice => notice.what !== what));
+  redraw();
+}
+
+/** Returns the answer. A refusal has an 'error', and the 'field' of a form that it is about. */
 export async function send(action, given) {
   try {
-    const answer = await fetch(action, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(given)});
-    return await answer.json();
+    const headers = {'Content-Type': 'application/json'};
+    return await (await fetch(action, {method: 'POST', headers, body: JSON.stringify(given)})).json();
   } catch {
     return {error: silence};
   }
 }
 
-/** What is done is seen in what changes; only a refusal needs words. */
-async function act(what, action, given) {
+/** A success shows in the live changes, so only a refusal needs words. */
+export async function act(what, action, given) {
+  if (pending.has(what)) return;
   pending.add(what);
-  changed();
+  dismiss(what);
   const {error} = await send(action, given);
   pending.delete(what);
-  if (error) notices.push({what, error});
-  changed();
+  if (error) notify(what, error);
+  redraw();
 }
 
-/** A button for an action, which waits for the answer; with a question it asks first. */
-export const button = (label, what, action, given, {question, consequence, isDangerous, ...more} = {}) => cluster.viewer.mayChange && h(
-  'button',
-  {
-    type: 'button',
-    class: isDangerous && 'danger',
-    disabled: pending.has(what),
-    onclick: async () => {
-      if (!question || await confirm(question, consequence, label)) await act(what, action, given);
-    },
-    ...more,
-  },
-  label);
+/** A button for an action on a subject. With a question it asks first; the consequence may be a function. */
+export function button(label, subject, action, given, {question, consequence, kind} = {}) {
+  const what = `${subject}: ${label}`;
+  const onclick = async () => {
+    const text = typeof consequence === 'function' ? await consequence() : consequence;
+    if (!question || await confirm(question, text, label, kind)) await act(what, action, given);
+  };
+  // A disabled button would lose the keyboard's focus.
+  return cluster.viewer.mayChange
+    && h('button',
+      {type: 'button', key: label, class: kind, 'aria-disabled': pending.has(what) && 'true', onclick}, label);
+}
 
-/** 'ask' says for what was typed in which question comes first, with its consequence; nothing: none. */
-export const form = (what, action, given, ask, ...children) => cluster.viewer.mayChange && h(
-  'form',
-  {
-    onsubmit: async event => {
-      event.preventDefault();
-      const all = {...given, ...Object.fromEntries(new FormData(event.target))};
-      const asked = ask(all);
-      if (!asked || await confirm(...asked)) await act(what, action, all);
-    },
-  },
-  children);
-
-/** A dialog that is gone when it is closed. */
-export function open(...content) {
+/** Opens a dialog, which is removed when it is closed. */
+export function open(label, ...content) {
   const dialog = document.createElement('dialog');
+  dialog.setAttribute('aria-label', label);
   document.body.append(dialog);
   patch(dialog, content);
   dialog.showModal();
@@ -68,10 +63,38 @@ export function open(...content) {
   return dialog;
 }
 
-function confirm(question, consequence, label) {
-  const dialog = open(h('form', {method: 'dialog'},
+export function confirm(question, consequence, label, kind) {
+  const dialog = open(question, h('form', {method: 'dialog'},
     h('h2', null, question),
-    h('p', null, consequence),
-    h('div', {class: 'actions'}, h('button', {value: 'no', autofocus: true}, 'Cancel'), h('button', {value: 'yes', class: 'danger'}, label))));
+    [consequence].flat().filter(Boolean).map(text => h('p', null, text)),
+    h('div', {class: 'actions'},
+      h('button', {value: 'no', autofocus: true}, t('Cancel')),
+      h('button', {value: 'yes', class: kind === 'danger' ? 'primary danger' : 'primary'}, label))));
   return new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes')));
+}
+
+export const rollBackButton = ({id, name, canGoBack}, kind) => canGoBack
+  && button(t('Roll back'), name, 'rollback', {service: id}, {
+    kind,
+    question: t('Roll back {name}?', {name}),
+    consequence: t('Its last change is undone, and its containers are replaced according to its rollback policy.'),
+  });
+
+/** The buttons that steer a service's update. */
+export function updateButtons(service) {
+  const {id, name, update} = service;
+  if (!update?.isPaused && !update?.isGoingOn) return [];
+  const {isPaused, hasFailed, trial} = update;
+  const steer = (label, action, more) => button(label, name, action, {service: id}, more);
+  const abort = () => service.canGoBack && steer(t('Abort the update'), 'abort', {
+    question: t('Abort the update of {name}?', {name}),
+    consequence: t('The service goes back to its earlier revision.'),
+  });
+  return [
+    isPaused && steer(t('Continue'), 'continue', {kind: !hasFailed && 'primary'}),
+    !isPaused && steer(t('Pause the update'), 'pause'),
+    !isPaused && trial?.goesOnAt
+      && steer(trial.share < 100 ? t('Next step') : t('Finish now'), 'advance', {kind: 'primary'}),
+    !update.state.startsWith('rollback') && (hasFailed ? rollBackButton(service, 'primary') : abort()),
+  ];
 }

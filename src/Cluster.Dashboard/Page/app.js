@@ -1,84 +1,177 @@
-// The page around what is looked at, and which part of it that is: the address says so after its '#'.
+// The frame of the page, and the view in it: the address names it after its '#'.
 
 import {dismiss, notices} from './actions.js';
-import './changes.js';
-import {changed, cluster, View} from './cluster.js';
+import {cluster, firstPicture, redraw, reloadSoon, View} from './cluster.js';
 import {h} from './dom.js';
-import {healthOf} from './judgement.js';
-import './lists.js';
-import {managers, nodeTiles} from './nodes.js';
-import {noServices, reasons, troubled} from './services.js';
-import {count, number, state, when} from './text.js';
+import {language, languages, preference, t, tn} from './language.js';
+import {findTroubles} from './overview.js';
+import {choice, gone, icon} from './parts.js';
+import {mark, nothing, number} from './text.js';
 
-const places = [['#/', 'Overview'], ['#/services', 'Services'], ['#/lists', 'Stacks and more'], ['#/changes', 'Changes']];
+/** Each place has a path, a name, a view for its list, and perhaps a view for one of its objects. */
+const groups = [
+  [['', t('Overview'), 'overview-view']],
+  [
+    ['stacks', t('Stacks'), 'stacks-view', 'stack-view'],
+    ['services', t('Services'), 'services-view', 'service-view'],
+    ['jobs', t('Jobs'), 'jobs-view'],
+    ['routes', t('Routes'), 'routes-view'],
+  ],
+  [
+    ['nodes', t('Nodes'), 'nodes-view', 'node-view'],
+    ['networks', t('Networks'), 'networks-view', 'network-view'],
+    ['volumes', t('Volumes'), 'volumes-view'],
+    ['images', t('Images'), 'images-view'],
+    ['secrets', t('Secrets and configs'), 'secrets-view'],
+  ],
+  [['changes', t('Changes'), 'changes-view']],
+];
+const places = [...groups.flat(), ['tasks', '', null, 'task-view'], ['deploy', '', 'deploy-view']];
+const titleEvery = 5000;
+const lateAfter = 300;
+const roles = {reader: t('reader'), operator: t('operator'), administrator: t('administrator')};
 
-function place() {
-  const [, part, id] = location.hash.split('/');
-  if (part === 'services' && id) return h('service-view', {key: id, subject: id});
-  if (part === 'nodes' && id) return h('node-view', {key: id, subject: id});
-  return h({services: 'services-view', lists: 'lists-view', changes: 'changes-view'}[part] ?? 'overview-view');
+/** The overview appears before the other views load. */
+let others;
+const loadOthers = () => others ??= import('./views.js').catch(reloadSoon);
+const jump = async () => (await loadOthers()).jump();
+
+function route() {
+  const [, part = '', id = '', tab = ''] = location.hash.split('/');
+  // Earlier versions had stacks, networks and secrets on one page.
+  return {part: part === 'lists' ? 'stacks' : part, id, tab};
 }
 
-function summary() {
-  const services = [...cluster.service.values()].filter(service => !service.job).map(healthOf);
-  const sum = field => number(services.reduce((total, health) => total + health[field], 0));
-  return `${count(cluster.node.size, 'node')}, ${count(cluster.service.size, 'service')}, ${sum('running')} of ${sum('wanted')} tasks running`;
+function view() {
+  const {part, id, tab} = route();
+  const name = places.find(([path]) => path === part)?.[id ? 3 : 2];
+  return name
+    ? h(name, {key: `${part} ${id}`, subject: id, tab})
+    : gone(t('This page does not exist'), '#/', t('Overview'));
+}
+
+/** The place in the navigation that the view belongs to. */
+function place() {
+  const {part, id} = route();
+  if (part === 'services' && cluster.service.get(id)?.job) return 'jobs';
+  return {tasks: 'services', deploy: 'stacks'}[part] ?? part;
+}
+
+function setTheme(theme) {
+  document.documentElement.dataset.theme = theme;
+  preference.set('theme', theme);
+}
+
+function setLanguage(name) {
+  preference.set('language', name);
+  history.replaceState(null, '', location.pathname + location.hash);
+  location.reload();
 }
 
 class ClusterApp extends View {
+  isMenuOpen = false;
+  isLate = false;
+
   connectedCallback() {
     super.connectedCallback();
-    addEventListener('hashchange', () => {
+    firstPicture.then(loadOthers);
+    setTimeout(() => {
+      this.isLate = true;
+      redraw();
+    }, lateAfter);
+    addEventListener('hashchange', ({oldURL}) => {
+      this.isMenuOpen = false;
       this.draw();
+      redraw();
+      // The focus stays on a tab of the same object.
+      const {part, id} = route();
+      if (id && new URL(oldURL).hash.startsWith(`#/${part}/${id}`)) return;
       scrollTo(0, 0);
-      this.querySelector('main').focus();
+      this.querySelector('main')?.focus({preventScroll: true});
+    });
+    // A hidden page is not drawn, but its tab still counts the troubles.
+    setInterval(() => document.hidden && this.setTitle(findTroubles().length), titleEvery);
+    addEventListener('keydown', event => {
+      // Fields and the shell need these keys themselves.
+      if (event.target.closest?.('input, textarea, select, dialog, task-shell')) return;
+      if (event.key !== '/' && !(event.key === 'k' && (event.ctrlKey || event.metaKey))) return;
+      event.preventDefault();
+      jump();
     });
   }
 
+  draw() {
+    if (route().part) loadOthers();
+    // An empty frame would only delay the first picture, unless the state is slow to come.
+    if (!cluster.isLoaded && !cluster.trouble && !this.isLate) return;
+    this.troubles = cluster.isLoaded ? findTroubles().length : 0;
+    super.draw();
+    this.setTitle(this.troubles);
+  }
+
+  setTitle(troubles) {
+    const heading = route().part && this.querySelector('h1')?.textContent;
+    const count = cluster.trouble ? '?' : troubles;
+    const title = `${count ? `(${count}) ` : ''}${heading ? `${heading} · ` : ''}${t('Cluster')}`;
+    if (document.title !== title) document.title = title;
+  }
+
   render() {
-    const here = location.hash.split('/').slice(0, 2).join('/') || '#/';
+    const toggle = () => {
+      this.isMenuOpen = !this.isMenuOpen;
+      this.draw();
+    };
     return [
-      h('header', {class: 'top'},
-        h('nav', {'aria-label': 'Parts'}, places.map(([target, name]) =>
-          h('a', {href: target, 'aria-current': (here === target || (here === '#/nodes' && target === '#/')) && 'page'}, name))),
-        cluster.isLoaded && h('span', {class: 'summary'}, summary(), !cluster.viewer.mayChange && `; ${cluster.viewer.name} may only look`)),
-      h('div', {class: 'notices', role: 'alert'},
-        cluster.trouble && h('p', {key: 'trouble'}, cluster.trouble, cluster.isLoaded && ' What is shown may be old.'),
-        notices.map(notice => h('p', {key: notice.what + notice.error},
-          h('span', null, h('strong', null, notice.what, ': '), notice.error),
-          h('button', {type: 'button', onclick: () => dismiss(notice)}, 'Close')))),
-      h('main', {tabindex: -1}, cluster.isLoaded ? place() : !cluster.trouble && h('p', {class: 'nothing'}, 'Asking the cluster…')),
+      h('header', {class: this.isMenuOpen ? 'side open' : 'side'},
+        h('button', {type: 'button', class: 'skip', onclick: () => this.querySelector('main').focus()},
+          t('Skip to the content')),
+        h('a', {class: 'brand', href: '#/'}, h('img', {src: 'icon.svg', alt: '', width: 26, height: 26}), t('Cluster')),
+        this.troubles > 0 && h('a', {
+          key: 'alarm', class: 'alarm', href: '#/',
+          'aria-label': tn(this.troubles, '{n} thing needs a look', '{n} things need a look'),
+        }, h('span', {class: 'count'}, number(this.troubles))),
+        h('button', {type: 'button', class: 'jump', onclick: jump, 'aria-label': t('Search'), 'aria-keyshortcuts': '/'},
+          icon('search'), h('span', null, t('Search')), h('kbd', {'aria-hidden': 'true'}, '/')),
+        h('button',
+          {type: 'button', class: 'menu', onclick: toggle, 'aria-label': t('Menu'),
+            'aria-expanded': `${this.isMenuOpen}`},
+          icon('menu')),
+        this.navigation(),
+        this.settings()),
+      h('main', {tabindex: -1},
+        h('div', {class: 'notices', role: 'alert'},
+          cluster.trouble && h('p', {key: 'trouble', class: 'banner bad'},
+            cluster.trouble, cluster.isLoaded && ` ${t('This page may show old data.')}`),
+          notices.map(({what, text}) => h('p', {key: what + text, class: 'banner bad'},
+            h('span', null, h('strong', null, what), h('br'), text),
+            h('button', {type: 'button', onclick: () => dismiss(what)}, t('Close'))))),
+        cluster.isLoaded ? view() : !cluster.trouble && nothing(t('Loading…'))),
     ];
   }
-}
 
-/** What else there is stands in the picture below, and with the services. */
-const mostTroubles = 10;
+  navigation() {
+    const here = place();
+    return h('nav', {'aria-label': t('Main')}, groups.map(group => h('div', null, group.map(([path, name]) =>
+      h('a', {href: `#/${path}`, 'aria-current': path === here && 'page'},
+        icon(path || 'overview'), h('span', null, name),
+        !path && this.troubles > 0 && h('span', {class: 'count'}, number(this.troubles)))))));
+  }
 
-class OverviewView extends View {
-  render() {
-    const services = troubled();
-    const nodes = [...cluster.node.values()].filter(node => node.state !== 'ready');
-    const more = Math.max(0, services.length - mostTroubles);
-    return h('article', null,
-      h('section', null,
-        h('h1', null, 'What needs a look'),
-        services.length + nodes.length === 0
-          ? h('p', {class: 'nothing'}, state('up', 'Nothing: everything runs as it should.'))
-          : h('ul', {class: 'troubles'},
-            nodes.slice(0, mostTroubles).map(node => h('li', {key: node.id},
-              h('a', {href: `#/nodes/${node.id}`}, node.name), state('bad', node.state), h('div', {class: 'reason'}, 'for ', when(node.since, '')))),
-            services.slice(0, mostTroubles).map(({service, health}) => h('li', {key: service.id},
-              h('a', {href: `#/services/${service.id}`}, service.name),
-              state(health.tone, `${health.word}, ${number(health.running)}/${number(health.wanted)}`),
-              service.update?.isPaused && h('div', {class: 'reason'}, service.update.message), reasons(health))),
-            more > 0 && h('li', {key: 'more'}, h('a', {href: '#/services'}, `and ${count(more, 'more service')}`))),
-        cluster.service.size === 0 && noServices()),
-      managers(),
-      h('section', null, h('h2', null, 'Nodes'), nodeTiles()));
+  settings() {
+    const {name, role, mayChange} = cluster.viewer;
+    const themes = [['system', t('Auto colours')], ['light', t('Light')], ['dark', t('Dark')]];
+    return h('div', {class: 'settings'},
+      cluster.isLoaded && h('p', {key: 'viewer'}, h('strong', null, name), ` · ${roles[role]}`,
+        !mayChange && h('span', {class: 'quiet'}, t('{name} has read-only access', {name}))),
+      h('p', {key: 'link', class: 'quiet'},
+        cluster.trouble ? [mark('bad'), t('Not connected')] : cluster.isLoaded && [mark('up'), t('Live')]),
+      h('div', {key: 'choices'},
+        choice(t('Colours'), themes, document.documentElement.dataset.theme, setTheme),
+        choice(t('Language'), Object.entries(languages), language, setLanguage)));
   }
 }
 
-customElements.define('overview-view', OverviewView);
+document.documentElement.lang = language;
+document.documentElement.dataset.theme = preference.get('theme') ?? 'system';
 customElements.define('cluster-app', ClusterApp);
-addEventListener('focus', changed);
+addEventListener('focus', redraw);

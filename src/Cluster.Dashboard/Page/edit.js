@@ -1,22 +1,16 @@
 // A service's image, environment and ports in one form. What is refused is said at its field.
 
-import {notices, open, send} from './actions.js';
-import {changed, cluster, silence} from './cluster.js';
+import {notify, open, send} from './actions.js';
+import {ask} from './cluster.js';
 import {h, patch} from './dom.js';
+import {t} from './language.js';
 
 const fields = [
-  ['image', 'Image', 'input', 'With a tag, such as nginx:1'],
-  ['environment', 'Environment', 'textarea', 'NAME=value, a line for each'],
-  ['ports', 'Published ports', 'textarea', 'A line for each: 8080:80 leads from port 8080 of every node to port 80 of the containers'],
+  ['image', t('Image'), 'input', t('With a tag, such as nginx:1')],
+  ['environment', t('Environment'), 'textarea', t('One NAME=value per line')],
+  ['ports', t('Published ports'), 'textarea',
+    t('One per line: 8080:80 forwards port 8080 of every node to port 80 of the containers')],
 ];
-
-async function read(service) {
-  try {
-    return await (await fetch(`form?${new URLSearchParams({service})}`)).json();
-  } catch {
-    return {error: silence};
-  }
-}
 
 const field = (was, refusal) => ([name, label, tag, hint]) => h('label', {class: 'field', key: name},
   h('span', null, label),
@@ -32,22 +26,21 @@ const field = (was, refusal) => ([name, label, tag, hint]) => h('label', {class:
   }),
   h('span', {id: `${name}-hint`, class: refusal.field === name ? 'reason' : 'quiet'}, refusal.field === name ? refusal.error : hint));
 
-async function edit(service) {
-  const was = await read(service.id);
-  if (was.error) {
-    notices.push({what: `Change ${service.name}`, error: was.error});
-    return changed();
-  }
+export async function edit(service) {
+  const heading = t('Change {name}', service);
+  const was = await ask('form', {service: service.id});
+  if (was.error) return notify(heading, was.error);
 
   const content = (refusal = {}, isPending = false) => h('form', {onsubmit: submit, class: 'edit'},
-    h('h2', {key: 'title'}, `Change ${service.name}`),
+    h('h2', {key: 'title'}, heading),
     fields.map(field(was, refusal)),
-    h('label', {key: 'renew'}, h('input', {type: 'checkbox', name: 'renew'}), ' Ask the registry what the image is now, though its name is the same'),
+    h('label', {key: 'renew', class: 'option'},
+      h('input', {type: 'checkbox', name: 'renew'}), t('Ask the registry for newer images')),
     refusal.error && !refusal.field && h('p', {key: 'refusal', class: 'reason', role: 'alert'}, refusal.error),
-    h('p', {key: 'consequence'}, 'Its containers are replaced one after the other, as its update policy says.'),
+    h('p', {key: 'consequence'}, t('Its containers are replaced according to its update policy.')),
     h('div', {key: 'actions', class: 'actions'},
-      h('button', {type: 'button', onclick: () => dialog.close()}, 'Cancel'),
-      h('button', {disabled: isPending}, 'Change')));
+      h('button', {type: 'button', onclick: () => dialog.close()}, t('Cancel')),
+      h('button', {disabled: isPending, class: 'primary'}, t('Change'))));
 
   async function submit(event) {
     event.preventDefault();
@@ -61,11 +54,8 @@ async function edit(service) {
     }
 
     dialog.close();
-    for (const warning of answer.warnings) notices.push({what: `Change ${service.name}`, error: warning});
-    changed();
+    for (const warning of answer.warnings) notify(heading, warning);
   }
 
-  const dialog = open(content());
+  const dialog = open(heading, content());
 }
-
-export const editButton = service => cluster.viewer.mayChange && h('button', {type: 'button', onclick: () => edit(service)}, 'Change');

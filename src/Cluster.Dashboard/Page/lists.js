@@ -1,49 +1,254 @@
-// Stacks, networks, secrets and configs.
+// Routes, networks, volumes, images, secrets and configs.
 
-import {cluster, View} from './cluster.js';
+import {cluster, detail, View} from './cluster.js';
 import {h} from './dom.js';
-import {healthOf} from './judgement.js';
-import {byName, count, nothing, state, tag, when} from './text.js';
+import {isOver, toneOf, wordOf} from './judgement.js';
+import {t, tn} from './language.js';
+import {
+  card, facts, filter, gone, loaded, nodeLink, outside, serviceLink, some, stackLink, table, taskLink, taskName, title,
+} from './parts.js';
+import {
+  byName, bytes, code, fact, imageName, lines, mark, nothing, number, quiet, reason, state, tag, when,
+} from './text.js';
 
-function list(title, columns, items, row, empty, example) {
-  return h('section', {key: title},
-    h('h2', null, title),
-    items.length === 0 ? nothing(empty, example) : h('div', {class: 'table'}, h('table', null,
-      h('thead', null, h('tr', null, columns.map(column => h('th', {scope: 'col'}, column)))),
-      h('tbody', null, items.sort(byName).map(item => h('tr', {key: item.id}, row(item).map(cell => h('td', null, cell))))))));
+const name = {name: t('Name'), kind: 'name', sort: one => one.name, cell: one => one.name};
+const everything = {matches: () => true, unless: empty => empty};
+const users = services => services.length > 0 ? some(services.sort(byName), serviceLink) : quiet(t('not used'));
+const serviceNamed = text => cluster.named('service', text) ? serviceLink(cluster.named('service', text)) : text;
+
+/** Defines a page with a filter. */
+function page(element, heading, label, render) {
+  customElements.define(element, class extends View {
+    render() {
+      const search = filter(label);
+      return h('article', null, title(heading, {actions: search.field}), render(search));
+    }
+  });
 }
 
-function stack(item) {
-  const services = [...cluster.service.values()].filter(service => service.stack === item.name).sort(byName);
-  const bad = services.filter(service => healthOf(service).tone === 'bad').length;
-  const [tone, word] = item.isRemoving ? ['ending', 'being removed'] : bad > 0 ? ['bad', `${count(bad, 'service')} in trouble`] : ['up', 'in order'];
-  return [
-    item.name,
-    state(tone, word),
-    services.map((service, index) => [index > 0 && ', ', h('a', {href: `#/services/${service.id}`, key: service.id}, service.name)]),
-  ];
+export function routeLink({host, path, tcpPort, hasTls}) {
+  if (tcpPort) return t('TCP port {port}', {port: tcpPort});
+  const text = host + (path === '/' ? '' : path);
+  return host.includes('*') ? text : outside(`${hasTls ? 'https' : 'http'}://${text}`, text);
 }
 
-const network = item => [
-  item.name, item.subnet, [item.isEncrypted && tag('encrypted'), item.isInternal && tag('internal')], when(item.createdAt),
+page('routes-view', t('Routes'), t('Host or service'), ({matches, unless}) => loaded(
+  detail('routes', '', {every: 5000}),
+  ({routes, notes}) => [
+    notes.length > 0 && h('div', {class: 'banner waiting', key: 'notes'}, h('div', null, lines(notes))),
+    card(null, table('routes', routes.filter(route => matches(`${route.host}${route.path} ${route.service}`)), [
+      {name: t('Address'), kind: 'name', sort: route => route.host + route.path, cell: routeLink},
+      {
+        name: t('Service'), sort: route => route.service,
+        cell: route => [serviceNamed(route.service), quiet(route.redirect ? ` → ${route.redirect}` : `:${route.port}`)],
+      },
+      {
+        name: t('Tasks'),
+        cell: ({healthy, tasks}) =>
+          state(tasks === 0 ? 'done' : healthy >= tasks ? 'up' : healthy > 0 ? 'waiting' : 'bad',
+            `${healthy}/${tasks}`),
+      },
+      {
+        name: t('Certificate'), kind: 'wide',
+        cell: route => [
+          route.issuer, route.until && quiet(' · ', t('expires {when}', {when: when(route.until)})),
+          reason(route.error),
+        ],
+      },
+      {
+        name: t('Options'),
+        cell: route => [
+          route.hasUsers && tag(t('password')), route.isRestricted && tag(t('some addresses')),
+          route.strips && tag(t('strips the path')), route.isFromLabels && tag(t('from labels')),
+        ],
+      },
+    ], {
+      key: route => `${route.service} ${route.host} ${route.path} ${route.tcpPort}`,
+      empty: unless(nothing(t('No routes yet. A route sends the requests for a host name to a service, with HTTPS:'),
+        'cluster service update --route-add shop.example.org web')),
+    })),
+  ]));
+
+/** The ingress network carries the requests to published ports. */
+const membersOf = network => cluster.all('service').filter(service => service.networks.includes(network.name)
+  || (network.isIngress && service.portList.some(port => !port.isHost)));
+
+const networkTags = network => [
+  network.isEncrypted && tag(t('encrypted')), network.isInternal && tag(t('internal')),
+  network.isAttachable && tag(t('attachable')),
 ];
 
-const file = item => [item.name, String(item.revision), when(item.createdAt), when(item.updatedAt)];
+const networkUsers = network => network.isIngress && membersOf(network).length === 0
+  ? quiet(t('for published ports')) : users(membersOf(network));
 
-class ListsView extends View {
+page('networks-view', t('Networks'), t('Name or subnet'), ({matches, unless}) => card(null, table(
+  'networks', cluster.all('network').filter(network => matches(`${network.name} ${network.subnet}`)), [
+    {...name, cell: network => [h('a', {href: `#/networks/${network.id}`}, network.name), ' ', networkTags(network)]},
+    {name: t('Subnet'), sort: network => network.subnet, cell: network => code(network.subnet)},
+    {name: t('Services'), kind: 'wide', cell: networkUsers},
+    {name: t('Created'), kind: 'time', sort: network => -network.createdAt, cell: network => when(network.createdAt)},
+  ],
+  {empty: unless(nothing(t('No networks yet. Services on a network find each other by name:'),
+    'cluster network create back'))},
+)));
+
+class NetworkView extends View {
   render() {
-    const files = kind => [...cluster.file.values()].filter(one => one.kind === kind);
-    const columns = ['Name', 'Revision', 'Created', 'Changed'];
+    const network = cluster.network.get(this.subject);
+    if (!network) return gone(t('This network does not exist'), '#/networks', t('Networks'));
+    const {addresses = {}, containers = []} = detail('network', network.id, {every: 5000}).value ?? {};
+    const services = membersOf(network);
+    const tasks = services.flatMap(service => cluster.tasksOfService(service.id)).filter(task => !isOver(task));
+    const address = heading => ({name: heading, cell: one => addresses[one.id] && code(addresses[one.id])});
     return h('article', null,
-      list('Stacks', ['Name', 'State', 'Services'], [...cluster.stack.values()], stack,
-        'None yet. This deploys what a Compose file describes:', 'cluster stack deploy -c stack.yml NAME'),
-      list('Networks', ['Name', 'Subnet', '', 'Created'], [...cluster.network.values()], network,
-        'None yet. Services on a network find each other by name:', 'cluster network create back'),
-      list('Secrets', columns, files('secret'), file,
-        'None yet. A secret is a file that only containers see:', 'openssl rand -hex 16 | cluster secret create db-password -'),
-      list('Configs', columns, files('config'), file,
-        'None yet. A config is a file for containers that is no secret:', 'cluster config create site.conf site.conf'));
+      title(network.name, {above: [h('a', {href: '#/networks'}, t('Networks'))], beside: networkTags(network)}),
+      card(null, facts(
+        fact(t('Subnet'), code(network.subnet)), fact(t('Stack'), stackLink(network.stack)),
+        fact(t('Created'), when(network.createdAt)))),
+      card(t('Services'), table('services', services, [{...name, cell: serviceLink}, address(t('Virtual address'))],
+        {empty: nothing(t('None.'))})),
+      tasks.length > 0 && card(t('Tasks'), table('tasks', tasks, [
+        {name: t('Task'), kind: 'name', sort: taskName, cell: taskLink},
+        address(t('Address')),
+        {name: t('State'), cell: task => state(toneOf(task), wordOf(task))},
+        {name: t('Node'), cell: task => nodeLink(task.node)},
+      ])),
+      containers.length > 0 && card(t('Other containers'), table('containers', containers, [
+        name, {name: t('Address'), cell: one => code(one.address)}, {name: t('Node'), cell: one => nodeLink(one.node)},
+      ], {key: one => one.address})));
   }
 }
 
-customElements.define('lists-view', ListsView);
+customElements.define('network-view', NetworkView);
+
+function copiesOf(managed) {
+  if (!managed) return quiet(t('none'));
+  const holder = ({node, at, error}) => [
+    h('div', {class: 'beside'},
+      h('span', null, mark(error ? 'bad' : at ? 'up' : 'starting'), nodeLink(node)),
+      quiet(at ? when(at) : t('being copied'))),
+    reason(error),
+  ];
+  const missing = managed.wanted - 1 - managed.holders.length;
+  return [
+    lines(managed.holders.map(holder)),
+    missing > 0 && h('div', null, mark('waiting'), tn(missing, '{n} copy is missing', '{n} copies are missing')),
+    managed.progress && h('div', null, managed.progress), reason(managed.error), reason(managed.loss),
+  ];
+}
+
+const size = {
+  name: t('Size'), kind: 'number', sort: one => -one.size,
+  cell: one => one.storage ?? (one.size !== null && bytes(one.size)),
+};
+const snapshots = {name: t('Snapshots'), kind: 'number', cell: one => one.snapshots > 0 && number(one.snapshots)};
+
+/** The nodes measure their volumes for this list, so it is read only once a minute. */
+export function volumeTables(node, {matches, unless} = everything) {
+  const managed = detail('copies', '', {every: 5000}).value ?? [];
+  const isWanted = one => matches(`${one.name} ${one.driver ?? cluster.nodeName(one.node)}`);
+  const homes = managed.map(volume => volume.name + volume.node).join();
+  return loaded(detail('volumes', node, {version: homes, every: 60000}), ({local, csi, errors}) => [
+    errors.length > 0 && h('div', {class: 'banner waiting', key: 'errors'}, h('div', null, lines(errors.slice(0, 5)))),
+    card(t('Volumes on nodes'), table('volumes', local.filter(isWanted), [
+      name,
+      {name: t('Node'), sort: one => cluster.nodeName(one.node), cell: one => nodeLink(one.node)},
+      {
+        name: t('Used by'),
+        cell: one => one.services.length > 0 ? some(one.services, serviceNamed)
+          : quiet(one.isUsed ? t('a container') : t('not used')),
+      },
+      {
+        name: t('Copies'),
+        cell: one => copiesOf(managed.find(other => other.name === one.name && other.node === one.node)),
+      },
+      size,
+      snapshots,
+    ], {
+      key: one => `${one.name} ${one.node}`,
+      empty: unless(nothing(t('No volumes yet. A volume keeps the data of a service:'),
+        'cluster service create --name db --mount type=volume,source=data,target=/data redis:7')),
+    })),
+    !node && csi.length > 0 && card(t('Volumes of drivers'), table('csi', csi.filter(isWanted), [
+      name,
+      {name: t('Driver'), cell: one => one.driver},
+      {
+        name: t('State'), kind: 'wide',
+        cell: one => [
+          one.isRemoving ? state('ending', t('being removed')) : one.isCreated ? state('up', t('ready'))
+            : state('starting', t('pending')),
+          reason(one.error),
+        ],
+      },
+      {name: t('Nodes'), cell: one => some(one.nodes, nodeLink)},
+      size,
+      snapshots,
+    ], {key: one => one.name, empty: unless()})),
+  ]);
+}
+
+page('volumes-view', t('Volumes'), t('Name or node'), search => volumeTables('', search));
+
+/** Nodes report only the images that were loaded or built there. Running tasks show where the others are. */
+function withImagesOfTasks(reported, services) {
+  const nodes = new Map(reported.map(image => [image.name, new Set(image.nodes)]));
+  for (const service of services) {
+    const image = imageName(service.image);
+    for (const task of cluster.byService.tasks(service.id)) {
+      if (task.state !== 'running' || task.template !== service.template) continue;
+      nodes.set(image, (nodes.get(image) ?? new Set()).add(task.node));
+    }
+  }
+  return [...nodes].map(([image, ids]) => ({name: image, nodes: [...ids]}));
+}
+
+export const imageTable = (node, {matches, unless} = everything) => loaded(detail('images'), reported => {
+  const services = cluster.all('service');
+  const all = withImagesOfTasks(reported, services);
+  const usersOf = image =>
+    services.filter(service => service.image === image.name || imageName(service.image) === image.name);
+  // Nodes report an image by its tag and by its digest. A digest is shown if a service names no tag.
+  const images = all.filter(image => (!node || image.nodes.includes(node)) && matches(image.name))
+    .filter(image => !image.name.includes('@') || (usersOf(image).length > 0 && imageName(image.name).includes('@')));
+  return table('images', images, [
+    {...name, cell: image => imageName(image.name)},
+    {name: t('Used by'), kind: 'wide', cell: image => users(usersOf(image))},
+    !node && {
+      name: t('Nodes'), sort: image => -image.nodes.length,
+      cell: image => some(image.nodes.map(id => cluster.node.get(id)).filter(Boolean).sort(byName),
+        one => nodeLink(one.id)),
+    },
+  ], {
+    key: image => image.name,
+    empty: unless(nothing(t('No images yet. Nodes get the images of their tasks by themselves.'))),
+  });
+});
+
+page('images-view', t('Images'), t('Name'), search => card(null, imageTable('', search)));
+
+/** The cluster's own secrets have a colon in their names. Routes from labels use them too. */
+function fileUsers({kind, name}) {
+  const services = cluster.all('service').filter(service => service.files.includes(`${kind} ${name}`)
+    || (kind === 'secret' && service.routeFiles.includes(name)));
+  if (!name.includes(':')) return users(services);
+  return services.length > 0 ? [users(services), h('div', {class: 'quiet'}, t('certificate of a route'))]
+    : quiet(t('the cluster, for the certificates of routes'));
+}
+
+page('secrets-view', t('Secrets and configs'), t('Name'), ({matches, unless}) => {
+  const all = cluster.all('file').filter(file => matches(file.name));
+  const files = (kind, empty) => table(kind, all.filter(file => file.kind === kind), [
+    name,
+    {name: t('Used by'), kind: 'wide', cell: fileUsers},
+    {name: t('Revision'), kind: 'number', cell: file => number(file.revision)},
+    {name: t('Changed'), kind: 'time', sort: file => -file.updatedAt, cell: file => when(file.updatedAt)},
+  ], {empty: unless(empty)});
+  return [
+    card([t('Secrets'), quiet(t('Contents are never shown here.'))], files('secret', nothing(
+      t('No secrets yet. A secret is a file that only containers can read:'),
+      'openssl rand -hex 16 | cluster secret create db-password -'))),
+    card(t('Configs'), files('config', nothing(
+      t('No configs yet. A config is a file for containers that holds no secrets:'),
+      'cluster config create site.conf site.conf'))),
+  ];
+});

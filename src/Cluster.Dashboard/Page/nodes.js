@@ -1,115 +1,160 @@
-// Machines, and what runs on each as a picture.
+// The list of nodes, and the page of one node.
 
 import {button} from './actions.js';
-import {cluster, View} from './cluster.js';
+import {changeList} from './changes.js';
+import {ask, cluster, detail, View} from './cluster.js';
 import {h} from './dom.js';
-import {currentTasks, isOver, severity, toneOf, wordOf, words} from './judgement.js';
-import {taskTable} from './tasks.js';
-import {byName, bytes, count, fact, mark, nothing, number, slotName, state, tag, when} from './text.js';
+import {isOver, loadOf, nodeTones, severity, stateWord} from './judgement.js';
+import {t, tn} from './language.js';
+import {imageTable, volumeTables} from './lists.js';
+import {managers} from './overview.js';
+import {bar, card, facts, filter, gone, lazy, meter, nodeLink, table, tabs, title} from './parts.js';
+import {bytesOf, nodeSilence, nodeTags, sharesOf, usageOf} from './picture.js';
+import {endedTasks, taskTable} from './tasks.js';
+import {bytes, code, duration, fact, lines, nothing, number, percent, quiet, state, when} from './text.js';
 
-/** Of one node, and of all together: more cost time with each change, and nobody counts them. */
-const mostMarks = 120;
-const mostMarksOfAll = 4000;
-const mostTiles = 400;
+const noticeableSkew = 1000;
 
-const nodeTones = {ready: 'up', down: 'bad', disconnected: 'lost', unknown: 'waiting'};
+const nodeState = node => state(nodeTones[node.state], node.state === 'ready' ? t('ready') : nodeSilence(node));
 
-export const nodeState = node => state(nodeTones[node.state], node.state);
+const share = (name, field) => ({
+  name, sort: node => -(sharesOf(node)[field] || 0),
+  cell: node => node.state === 'ready' && meter(null, sharesOf(node)[field]),
+});
 
-const newest = () => cluster.derive('newest', () => new Set([...cluster.service.values()].flatMap(currentTasks)));
-
-/** What runs, starts or stops, and what has failed without a successor. */
-const shown = tasks => tasks.filter(task => !isOver(task) || (toneOf(task) === 'bad' && newest().has(task)));
-
-const nameOf = task => `${cluster.service.get(task.service)?.name ?? '?'}.${slotName(task, cluster.nodeName)}`;
-
-/** A mark for each task; of many the worst, and how many more there are. For screen readers it is one sentence. */
-function picture(tasks) {
-  const length = Math.min(mostMarks, Math.ceil(mostMarksOfAll / cluster.node.size));
-  const toned = tasks.map(task => ({task, tone: toneOf(task)})).sort((a, b) => severity.indexOf(a.tone) - severity.indexOf(b.tone));
-  const counts = severity.map(tone => [toned.filter(one => one.tone === tone).length, words[tone]]).filter(([amount]) => amount > 0);
-  const text = counts.map(([amount, word]) => `${number(amount)} ${word}`).join(', ') || 'no tasks';
-  return [
-    h('span', {class: 'marks', role: 'img', 'aria-label': text},
-      toned.slice(0, length).map(({task, tone}) =>
-        h('span', {class: `mark ${tone}`, key: task.id, title: `${nameOf(task)}: ${wordOf(task)}`})),
-      toned.length > length && h('span', {class: 'more'}, `+${number(toned.length - length)}`)),
-    h('span', {class: 'counts', 'aria-hidden': 'true'}, text),
-  ];
-}
-
-const tags = node => [
-  cluster.managers?.leader === node.id ? tag('leader') : node.isManager && tag('manager'),
-  node.availability !== 'active' && tag(node.availability === 'drain' ? 'drained' : 'paused', 'Gets no new tasks'),
-];
-
-const tile = node => h('li', {key: node.id, class: `tile ${node.state}`},
-  h('a', {href: `#/nodes/${node.id}`}, mark(nodeTones[node.state]), node.name),
-  h('span', {class: 'tags'}, tags(node)),
-  node.state !== 'ready' && h('span', {class: 'reason'}, node.state, ' for ', when(node.since, '')),
-  picture(shown(cluster.tasksOfNode(node.id))));
-
-const rank = node => (node.state === 'ready' ? 2 : 0) + (node.isManager ? 0 : 1);
-
-export function nodeTiles() {
-  const nodes = [...cluster.node.values()].sort((a, b) => rank(a) - rank(b) || byName(a, b));
-  const homeless = shown(cluster.tasksOfNode(''));
-  return h('ul', {class: 'tiles'},
-    homeless.length > 0 && h('li', {key: 'none', class: 'tile homeless'},
-      h('span', null, 'Not on any node'), picture(homeless)),
-    nodes.slice(0, mostTiles).map(tile),
-    nodes.length > mostTiles && h('li', {class: 'tile'}, `and ${count(nodes.length - mostTiles, 'more node')}, all of them ready`));
-}
-
-/** The managers' group: whether it could do without one more. */
-export function managers() {
-  const group = cluster.managers;
-  if (!group) return null;
-  const voters = group.members.filter(member => member.votes);
-  const isReachable = member => member.isActive ?? cluster.node.get(member.node)?.state !== 'down';
-  const reachable = voters.filter(isReachable).length;
-  const spare = reachable - (Math.floor(voters.length / 2) + 1);
-  return h('section', {class: 'managers'},
-    h('h2', null, 'Managers'),
-    h('ul', {class: 'line'}, group.members.map(member => {
-      const [tone, word] = member.node === group.leader ? ['up', 'leads'] : isReachable(member) ? ['up', 'follows'] : ['bad', 'unreachable'];
-      return h('li', {key: member.node},
-        mark(tone), h('a', {href: `#/nodes/${member.node}`}, cluster.nodeName(member.node)), ' ', member.votes ? word : 'is catching up');
-    })),
-    h('p', {class: spare < 0 || !group.leader ? 'reason' : 'quiet'},
-      !group.leader ? 'Nobody leads: what runs goes on, and nothing can be changed until a majority of the managers is back.'
-        : spare > 0 ? `The cluster can lose ${count(spare, 'manager')} more and go on.`
-        : voters.length === 1 ? "While this one is away nothing can be changed. Three can do without one: 'cluster node promote NODE' adds others."
-        : 'No other manager may be lost now: bring back those that are down.'));
-}
-
-class NodeView extends View {
+class NodesView extends View {
   render() {
-    const node = cluster.node.get(this.subject);
-    if (!node) return h('p', {class: 'nothing'}, 'This node is not in the cluster any more.');
-    const change = (label, to, more) => node.availability !== to
-      && button(label, `${label} ${node.name}`, 'availability', {node: node.id, to}, more);
-    const tasks = cluster.tasksOfNode(node.id);
-    const labels = Object.entries(node.labels);
+    const {field, matches, unless} = filter(t('Name, address or label'));
+    const nodes = cluster.all('node').filter(node =>
+      matches(`${node.name} ${node.address} ${Object.entries(node.labels).map(label => label.join('='))}`));
     return h('article', null,
-      h('header', {class: 'title'}, h('h1', null, node.name), nodeState(node), tags(node),
-        h('div', {class: 'actions'},
-          change('Activate', 'active'),
-          change('Pause', 'pause'),
-          change('Drain', 'drain', {
-            question: `Drain ${node.name}?`,
-            consequence: 'Its tasks are stopped, and services get others in their place on the other nodes, as far as there is room.',
-          }))),
-      node.message && h('p', {class: 'reason'}, node.message),
-      h('dl', {class: 'facts'},
-        fact('Address', node.address), fact('Since', when(node.since, '')), fact('Role', node.role),
-        fact('Processors', node.cpus && number(node.cpus)), fact('Memory', node.memory && bytes(node.memory)),
-        fact('Platform', node.platform), fact('Version', node.engine),
-        fact('Labels', labels.map(([key, value]) => `${key}=${value}`).join(', '))),
-      h('h2', null, 'Tasks'),
-      taskTable('of-node', tasks.filter(task => !isOver(task)), nothing('Nothing runs here.')),
-      h('details', null, h('summary', null, 'Ended'), taskTable('ended', tasks.filter(isOver), nothing('None is kept.'))));
+      title(t('Nodes'), {actions: field}),
+      card(null, table('nodes', nodes, [
+        {
+          name: t('Name'), kind: 'name', sort: node => node.name,
+          cell: node => [h('div', {class: 'beside'}, nodeLink(node.id), nodeTags(node)),
+            h('div', {class: 'quiet'}, node.address)],
+        },
+        {name: t('State'), sort: node => severity[nodeTones[node.state]], cell: nodeState},
+        {
+          name: t('Tasks'), kind: 'number', sort: node => -loadOf(node.id).tasks,
+          cell: node => number(loadOf(node.id).tasks),
+        },
+        share(t('Processor'), 'cpu'),
+        share(t('Memory'), 'memory'),
+        share(t('Disk'), 'disk'),
+        {name: t('Version'), sort: node => node.engine, cell: node => node.engine},
+      ], {empty: unless()})),
+      managers());
   }
 }
 
+function actions(node) {
+  const change = (label, to, more) => node.availability !== to
+    && button(label, node.name, 'availability', {node: node.id, to}, more);
+  return [
+    change(t('Activate'), 'active', {kind: 'primary'}),
+    node.availability === 'active' && change(t('Pause'), 'pause'),
+    change(t('Drain'), 'drain', {
+      question: t('Drain {name}?', {name: node.name}),
+      consequence: async () => {
+        const {claims = []} = await ask('node', {of: node.id});
+        return [
+          tn(loadOf(node.id).tasks, '{n} task is stopped, and replaced on another node if one has room.',
+            '{n} tasks are stopped, and replaced on other nodes if these have room.'),
+          claims.length > 0
+            && t('This node has the data of {volumes}. If a volume cannot move, its task waits for this node.',
+            {volumes: claims.join(', ')}),
+        ];
+      },
+    }),
+  ];
+}
+
+/** Says whether the tasks keep the processors busy, or something else does. */
+function consumers(node, tasks, all) {
+  const running = tasks.filter(task => task.state === 'running');
+  const known = running.map(task => usageOf('tasks', task.id).cpus).filter(cpus => cpus >= 0);
+  if (!(all >= 0) || (known.length === 0 && running.length > 0)) return null;
+  const own = Math.min(all, known.reduce((sum, cpus) => sum + cpus, 0) / node.cpus);
+  return h('div', {class: 'quiet'},
+    t('tasks {own}, other processes {other}', {own: percent(own), other: percent(Math.min(1, all) - own)}));
+}
+
+class NodeView extends View {
+  /** The number of tasks when the drain began, or when this view first saw it. */
+  drained = 0;
+
+  render() {
+    const node = cluster.node.get(this.subject);
+    if (!node) return gone(t('This node is not in the cluster'), '#/nodes', t('Nodes'));
+    return h('article', null,
+      title(node.name, {
+        above: [h('a', {href: '#/nodes'}, t('Nodes'))], beside: [nodeState(node), nodeTags(node)],
+        actions: actions(node),
+      }),
+      node.state !== 'ready' && h('p', {class: 'banner bad', key: 'silence'}, node.message && `${node.message}. `,
+        t('The node does not answer. Check its power, its network and “systemctl status clusterd”.')),
+      this.drain(node),
+      tabs(`#/nodes/${node.id}`, this.getAttribute('tab'), [
+        ['', t('Overview'), () => this.overview(node)],
+        ['storage', t('Volumes and images'), () => [volumeTables(node.id), card(t('Images'), imageTable(node.id))]],
+        ['history', t('History'),
+          () => card(t('Changes'), changeList(cluster.changes.filter(one => one.id === node.id)))],
+      ]));
+  }
+
+  drain(node) {
+    const {tasks} = loadOf(node.id);
+    this.drained = node.availability === 'drain' ? Math.max(this.drained, tasks) : tasks;
+    if (node.availability !== 'drain') return null;
+    const copies = detail('copies', '', {version: tasks, every: 2000}).value ?? [];
+    const moves = copies.filter(volume => volume.node === node.id && volume.progress);
+    const isEmpty = tasks + moves.length === 0;
+    return h('div', {class: `banner ${isEmpty ? 'up' : 'starting'}`, key: 'drain', role: 'status'}, h('div', null,
+      h('strong', null, isEmpty
+        ? t('{name} is empty', {name: node.name})
+        : tn(tasks, 'Draining: {n} task is left', 'Draining: {n} tasks are left')),
+      !isEmpty && bar(this.drained && 1 - tasks / this.drained, 'starting'),
+      lines(isEmpty
+        ? [t('It gets no tasks until it is activated.')]
+        : moves.map(volume => `${volume.name} ${volume.progress}`))));
+  }
+
+  overview(node) {
+    const more = detail('node', node.id, {version: node.version, every: 60000}).value ?? {};
+    const {usage, cpu, memory, disk} = sharesOf(node);
+    const tasks = cluster.tasksOfNode(node.id);
+    const validity = certificate => certificate && [
+      t('expires {when}', {when: when(certificate.until)}),
+      h('div', {class: 'quiet', title: certificate.fingerprint},
+        code(`sha256:${certificate.fingerprint.slice(0, 12)}`)),
+    ];
+    return [
+      card(null, facts(
+        fact(t('Processor'), [
+          meter(null, cpu), quiet(tn(node.cpus, '{n} processor', '{n} processors')), consumers(node, tasks, cpu),
+        ]),
+        fact(t('Memory'), [meter(null, memory), quiet(bytesOf(usage.memory, node.memory) || bytes(node.memory))]),
+        fact(t('Disk'), [meter(null, disk), quiet(bytesOf(usage.diskUsed, usage.disk))]),
+        fact(t('Address'), [node.address, node.hostname !== node.name && h('div', {class: 'quiet'}, node.hostname)]),
+        fact(t('Role'), stateWord(node.role)),
+        fact(t('Joined'), when(node.createdAt)),
+        fact(t('Version'), [node.engine, h('div', {class: 'quiet'}, node.platform,
+          node.featureLevel && `, ${t('feature level {level}', {level: node.featureLevel})}`)]),
+        fact(t('Certificate'), validity(more.certificate)),
+        fact(t('Root certificate'), validity(more.root)),
+        fact(t('Clock difference'), Math.abs(node.clockSkew) >= noticeableSkew && duration(Math.abs(node.clockSkew))),
+        fact(t('Labels'), lines(Object.entries(node.labels).map(label => code(label.join('='))))),
+        fact(t('Allows'), more.grants?.join(', ')),
+        fact(t('Volume drivers'), lines(more.drivers ?? [])))),
+      card(t('Tasks'),
+        taskTable('tasks', tasks.filter(task => !isOver(task)), nothing(t('No tasks.'))),
+        endedTasks(tasks.filter(isOver))),
+      card(t('Usage'), lazy('usage-charts', {scope: 'node', of: node.id})),
+    ];
+  }
+}
+
+customElements.define('nodes-view', NodesView);
 customElements.define('node-view', NodeView);

@@ -1,143 +1,145 @@
-// Services: how many tasks run, and why not more.
+// The lists of services and jobs.
 
-import {button, form} from './actions.js';
-import {changesTable} from './changes.js';
-import {changed, cluster, View} from './cluster.js';
+import {act, button, confirm} from './actions.js';
+import {cluster, View} from './cluster.js';
 import {h} from './dom.js';
-import {editButton} from './edit.js';
-import {healthOf, isOver, severity} from './judgement.js';
-import './logs.js';
-import {taskTable} from './tasks.js';
-import {byName, count, fact, imageName, nothing, number, state, when} from './text.js';
+import {complaintOf, healthOf, severity, stateWord, toneOf} from './judgement.js';
+import {t, tn} from './language.js';
+import {deployLink, noServices} from './overview.js';
+import {bar, card, filter, outside, serviceLink, stackLink, table, title} from './parts.js';
+import {usageColumn, usageColumns} from './picture.js';
+import {code, duration, imageName, lines, mark, moment, nothing, number, quiet, reason, state, when} from './text.js';
 
-const example = 'cluster service create --name web --replicas 3 --publish 8080:80 nginx:1';
+const runTones = {running: 'starting', completed: 'done', failed: 'bad', cancelled: 'ending', skipped: 'waiting'};
 
-export const noServices = () => nothing('No service yet. This creates one, with three containers:', example);
-
-export const reasons = health => health.reasons.slice(0, 2).map(({text, times}) =>
-  h('div', {class: 'reason', key: text}, times > 1 ? `${number(times)} tasks: ${text}` : text));
-
-const replicas = (service, health) => service.job
-  ? `${number(health.completed)}/${number(service.mode === 'global-job' ? health.wanted : service.replicas)} done`
-  : `${number(health.running)}/${number(health.wanted)}`;
-
-/** '*:8080->80/tcp' as '8080 → 80/tcp'. */
-const ports = service => service.ports.map(port => h('div', {key: port, class: 'port'}, port.replace('*:', '').replace('->', ' → ')));
-
-const progress = health => `${number(health.renewed)} of ${number(health.wanted)} tasks are new`;
-
-const updateLine = ({update}, health) =>
-  update?.isPaused ? h('div', {class: 'reason', key: 'update'}, update.message)
-    : update?.isGoingOn && h('div', {class: 'quiet', key: 'update'}, progress(health));
-
-function row(service) {
-  const health = healthOf(service);
-  return h('tr', {key: service.id},
-    h('td', null, h('a', {href: `#/services/${service.id}`}, service.name)),
-    h('td', null, state(health.tone, health.word),
-      updateLine(service, health), reasons(health)),
-    h('td', {class: 'number'}, replicas(service, health)),
-    h('td', {class: 'wide'}, imageName(service.image)),
-    h('td', {class: 'wide'}, ports(service)));
+/** The address at which the browser most probably reaches a published port. */
+function hostOf(service, port) {
+  if (port.isHost)
+    return cluster.node.get(healthOf(service).current.find(task => toneOf(task) === 'up')?.node)?.address;
+  if (location.protocol === 'https:') return location.hostname;
+  for (const node of cluster.node.values()) if (node.state === 'ready') return node.address;
 }
+
+export const ports = service => lines(service.portList.map(port => {
+  const text = `${port.published || '*'} → ${port.target}${port.protocol === 'tcp' ? '' : `/${port.protocol}`}`;
+  const host = port.protocol === 'tcp' && port.published && !port.isLoopback && hostOf(service, port);
+  const scheme = port.published === 443 || port.target === 443 ? 'https' : 'http';
+  return host ? outside(`${scheme}://${host}:${port.published}/`, text) : text;
+}));
+
+export function taskCount(service) {
+  const {running, wanted, completed, tone} = healthOf(service);
+  const part = service.job ? completed : running;
+  return [
+    h('div', {class: 'meter tasks'},
+      h('span', null, `${number(part)}/${number(wanted)}`),
+      bar(wanted && part / wanted, tone === 'bad' ? 'bad' : 'up')),
+    service.scaling && h('div', {class: 'quiet small'}, t('scales from {min} to {max}', service.scaling)),
+  ];
+}
+
+const stateColumn = {
+  name: t('State'),
+  kind: 'wide',
+  sort: service => severity[healthOf(service).tone],
+  cell: service => [state(healthOf(service).tone, healthOf(service).word), reason(complaintOf(service))],
+};
+
+export function scaleForm({id, name, replicas}, field = 'replicas') {
+  const onsubmit = async event => {
+    event.preventDefault();
+    const wanted = event.target.elements[0].valueAsNumber;
+    // More tasks interrupt nobody.
+    const isWanted = wanted >= replicas || await confirm(
+      t('Scale {name} to {n}?', {name, n: number(wanted)}),
+      tn(replicas - wanted, '{n} container will be stopped.', '{n} containers will be stopped.'), t('Scale'));
+    if (isWanted) await act(`${name}: ${t('Scale')}`, 'scale', {service: id, replicas: String(wanted)});
+  };
+  return h('form', {key: 'scale', class: 'pair', onsubmit},
+    h('input', {
+      type: 'number', name: field, min: 0, required: true, value: replicas,
+      'aria-label': `${t('Number of tasks')}: ${name}`,
+    }),
+    h('button', null, t('Scale')));
+}
+
+export const restartButton = ({id, name, job}) =>
+  button(job ? t('Run now') : t('Restart'), name, 'restart', {service: id}, {
+    question: !job && t('Restart {name}?', {name}),
+    consequence: t('Its containers are replaced according to its update policy.'),
+  });
+
+const requests = usageColumn('services', t('Requests'), 'requests', value => `${number(value, 1)}/s`);
+
+const actionColumn = {
+  name: t('Action'),
+  kind: 'action',
+  cell: service => h('div', {class: 'actions'},
+    cluster.viewer.mayChange && !service.isRemoving
+      && [service.mode === 'replicated' && scaleForm(service, 'wanted'), restartButton(service)],
+    h('a', {href: `#/services/${service.id}/logs`, 'aria-label': `${t('Logs')}: ${service.name}`}, t('Logs'))),
+};
+
+export const serviceTable = (services, empty, hasActions = false) => table('services', services, [
+  {
+    name: t('Name'), kind: 'name', sort: service => service.name,
+    cell: service => [serviceLink(service), h('div', {class: 'quiet'}, imageName(service.image))],
+  },
+  stateColumn,
+  {name: t('Tasks'), sort: service => -healthOf(service).wanted, cell: taskCount},
+  ...usageColumns('services'),
+  services.some(service => service.hasRoutes) && {...requests, cell: one => one.hasRoutes && requests.cell(one)},
+  {name: t('Ports'), kind: 'time', cell: ports},
+  hasActions && actionColumn,
+], {empty});
 
 class ServicesView extends View {
-  wanted = '';
-
   render() {
-    if (cluster.service.size === 0) return noServices();
-    const services = [...cluster.service.values()].filter(service => `${service.name} ${service.image}`.includes(this.wanted)).sort(byName);
+    const {field, matches, unless} = filter(t('Name, image or state'));
+    const services = cluster.all('service').filter(service =>
+      !service.job && matches(`${service.name} ${imageName(service.image)} ${healthOf(service).word}`));
     return h('article', null,
-      h('header', {class: 'title'}, h('h1', null, 'Services'),
-        h('input', {
-          type: 'search',
-          placeholder: 'Name or image',
-          'aria-label': 'Show services whose name or image has',
-          oninput: event => {
-            this.wanted = event.target.value.trim();
-            changed();
-          },
-        })),
-      services.length === 0 ? nothing(`No service has '${this.wanted}' in its name or image.`) : h('div', {class: 'table'}, h('table', null,
-        h('thead', null, h('tr', null,
-          h('th', {scope: 'col'}, 'Name'), h('th', {scope: 'col'}, 'State'), h('th', {scope: 'col', class: 'number'}, 'Tasks'),
-          h('th', {scope: 'col', class: 'wide'}, 'Image'), h('th', {scope: 'col', class: 'wide'}, 'Ports'))),
-        h('tbody', null, services.map(row)))));
+      title(t('Services'), {actions: [field, deployLink()]}),
+      card(null, serviceTable(services, unless(noServices()), true)));
   }
 }
 
-/** What needs somebody, the worst first. */
-export const troubled = () => [...cluster.service.values()].map(service => ({service, health: healthOf(service)}))
-  .filter(({health}) => health.tone === 'bad' || (health.tone !== 'up' && health.reasons.length > 0))
-  .sort((a, b) => severity.indexOf(a.health.tone) - severity.indexOf(b.health.tone) || byName(a.service, b.service));
+export const runTable = job => table('runs', job.runs.toReversed(), [
+  {name: t('Started'), cell: run => moment(run.startedAt ?? run.dueAt), kind: 'name'},
+  {
+    name: t('State'), kind: 'wide',
+    cell: run => [state(runTones[run.state], stateWord(run.state)), reason(run.message)],
+  },
+  {name: t('Duration'), cell: run => run.startedAt && duration((run.endedAt ?? Date.now()) - run.startedAt)},
+  {name: t('Succeeded'), cell: run => number(run.succeeded), kind: 'number'},
+  {name: t('Failed'), cell: run => number(run.failed), kind: 'number'},
+], {key: run => `${run.startedAt} ${run.dueAt}`, empty: nothing(t('This job has not run yet.'))});
 
-/** More tasks interrupt nobody. */
-const fewer = (service, wanted) => wanted < service.replicas
-  && [`Scale ${service.name} to ${number(wanted)}?`, `${count(service.replicas - wanted, 'container')} will be stopped.`, 'Scale'];
+const lastRuns = ({job}) => job.runs.length > 0 && h('span',
+  {class: 'runs', role: 'img', 'aria-label': job.runs.slice(-10).map(run => stateWord(run.state)).join(', ')},
+  job.runs.slice(-10).map(run => mark(runTones[run.state])));
 
-class ServiceView extends View {
+class JobsView extends View {
   render() {
-    const service = cluster.service.get(this.subject);
-    if (!service) return h('p', {class: 'nothing'}, 'This service was removed.');
-    const health = healthOf(service);
-    const tasks = cluster.tasksOfService(service.id);
-    const current = new Set([...health.current, ...tasks.filter(task => !isOver(task))]);
+    const {field, matches, unless} = filter(t('Name, image or state'));
+    const jobs = cluster.all('service').filter(service =>
+      service.job && matches(`${service.name} ${imageName(service.image)} ${healthOf(service).word}`));
+    const empty = nothing(t('No jobs yet. A job runs until it has succeeded, once or on a schedule:'),
+      'cluster service create --name report --mode replicated-job alpine date');
     return h('article', null,
-      h('header', {class: 'title'}, h('h1', null, service.name), state(health.tone, health.word), this.actions(service)),
-      reasons(health),
-      this.update(service, health),
-      h('dl', {class: 'facts'},
-        fact('Tasks', replicas(service, health)), fact('Mode', service.mode.replace('-', ' ')), fact('Image', imageName(service.image)),
-        fact('Ports', service.ports.length > 0 && ports(service)), fact('Networks', service.networks.join(', ')),
-        fact('Only where', service.constraints.join(', ')), fact('After', service.dependsOn.join(', ')),
-        fact('Health check', service.hasHealthCheck && 'decides what counts as running'), fact('Stack', service.stack),
-        fact('Last run', when(service.job?.startedAt)), fact('Next run', service.job?.nextAt && new Date(service.job.nextAt).toLocaleString()),
-        fact('Schedule', service.job?.message), fact('Changed', when(service.updatedAt))),
-      h('h2', null, 'Tasks'),
-      taskTable('current', [...current], nothing('None.')),
-      h('details', null, h('summary', null, 'Earlier tasks'),
-        taskTable('earlier', tasks.filter(task => !current.has(task)), nothing('None is kept.'))),
-      h('h2', null, 'Output'),
-      h('log-view', {subject: service.id}),
-      h('h2', null, 'Changes'),
-      changesTable(cluster.changes.filter(change => change.id === service.id)));
-  }
-
-  actions(service) {
-    const {id, name} = service;
-    if (service.isRemoving) return null;
-    return h('div', {class: 'actions'},
-      service.mode.startsWith('replicated') && form(
-        `Scale ${name}`, 'scale', {service: id}, given => fewer(service, Number(given.replicas)),
-        h('input', {type: 'number', name: 'replicas', min: 0, required: true, value: service.replicas, 'aria-label': 'Tasks wanted'}),
-        h('button', null, 'Scale')),
-      editButton(service),
-      service.update?.isPaused && button('Go on', `Go on with the update of ${name}`, 'continue', {service: id}),
-      button(service.job ? 'Run now' : 'Restart', `Restart ${name}`, 'restart', {service: id}, {
-        question: !service.job && `Restart ${name}?`,
-        consequence: 'Its containers are replaced by new ones one after the other, as its update policy says.',
-      }),
-      service.canGoBack && button('Roll back', `Roll back ${name}`, 'rollback', {service: id}, {
-        question: `Roll back ${name}?`,
-        consequence: 'It becomes what it was before its last change, and its containers are replaced, as its update policy says.',
-      }),
-      button('Remove', `Remove ${name}`, 'remove', {service: id}, {
-        isDangerous: true,
-        question: `Remove ${name}?`,
-        consequence: `${count(healthOf(service).running, 'running container')} will be stopped. There is no way back but to create it again.`,
-      }));
-  }
-
-  update(service, health) {
-    const {update} = service;
-    if (!update) return null;
-    return h('div', {class: `update ${update.isPaused ? 'bad' : ''}`},
-      update.isGoingOn && h('progress', {max: Math.max(1, health.wanted), value: health.renewed, 'aria-label': 'Tasks that are up to date'}),
-      h('span', null, update.isGoingOn ? progress(health) : `Last update: ${update.state}`),
-      h('span', {class: 'quiet'}, when(update.completedAt ?? update.startedAt)),
-      update.state !== 'completed' && update.message && h('span', {class: update.isPaused ? 'reason' : 'quiet'}, update.message));
+      title(t('Jobs'), {actions: field}),
+      card(null, table('jobs', jobs, [
+        {name: t('Name'), kind: 'name', sort: job => job.name, cell: serviceLink},
+        stateColumn,
+        {name: t('Runs'), cell: lastRuns},
+        {name: t('Schedule'), cell: job => job.schedule ? code(job.schedule) : quiet(t('on request'))},
+        {name: t('Last run'), kind: 'time', sort: ({job}) => -job.startedAt, cell: ({job}) => when(job.startedAt)},
+        {name: t('Next run'), kind: 'time', sort: ({job}) => job.nextAt ?? 9e15, cell: ({job}) => when(job.nextAt)},
+        jobs.some(job => job.stack) && {name: t('Stack'), cell: job => stackLink(job.stack)},
+        cluster.viewer.mayChange && {name: t('Action'), kind: 'action', cell: restartButton},
+      ], {empty: unless(empty)})));
   }
 }
 
 customElements.define('services-view', ServicesView);
-customElements.define('service-view', ServiceView);
+customElements.define('jobs-view', JobsView);

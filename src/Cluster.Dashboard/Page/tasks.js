@@ -1,42 +1,107 @@
-// Tasks as a table. Of thousands only so many are drawn as somebody asks for; the worst come first.
+// Tasks as a table with the worst first, and the page of one task.
 
-import {cluster, changed} from './cluster.js';
+import {cluster, detail, redraw, View} from './cluster.js';
 import {h} from './dom.js';
 import {isOver, reasonOf, severity, toneOf, wordOf} from './judgement.js';
-import {count, slotName, state, until, when} from './text.js';
+import {t, tn} from './language.js';
+import './logs.js';
+import {
+  card, facts, gone, lazy, memory, nodeLink, serviceLink, table, tabs, taskLink, taskName, title,
+} from './parts.js';
+import {usageColumns} from './picture.js';
+import {fact, imageName, lines, nothing, quiet, reason, state, tag, when} from './text.js';
 
-const page = 100;
-const lengths = new Map();
+const mostSlots = 1e9;
 
-export function taskTable(name, tasks, empty) {
-  if (tasks.length === 0) return empty;
-  const key = `${location.hash} ${name}`;
-  const length = lengths.get(key) ?? page;
-  const sorted = tasks.map(task => ({task, tone: toneOf(task)}))
-    .sort((a, b) => severity.indexOf(a.tone) - severity.indexOf(b.tone) || a.task.slot - b.task.slot || b.task.created - a.task.created);
-  return h('div', {class: 'table', key: name},
-    h('table', null,
-      h('thead', null, h('tr', null, ['Task', 'State', 'Node', 'Since'].map(title => h('th', {scope: 'col'}, title)))),
-      h('tbody', null, sorted.slice(0, length).map(({task, tone}) => row(task, tone)))),
-    tasks.length > length && h(
-      'button',
-      {
-        type: 'button',
-        onclick: () => {
-          lengths.set(key, length + 5 * page);
-          changed();
-        },
-      },
-      `Show more of ${count(tasks.length, 'task')}`));
+const mayEnter = task => cluster.viewer.mayChange && ['running', 'starting'].includes(task.state)
+  && toneOf(task) !== 'lost';
+
+const nextAttempt = task => task.startAfter > Date.now() && !isOver(task)
+  && h('div', {class: 'quiet'}, t('next attempt {when}', {when: when(task.startAfter)}));
+
+function revisionTag(task) {
+  const {template, update} = cluster.service.get(task.service) ?? {};
+  if (isOver(task)) return null;
+  if (task.template !== template) return tag(t('earlier revision'));
+  return update?.trial && h('span', {class: 'tag changed'}, update.trial.isCanary ? t('canary') : t('new revision'));
 }
 
-function row(task, tone) {
-  const service = cluster.service.get(task.service);
-  const reason = task.error || reasonOf(task);
-  return h('tr', {key: task.id},
-    h('td', {title: task.id}, h('a', {href: `#/services/${task.service}`}, `${service?.name ?? task.service}.${slotName(task, cluster.nodeName)}`)),
-    h('td', null, state(tone, wordOf(task)), reason && h('div', {class: 'reason'}, reason),
-      task.startAfter > Date.now() && !isOver(task) && h('div', {class: 'quiet', key: 'next'}, 'next attempt in ', until(task.startAfter))),
-    h('td', null, task.node ? h('a', {href: `#/nodes/${task.node}`}, cluster.nodeName(task.node)) : '–'),
-    h('td', {class: 'number'}, when(task.since, '')));
+const shortcuts = task => task.node && h('span', {class: 'shortcuts'},
+  h('a', {href: `#/tasks/${task.id}/logs`, 'aria-label': `${t('Logs')}: ${taskName(task)}`}, t('Logs')),
+  mayEnter(task) && h('a', {href: `#/tasks/${task.id}/shell`, 'aria-label': `${t('Shell')}: ${taskName(task)}`},
+    t('Shell')));
+
+export const taskTable = (name, tasks, empty, isEnded = false) => table(name, tasks, [
+  {
+    name: t('Task'), kind: 'name', sort: taskName,
+    cell: task => [taskLink(task), ' ', revisionTag(task)],
+  },
+  {
+    name: t('State'), kind: 'wide',
+    sort: task => severity[toneOf(task)] * mostSlots + task.slot + 1 / (2 + task.created),
+    cell: task => [state(toneOf(task), wordOf(task)), reason(task.error || reasonOf(task)), nextAttempt(task)],
+  },
+  {name: t('Changed'), kind: 'time', sort: task => -task.since, cell: task => when(task.since)},
+  !location.hash.startsWith('#/nodes/')
+    && {name: t('Node'), sort: task => cluster.nodeName(task.node), cell: task => nodeLink(task.node)},
+  ...isEnded ? [] : usageColumns('tasks'),
+  {name: t('Open'), kind: 'action', cell: shortcuts},
+], {empty, order: isEnded ? 2 : 1});
+
+/** The rows are drawn only while the list is open. */
+export function endedTasks(tasks) {
+  const kept = memory('ended');
+  const ontoggle = event => {
+    kept.isOpen = event.target.open;
+    redraw();
+  };
+  return tasks.length > 0 && h('details', {key: 'ended', open: kept.isOpen, ontoggle},
+    h('summary', null, tn(tasks.length, '{n} earlier task', '{n} earlier tasks')),
+    kept.isOpen && taskTable('earlier', tasks, null, true));
 }
+
+function overview(task) {
+  const more = detail('task', task.id, {version: task.version}).value ?? {};
+  const addresses = Object.entries(more.addresses ?? {}).filter(([network]) => cluster.network.has(network));
+  return [
+    card(null, facts(
+      fact(t('Node'), task.node && nodeLink(task.node)),
+      fact(t('Image'), more.image && imageName(more.image)),
+      fact(t('Changed'), when(task.since)),
+      fact(t('Addresses'), lines(addresses.map(([network, address]) =>
+        [address, ' ', quiet(cluster.network.get(network).name)]))),
+      fact(t('Exit code'), more.exitCode?.toString()),
+      fact(t('Id'), h('code', {title: task.id}, task.id.slice(0, 12))))),
+    card(t('Timeline'), lazy('task-timeline', {of: task.id})),
+    task.node && card(t('Usage'), lazy('usage-charts', {scope: 'task', of: task.id})),
+  ];
+}
+
+class TaskView extends View {
+  /** An open shell stays on the page when its task ends, with its last output. */
+  hasShell = false;
+
+  render() {
+    const task = cluster.task.get(this.subject);
+    if (!task) return gone(t('This task is no longer kept'), '#/services', t('Services'));
+    const service = cluster.service.get(task.service);
+    const problem = task.error || reasonOf(task);
+    const tab = this.getAttribute('tab');
+    this.hasShell = tab === 'shell' && (this.hasShell || mayEnter(task));
+    return h('article', null,
+      title(taskName(task), {
+        above: [h('a', {href: '#/services'}, t('Services')), service && serviceLink(service)],
+        beside: state(toneOf(task), wordOf(task)),
+      }),
+      problem && h('p', {class: 'banner bad', key: 'banner'}, problem),
+      tabs(`#/tasks/${task.id}`, tab, [
+        ['', t('Overview'), () => overview(task)],
+        task.node && ['logs', t('Logs'), () => h('log-view', {subject: {task: task.id}})],
+        cluster.viewer.mayChange && ['shell', t('Shell'), () => this.hasShell
+          ? card(null, lazy('task-shell', {of: task.id}))
+          : card(null, nothing(t('A shell needs a running container.')))],
+      ]));
+  }
+}
+
+customElements.define('task-view', TaskView);

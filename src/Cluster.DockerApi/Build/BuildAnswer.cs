@@ -3,9 +3,9 @@ using Cluster.DockerApi.Streams;
 
 namespace Cluster.DockerApi.Build;
 
-/// <summary>What clients see of a build: a line of JSON for each piece of news.</summary>
-/// <param name="call">Theirs.</param>
-/// <param name="isQuiet">They want the image's id alone, and the rest when something goes wrong.</param>
+/// <summary>Streams a build's progress to the client, as one line of JSON per update.</summary>
+/// <param name="call">The client's request.</param>
+/// <param name="isQuiet">Whether the client wants only the image id, and the rest only on failure.</param>
 internal sealed class BuildAnswer(ApiCall call, bool isQuiet)
 {
     private const int ShortId = 12;
@@ -22,7 +22,7 @@ internal sealed class BuildAnswer(ApiCall call, bool isQuiet)
         else if (said.Length > 0) await SayAsync(said);
     }
 
-    /// <summary>Before anything was said there is still the status for it.</summary>
+    /// <summary>If nothing has been sent yet, the failure can still be an HTTP status.</summary>
     public async Task FailAsync(string message, int exitCode)
     {
         if (!_lines.HasBegun && _untold.Length == 0) throw ApiException.Invalid(message);

@@ -4,19 +4,23 @@ using Cluster.DockerApi.Networks;
 
 namespace Cluster.DockerApi.Build;
 
-/// <summary>What a client wants to be built: all of it stands in the address.</summary>
+/// <summary>Reads a build request, all of which is in the query string.</summary>
 internal static class BuildQuery
 {
-    /// <summary>Said with these, or done without: containers of a build always go.</summary>
+    /// <summary>The parameters that are read or safely ignored. Build containers are always removed.</summary>
     private static readonly string[] Known =
     [
         "buildargs", "buildid", "dockerfile", "forcerm", "labels", "networkmode", "nocache", "platform", "pull", "q", "rm", "t", "target", "version",
+        "session",
     ];
 
     public static BuildStart Read(ApiCall call)
     {
-        if (call.Query("version") is not ("" or "1"))
-            throw ApiException.Unsupported("images are built here without BuildKit: set DOCKER_BUILDKIT=0 for the client");
+        // Libraries ask for BuildKit with the context in the body. The same builder takes that, and answers as text.
+        if (call.Query("version") is not ("" or "1" or "2")
+            || call.Query("remote") is "client-session" or "upload-request")
+            throw ApiException.Unsupported(
+                "BuildKit is served to buildx only: install buildx, or set DOCKER_BUILDKIT=0 for the client");
         foreach (string name in call.QueryNames.Except(Known, StringComparer.Ordinal))
             if (call.Query(name) is not ("" or "0" or "null" or "[]" or "{}" or "false" or "False"))
                 throw ApiException.Invalid($"{name} is not possible in a build here: leave it out");

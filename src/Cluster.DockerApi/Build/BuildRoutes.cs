@@ -8,13 +8,13 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Build;
 
-/// <summary><c>/build</c>, as clients without BuildKit ask for it, and <c>/commit</c>.</summary>
-internal sealed class BuildRoutes(NodeConnection node, RegistryLogins logins)
+/// <summary>Serves <c>/build</c>, as clients without buildx use it, and <c>/commit</c>.</summary>
+internal sealed class BuildRoutes(NodeConnection node)
 {
     private const string LoginsHeader = "X-Registry-Config";
     private const int PartBytes = 256 << 10;
 
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -23,11 +23,12 @@ internal sealed class BuildRoutes(NodeConnection node, RegistryLogins logins)
         router.Post("/commit", _own.Answer(CommitAsync));
     }
 
-    /// <summary>All that is kept for the next build is of no other use, so that <c>all</c> asks for nothing more.</summary>
+    /// <summary>The build cache has no other use, so <c>all</c> makes no difference.</summary>
     private async Task PruneAsync(ApiCall call)
     {
-        if (call.Query("keep-storage") is not ("" or "0"))
-            throw ApiException.Invalid("keep-storage: steps of builds are forgotten by their age: filter by until");
+        foreach (string size in (string[])["keep-storage", "reserved-space", "max-used-space", "min-free-space"])
+            if (call.Query(size) is not ("" or "0"))
+                throw ApiException.Invalid($"{size}: steps of builds are forgotten by their age: filter by until");
         PruneFilter filter = new(call, node.Clock);
         IEnumerable<string> forgotten = [];
         if (filter.Allows(Model.Specs.Labels.Empty, createdAtTicks: 0))
@@ -38,7 +39,7 @@ internal sealed class BuildRoutes(NodeConnection node, RegistryLogins logins)
     private async Task BuildAsync(ApiCall call)
     {
         BuildStart start = BuildQuery.Read(call);
-        await logins.TakeAllAsync(call.Header(LoginsHeader), call.Ct);
+        start.Logins.Add(RegistryLogins.AllOf(call.Header(LoginsHeader)));
         using AsyncDuplexStreamingCall<BuildImageRequest, BuildImageResponse> building = node.Builds.BuildImage(cancellationToken: call.Ct);
         BuildAnswer answer = new(call, isQuiet: call.Flag("q"));
         try
@@ -62,7 +63,9 @@ internal sealed class BuildRoutes(NodeConnection node, RegistryLogins logins)
 
     private async Task CommitAsync(ApiCall call)
     {
-        new JsonFields(await call.BodyAsync()).RefuseRest(); // clients say by changes what is to be otherwise
+        new JsonFields(await call.BodyAsync()).RefuseRest( // clients say by changes what is to be otherwise
+            "Cmd", "Entrypoint", "Env", "ExposedPorts", "Healthcheck", "OnBuild", "StopSignal", "User",
+            "Volumes", "WorkingDir");
         CommitContainerRequest request = new()
         {
             Container = call.Query("container"),

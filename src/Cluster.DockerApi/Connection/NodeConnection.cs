@@ -6,18 +6,25 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Connection;
 
-/// <summary>The public API on the node's own socket, as the command line has it. What needs a manager is refused there when this is none.</summary>
-/// <param name="socket">The node's.</param>
-/// <param name="time">The time.</param>
-/// <param name="ids">For request ids.</param>
-/// <param name="caller">Sent with every call: for whom it is, by <see cref="Rpc.Server.VouchedPeer"/>; null: for root.</param>
+/// <summary>
+/// A client of the public API on the node's own socket, as the CLI uses it. Calls that need a manager fail if this node
+/// is not one.
+/// </summary>
+/// <param name="socket">The node's socket.</param>
+/// <param name="time">The clock.</param>
+/// <param name="ids">The source of request ids.</param>
+/// <param name="caller">Sent with every call to identify the user; see <see cref="Rpc.Server.DelegatedIdentity"/>. Null
+/// means root.</param>
 internal sealed class NodeConnection(string socket, TimeProvider time, IIdSource ids, Metadata? caller = null) : ClusterConnection(time, ids)
 {
-    /// <summary>All images come at once, with their labels.</summary>
+    /// <summary>All images arrive in one response, with their labels.</summary>
     private const int MaxAnswerBytes = 64 << 20;
 
     private readonly RpcChannel _channel = new(
         new RpcChannelOptions { Address = RpcAddress.Unix(socket), DefaultMetadata = caller, MaxReceiveMessageBytes = MaxAnswerBytes });
+
+    /// <summary>The directory in which the node keeps its images, containers and volumes.</summary>
+    public string StateDirectory { get; init; } = "";
 
     public LocalNode.LocalNodeClient Node => new(_channel);
 
@@ -27,7 +34,7 @@ internal sealed class NodeConnection(string socket, TimeProvider time, IIdSource
 
     public Volumes.VolumesClient Volumes => new(_channel);
 
-    /// <summary>Those that people run on this machine.</summary>
+    /// <summary>The client for this machine's standalone containers.</summary>
     public LocalContainers.LocalContainersClient Containers => new(_channel);
 
     public LocalNetworks.LocalNetworksClient LocalNetworks => new(_channel);

@@ -3,8 +3,8 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Connection;
 
-/// <summary>What a refusal of the cluster is in Docker's API: its status, and the words that clients look for.</summary>
-internal static class Refusals
+/// <summary>Translates cluster errors into Docker's status codes and the wording that clients look for.</summary>
+internal static class RpcErrors
 {
     public const string NotInSwarm =
         "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to swarm and try again.";
@@ -15,7 +15,7 @@ internal static class Refusals
     public const string Locked =
         "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it.";
 
-    /// <summary>Whether this node can answer is asked for only where that may be the reason.</summary>
+    /// <summary>Queries the node's state only if that may be the cause of the error.</summary>
     public static async Task<ApiException> ExplainAsync(RpcException e, NodeConnection node, CancellationToken ct)
     {
         if (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unavailable && await WhyNoManagerAsync(node, ct) is { } reason)
@@ -36,7 +36,7 @@ internal static class Refusals
         };
     }
 
-    /// <summary>Null: this node is a manager that runs, or does not tell.</summary>
+    /// <summary>Returns null if this node is a running manager, or does not report its state.</summary>
     public static async Task<string?> WhyNoManagerAsync(NodeConnection node, CancellationToken ct)
     {
         try

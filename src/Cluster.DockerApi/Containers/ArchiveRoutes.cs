@@ -9,14 +9,14 @@ namespace Cluster.DockerApi.Containers;
 
 /// <summary>
 /// <c>/containers/{id}/archive</c>, what <c>docker cp</c> copies out of containers of this machine and into them, and <c>…/changes</c>, what a
-/// container has made of its image.
+/// container has made of its image, and <c>…/export</c>.
 /// </summary>
 internal sealed class ArchiveRoutes(NodeConnection node)
 {
     private const string About = "X-Docker-Container-Path-Stat", Pattern = "/containers/{id}/archive";
     private const int PartBytes = 64 << 10;
 
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -24,6 +24,7 @@ internal sealed class ArchiveRoutes(NodeConnection node)
         router.Add("HEAD", Pattern, _own.Answer(ReadAsync));
         router.Add("PUT", Pattern, _own.Answer(WriteAsync));
         router.Get("/containers/{id}/changes", _own.Answer(CompareAsync));
+        router.Get("/containers/{id}/export", _own.Answer(ExportAsync));
     }
 
     private async Task ReadAsync(ApiCall call)
@@ -38,8 +39,8 @@ internal sealed class ArchiveRoutes(NodeConnection node)
     }
 
     /// <summary>
-    /// A directory never takes the place of something else, whether <c>noOverwriteDirNonDir</c> asks for that or not; nor do owners change, as
-    /// <c>copyUIDGID</c> wants it.
+    /// A directory never replaces another kind of file, regardless of <c>noOverwriteDirNonDir</c>. Owners are never
+    /// changed, which is what <c>copyUIDGID</c> asks for.
     /// </summary>
     private async Task WriteAsync(ApiCall call)
     {
@@ -52,7 +53,19 @@ internal sealed class ArchiveRoutes(NodeConnection node)
         await call.DoneAsync();
     }
 
-    /// <summary>The kinds have the same numbers there.</summary>
+    private async Task ExportAsync(ApiCall call)
+    {
+        using AsyncServerStreamingCall<ReadContainerFilesResponse> files = node.Containers.ReadContainerFiles(
+            new ReadContainerFilesRequest { Container = call["id"], Export = true }, cancellationToken: call.Ct);
+        Stream? body = null;
+        while (await files.ResponseStream.MoveNext(call.Ct))
+        {
+            body ??= await call.BeginStreamAsync("application/x-tar");
+            await body.WriteAsync(files.ResponseStream.Current.Archive.Memory, call.Ct);
+        }
+    }
+
+    /// <summary>Docker uses the same numbers for the kinds of change.</summary>
     private async Task CompareAsync(ApiCall call)
     {
         using AsyncServerStreamingCall<CompareContainerFilesResponse> changes = node.Containers.CompareContainerFiles(
@@ -65,7 +78,7 @@ internal sealed class ArchiveRoutes(NodeConnection node)
     }
 
     private static string PathOf(ApiCall call) =>
-        call.Query("path") is { Length: > 0 } path ? path : throw ApiException.Invalid("path: it is to say which file or directory is meant");
+        call.Query("path") is { Length: > 0 } path ? path : throw ApiException.Invalid("path: a file or directory is required");
 
     private static JsonObject Json(CopiedFile file) => new()
     {

@@ -5,15 +5,15 @@ using Grpc.Core;
 namespace Cluster.DockerApi.Containers;
 
 /// <summary>
-/// What somebody types into containers of this machine, and sees of them at once: <c>/containers/{id}/attach</c>, and commands that run in them
-/// beside what runs there, <c>/exec</c>.
+/// Serves interactive streams of standalone containers: <c>/containers/{id}/attach</c>, and <c>/exec</c> for additional
+/// commands.
 /// </summary>
 internal sealed class AttachRoutes(NodeConnection node)
 {
-    /// <summary>Until the client has said how large it is.</summary>
+    /// <summary>The terminal's size until the client sets one.</summary>
     private static readonly TerminalSize UsualTerminal = new() { Columns = 80, Rows = 24 };
 
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -25,25 +25,30 @@ internal sealed class AttachRoutes(NodeConnection node)
         router.Get("/exec/{id}/json", _own.Answer(InspectAsync));
     }
 
-    /// <summary>Clients look for the keys to detach themselves.</summary>
+    /// <summary>Clients detect the detach keys themselves.</summary>
     private async Task AttachAsync(ApiCall call)
     {
-        if (call.Flag("logs")) throw ApiException.Invalid("logs: what was printed before is in the container's logs: leave it out");
-        ListContainersRequest request = new() { Container = call["id"] };
+        ListContainersRequest request = new() { Container = call["id"], Tasks = true };
         LocalContainer container = (await node.Containers.ListContainersAsync(request, node.Soon(call.Ct))).Containers[0];
         using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.AttachContainer();
-        await process.RequestStream.WriteAsync(new ExecInput { Start = new ExecStart { TaskId = container.Id } }, call.Ct);
+        ExecStart start = new() { TaskId = container.Id, OneRun = true };
+        await process.RequestStream.WriteAsync(new ExecInput { Start = start }, call.Ct);
         await process.ResponseStream.MoveNext(call.Ct); // nothing is missed from now on
+        ReadContainerLogsRequest past = new() { Container = container.Id, Tail = -1 };
+        if (call.Flag("stream")) past.UntilTicks = node.Clock.GetUtcNow().UtcTicks;
+        using AsyncServerStreamingCall<LogBatch>? log =
+            call.Flag("logs") ? node.Containers.ReadContainerLogs(past) : null;
         await new AttachedClient(call, process, container.Spec.Container.Tty, node.Clock)
         {
             HasInput = call.Flag("stdin"), HasOutput = call.Flag("stdout"), HasErrors = call.Flag("stderr"),
+            Log = log?.ResponseStream,
+            IsOnlyLog = log is not null && !call.Flag("stream"),
         }.ServeAsync();
     }
 
     private async Task CreateAsync(ApiCall call)
     {
         JsonFields json = new(await call.BodyAsync());
-        json.Pass("AttachStdout", "AttachStderr", "ConsoleSize", "Container", "Detach", "DetachKeys"); // said elsewhere, or for the client itself
         ExecStart start = new()
         {
             TaskId = await _own.IdOfAsync(call["id"], call.Ct),
@@ -54,7 +59,7 @@ internal sealed class AttachRoutes(NodeConnection node)
             Interactive = json.Flag("AttachStdin"),
             Terminal = json.Flag("Tty") ? UsualTerminal : null,
         };
-        json.RefuseRest();
+        json.Refuse("Privileged", "a command may do what its container may: give the container more");
         if (start.Command.Count == 0) throw ApiException.Invalid("No exec command specified: Cmd is empty");
         CommandResponse created = await node.Containers.CreateCommandAsync(new CreateCommandRequest { Start = start }, node.Soon(call.Ct));
         await call.ReplyAsync(new JsonObject { ["Id"] = created.Command.Id }, 201);
@@ -62,10 +67,7 @@ internal sealed class AttachRoutes(NodeConnection node)
 
     private async Task StartAsync(ApiCall call)
     {
-        JsonFields json = new(await call.BodyAsync());
-        json.Pass("Tty", "ConsoleSize"); // as it was created, and said again once it runs
-        bool isDetached = json.Flag("Detach");
-        json.RefuseRest();
+        bool isDetached = new JsonFields(await call.BodyAsync()).Flag("Detach"); // the rest is as it was created
         LocalCommand command = (await node.Containers.GetCommandAsync(new GetCommandRequest { Id = call["id"] }, node.Soon(call.Ct))).Command;
         using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.RunInContainer();
         await process.RequestStream.WriteAsync(new ExecInput { Start = new ExecStart { TaskId = command.Id, Detached = isDetached } }, call.Ct);

@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>A client of Docker's between whose connection and a process everything goes as it comes.</summary>
+/// <summary>Relays bytes in both directions between a Docker client's connection and a process.</summary>
 internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<ExecInput, ExecOutput> process, bool isTty, TimeProvider clock)
 {
     public required bool HasInput { get; init; }
@@ -14,17 +14,24 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
 
     public bool HasErrors { get; init; } = true;
 
-    /// <summary>Until the process has ended, or the client is found to have gone.</summary>
+    /// <summary>The lines that were printed before, which are sent first; null: they are not wanted.</summary>
+    public IAsyncStreamReader<LogBatch>? Log { get; init; }
+
+    /// <summary>The connection ends after <see cref="Log"/>.</summary>
+    public bool IsOnlyLog { get; init; }
+
+    /// <summary>Runs until the process exits or the client is found to have gone.</summary>
     public async Task ServeAsync()
     {
         try
         {
             using RawConnection client = await call.TakeConnectionAsync(LogAnswer.TypeOf(isTty, call.Version), clock);
             await CarryAsync(client);
+            await client.EndAsync();
         }
         catch (IOException)
         {
-            // The client left before anything was carried.
+            // The client left before anything was relayed.
         }
     }
 
@@ -34,7 +41,15 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
         Task typing = HasInput ? TypeAsync(client, gone, ending.Token) : Task.CompletedTask;
         try
         {
-            while (await process.ResponseStream.MoveNext(gone.Token))
+            LogFrames frames = new(serviceId: "", isTty, withTimes: false, withDetails: false);
+            while (Log is not null && await Log.MoveNext(gone.Token))
+            {
+                foreach (LogLine line in Log.Current.Lines.Where(
+                    line => line.Stream == LogStream.Stderr ? HasErrors : HasOutput))
+                    await client.WriteAsync(frames.Of(line), CancellationToken.None);
+            }
+
+            while (!IsOnlyLog && await process.ResponseStream.MoveNext(gone.Token))
             {
                 ExecOutput printed = process.ResponseStream.Current;
                 if (HasOutput) await WriteAsync(client, LogFrames.Output, printed.Stdout);
@@ -45,7 +60,7 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
         }
         catch (Exception e) when (e is IOException or RpcException or OperationCanceledException)
         {
-            // One of the two has gone: for the other this is the end.
+            // One side has gone, which ends the stream for the other.
         }
 
         await ending.CancelAsync();
@@ -57,7 +72,10 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
         if (data.Length > 0) await client.WriteAsync(isTty ? data.Memory : LogFrames.Frame(stream, data.Span), CancellationToken.None);
     }
 
-    /// <summary>Never throws. A terminal that is closed hangs up: what runs in it may wait for ever for a word.</summary>
+    /// <summary>
+    /// Forwards input, and never throws. A closed terminal is hung up, because its process might otherwise wait for
+    /// input forever.
+    /// </summary>
     private async Task TypeAsync(RawConnection client, CancellationTokenSource gone, CancellationToken ct)
     {
         try
@@ -71,7 +89,7 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
         }
         catch (Exception e) when (e is IOException or RpcException or OperationCanceledException or InvalidOperationException)
         {
-            // The process has ended.
+            // The process has exited.
         }
     }
 }

@@ -2,7 +2,9 @@ using Cluster.Model.Specs;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>What Docker calls resources of a container, but for memory, processes and whole CPUs: at its creation, and in updates.</summary>
+/// <summary>
+/// Reads Docker's container resources other than memory, processes and whole CPUs, on create and on update.
+/// </summary>
 internal static class CgroupReader
 {
     public static CgroupLimits Read(JsonFields json) => new()

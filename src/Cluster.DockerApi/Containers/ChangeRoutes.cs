@@ -2,10 +2,12 @@ using Cluster.Api.V1;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>What changes containers of this machine that go on running: <c>/containers/{id}/pause</c>, <c>unpause</c> and <c>update</c>.</summary>
+/// <summary>
+/// Serves changes to running standalone containers: <c>/containers/{id}/pause</c>, <c>unpause</c> and <c>update</c>.
+/// </summary>
 internal sealed class ChangeRoutes(NodeConnection node)
 {
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -20,7 +22,7 @@ internal sealed class ChangeRoutes(NodeConnection node)
         await call.DoneAsync(204);
     }
 
-    /// <summary>Clients send all fields, and 0 for what they leave as it is.</summary>
+    /// <summary>Clients send all fields, with 0 for those that should not change.</summary>
     private async Task UpdateAsync(ApiCall call)
     {
         JsonFields json = new(await call.BodyAsync()), restart = json.Object("RestartPolicy");
@@ -31,15 +33,16 @@ internal sealed class ChangeRoutes(NodeConnection node)
         if (json.Number("MemoryReservation") is not 0 and var kept) request.MemoryReservationBytes = kept;
         if (json.Number("MemorySwap") is not 0 and var swap) request.MemoryAndSwapBytes = swap;
         request.Cgroup = CgroupReader.Read(json).ToProto();
-        ImpossibleFields.RefuseOfHost(json);
+        UnsupportedContainerFields.RefuseOfHost(json);
         if (restart.Text("Name") is { Length: > 0 } policy)
         {
             request.Restart = LocalRestartSyntax.Parse(policy).OrRefuse(json.PathOf("RestartPolicy")).Restart.ToProto();
             request.RestartAttempts = restart.Count("MaximumRetryCount");
         }
 
-        json.RefuseRest();
+        json.RefuseRest("Devices", "DeviceRequests", "Ulimits");
+        JsonArray warnings = UnsupportedContainerFields.WarningsOfHost(json);
         await node.Containers.UpdateContainerAsync(request, node.Soon(call.Ct));
-        await call.ReplyAsync(new JsonObject { ["Warnings"] = new JsonArray() });
+        await call.ReplyAsync(new JsonObject { ["Warnings"] = warnings });
     }
 }

@@ -4,7 +4,7 @@ using Labels = Cluster.Model.Specs.Labels;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>Which containers a client wants in a list. What makes no sense in a filter is refused, whether there are containers or not.</summary>
+/// <summary>Filters a container list. An invalid filter is rejected even if there are no containers.</summary>
 internal sealed class ContainerFilter
 {
     private const string Ancestor = "ancestor", Before = "before", Exited = "exited", Expose = "expose", Health = "health", IsTask = "is-task",
@@ -18,7 +18,7 @@ internal sealed class ContainerFilter
     private readonly HashSet<string> _published, _exposed;
     private readonly bool _withAll;
 
-    /// <summary>So many of the newest, and then those that do not run, too.</summary>
+    /// <summary>The number of newest containers to return. If set, stopped containers are included.</summary>
     private readonly int _limit;
 
     public ContainerFilter(ApiCall call)
@@ -34,29 +34,30 @@ internal sealed class ContainerFilter
             throw ApiException.Invalid($"invalid filter '{Exited}={wrong}': an exit code is a number");
     }
 
-    /// <summary>The newest first.</summary>
-    public async Task<IEnumerable<LocalContainer>> ApplyAsync(IReadOnlyList<ListedContainer> all, ContainerImages images, CancellationToken ct)
+    /// <summary>Returns the matching containers, newest first.</summary>
+    public async Task<IEnumerable<LocalContainer>> ApplyAsync(
+        IReadOnlyList<LocalContainer> all, ContainerImages images, CancellationToken ct)
     {
         long[] before = TimesOf(Before, all), since = TimesOf(Since, all);
         List<LocalContainer> wanted = [];
-        foreach (ListedContainer one in all)
+        foreach (LocalContainer container in all)
         {
-            LocalContainer container = one.Container;
-            if (IsWanted(one) && before.All(time => container.CreatedAtTicks < time) && since.All(time => container.CreatedAtTicks > time)
+            await images.CompleteAsync(container, ct);
+            if (IsWanted(container) && before.All(time => container.CreatedAtTicks < time)
+                && since.All(time => container.CreatedAtTicks > time)
                 && await IsExposedAsync(container, images, ct) && await IsMadeFromAsync(container, images, ct)) wanted.Add(container);
         }
 
         return wanted.OrderByDescending(static container => container.CreatedAtTicks).Take(_limit);
     }
 
-    private bool IsWanted(ListedContainer one)
+    private bool IsWanted(LocalContainer container)
     {
-        LocalContainer container = one.Container;
         string state = LocalContainerText.State(container), name = container.Spec.Name;
         return (_withAll || state is "running" or "restarting" or "paused")
             && _ids.Allow(container.Id)
             && _names.Allow(name, "/" + name)
-            && _filters.AllowsFlag(IsTask, one.IsTask)
+            && _filters.AllowsFlag(IsTask, container.Task)
             && _filters.Allows(Status, wanted => wanted == state)
             && _filters.Allows(Health, wanted => wanted == LocalContainerText.Health(container))
             && _filters.Allows(Exited, code => state == "exited" && int.Parse(code, CultureInfo.InvariantCulture) == container.Status.ExitCode)
@@ -71,7 +72,9 @@ internal sealed class ContainerFilter
         ? network.Equals(container.Spec.Network.ToModel("network").ToString(), StringComparison.OrdinalIgnoreCase)
         : container.Spec.Networks.Any(one => one.Name == network || one.Id.StartsWith(network, StringComparison.Ordinal));
 
-    /// <summary>Those that it publishes, that were named when it was created, and that its image names.</summary>
+    /// <summary>
+    /// Considers the container's published ports, those exposed at creation, and those that its image exposes.
+    /// </summary>
     private async Task<bool> IsExposedAsync(LocalContainer container, ContainerImages images, CancellationToken ct) => _exposed.Count == 0
         || container.Spec.Ports.Select(static port => Name(port, port.TargetPort)).Concat(container.Spec.ExposedPorts)
             .Concat(await images.ReadExposedPortsAsync(container, ct)).Any(_exposed.Contains);
@@ -84,12 +87,12 @@ internal sealed class ContainerFilter
         return false;
     }
 
-    private long[] TimesOf(string key, IReadOnlyList<ListedContainer> all) => [.. (_filters.Of(key) ?? []).Select(name =>
-        (all.FirstOrDefault(one => one.Container.Spec.Name == name.TrimStart('/'))
-            ?? all.FirstOrDefault(one => one.Container.Id.StartsWith(name, StringComparison.Ordinal))
-            ?? throw ApiException.NotFound($"No such container: {name}")).Container.CreatedAtTicks)];
+    private long[] TimesOf(string key, IReadOnlyList<LocalContainer> all) => [.. (_filters.Of(key) ?? []).Select(name =>
+        (all.FirstOrDefault(one => one.Spec.Name == name.TrimStart('/'))
+            ?? all.FirstOrDefault(one => one.Id.StartsWith(name, StringComparison.Ordinal))
+            ?? throw ApiException.NotFound($"No such container: {name}")).CreatedAtTicks)];
 
-    /// <summary>As containers call them: <c>80/tcp</c>.</summary>
+    /// <summary>Returns the ports in the form that containers use: <c>80/tcp</c>.</summary>
     private HashSet<string> Ports(string key) => [.. _filters.Few(key).SelectMany(value => value.AsSpan().ContainsAny(':', '=')
         ? throw ApiException.Invalid($"invalid filter '{key}={value}': write a port, such as 80, 53/udp or 8000-8010/tcp")
         : PortSyntax.Parse(value).OrRefuse($"invalid filter '{key}'").Select(static port => $"{port.TargetPort}/{PortSyntax.Name(port.Protocol)}"))];
@@ -99,10 +102,6 @@ internal sealed class ContainerFilter
     private void Check(string key, string[] known)
     {
         if (_filters.Of(key)?.FirstOrDefault(value => !known.Contains(value)) is { } wrong)
-            throw ApiException.Invalid($"invalid filter '{key}={wrong}': known are {string.Join(", ", known)}");
+            throw ApiException.Invalid($"invalid filter '{key}={wrong}': you can use {string.Join(", ", known)}");
     }
 }
-
-/// <param name="Container">As the machine has it.</param>
-/// <param name="IsTask">Whether it is the cluster's.</param>
-internal sealed record ListedContainer(LocalContainer Container, bool IsTask);

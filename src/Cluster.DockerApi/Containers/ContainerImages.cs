@@ -3,16 +3,58 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>What the images say that containers are made from. They may have gone since. For one request: each is asked for once.</summary>
+/// <summary>
+/// Reads the images of containers, which may have been removed since. An instance serves one request, and fetches each
+/// image once.
+/// </summary>
 internal sealed class ContainerImages(NodeConnection node)
 {
     private readonly Dictionary<string, JsonNode?> _known = new(StringComparer.Ordinal);
 
-    /// <summary>Such as <c>80/tcp</c>.</summary>
+    /// <summary>Returns ports such as <c>80/tcp</c>.</summary>
     public async Task<IEnumerable<string>> ReadExposedPortsAsync(LocalContainer container, CancellationToken ct) =>
         (await ReadAsync(container, ct))?["config"]?["ExposedPorts"] is JsonObject ports ? ports.Select(static port => port.Key) : [];
 
-    /// <summary>Whether it is made from that image, or from one that was built on it.</summary>
+    /// <summary>Adds the settings that the container has from its image, as Docker shows them.</summary>
+    public async Task CompleteAsync(LocalContainer container, CancellationToken ct)
+    {
+        if ((await ReadAsync(container, ct))?["config"] is not JsonObject image) return;
+        ContainerSpec own = container.Spec.Container;
+        HashSet<string> variables = [.. own.Env.Select(static variable => variable.Split('=')[0])];
+        own.Env.Add([.. TextsOf(image["Env"]).Where(variable => !variables.Contains(variable.Split('=')[0]))]);
+        foreach ((string key, JsonNode? value) in image["Labels"] as JsonObject ?? [])
+            own.Labels.TryAdd(key, $"{value}");
+        if (own.Command.Count == 0) // another entrypoint takes the image's arguments away
+        {
+            own.Command.Add(TextsOf(image["Entrypoint"]));
+            if (own.Args.Count == 0) own.Args.Add(TextsOf(image["Cmd"]));
+        }
+
+        if (own.WorkingDirectory.Length == 0) own.WorkingDirectory = $"{image["WorkingDir"]}";
+        if (own.User.Length == 0) own.User = $"{image["User"]}";
+        if (own.StopSignal.Length == 0) own.StopSignal = $"{image["StopSignal"]}";
+    }
+
+    /// <summary>The container as <c>inspect</c> shows it, with all that it has from its image.</summary>
+    public async Task<JsonObject> ShowAsync(LocalContainer container, CancellationToken ct)
+    {
+        await CompleteAsync(container, ct);
+        JsonObject shown = LocalContainerJson.Of(container, await ReadExposedPortsAsync(container, ct));
+        JsonNode? image = (await ReadAsync(container, ct))?["config"];
+        JsonNode config = shown["Config"]!;
+        foreach ((string target, _) in image?["Volumes"] as JsonObject ?? [])
+            config["Volumes"]![target] = new JsonObject();
+        if (image?["Healthcheck"] is not JsonObject check) return shown;
+        JsonNode own = config["Healthcheck"] ??= new JsonObject();
+        foreach ((string name, JsonNode? value) in check)
+            if (own[name] is null or JsonArray { Count: 0 } || $"{own[name]}" == "0") own[name] = value?.DeepClone();
+        return shown;
+    }
+
+    private static IEnumerable<string> TextsOf(JsonNode? list) =>
+        (list as JsonArray ?? []).Select(static item => $"{item}");
+
+    /// <summary>Whether the container was created from the image, or from one built on it.</summary>
     public async Task<bool> IsMadeFromAsync(LocalContainer container, string image, CancellationToken ct)
     {
         if (ImageReference.KeyOf(image) == ImageReference.KeyOf(container.Spec.Container.Image)) return true;
@@ -23,7 +65,7 @@ internal sealed class ContainerImages(NodeConnection node)
     private Task<JsonNode?> ReadAsync(LocalContainer container, CancellationToken ct) =>
         ReadAsync(container.ImageDigest.Length > 0 ? container.ImageDigest : container.Spec.Container.Image, ct);
 
-    /// <summary>Null: there is none, or it is not for whoever asks.</summary>
+    /// <summary>Returns null if the image does not exist or the caller may not see it.</summary>
     private async Task<JsonNode?> ReadAsync(string reference, CancellationToken ct)
     {
         if (_known.TryGetValue(reference, out JsonNode? known)) return known;

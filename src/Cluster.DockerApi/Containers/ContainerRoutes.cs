@@ -5,11 +5,13 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary><c>/containers</c>: those that people run on this machine, and beside them, to look at, the tasks that the cluster runs here.</summary>
+/// <summary>
+/// <c>/containers</c>: those that people run on this machine, and beside them the tasks that the cluster runs here.
+/// </summary>
 internal sealed class ContainerRoutes(NodeConnection node)
 {
-    private readonly TaskContainers _tasks = new(node);
-    private readonly OwnContainers _own = new(node);
+    private readonly ClusterTaskContainers _tasks = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -28,35 +30,39 @@ internal sealed class ContainerRoutes(NodeConnection node)
 
     private async Task ListAsync(ApiCall call)
     {
-        RefuseSize(call);
         ContainerFilter filter = new(call);
         IEnumerable<LocalContainer> wanted =
             await filter.ApplyAsync(await _own.ListWithTasksAsync(call.Ct), new ContainerImages(node), call.Ct);
         ClusterTime now = ClusterTime.FromUtc(node.Clock.GetUtcNow());
-        await call.ReplyAsync(new JsonArray([.. wanted.Select(container => LocalContainerRow.Of(container, now))]));
+        Dictionary<string, ContainerSize> sizes = call.Flag("size") ? await _own.MeasureAsync("", call.Ct) : [];
+        await call.ReplyAsync(new JsonArray([.. wanted.Select(container =>
+        {
+            JsonObject row = LocalContainerRow.Of(container, now);
+            if (sizes.GetValueOrDefault(container.Id) is { } size) LocalContainerJson.AddSize(row, size);
+            return row;
+        })]));
     }
 
     private async Task InspectAsync(ApiCall call)
     {
-        RefuseSize(call);
         LocalContainer container = await _own.FindAsync(call["id"], call.Ct)
             ?? (await _tasks.FindAsync(call["id"], call.Ct) is { } task ? await _tasks.ShowAsync(task, call.Ct) : null)
             ?? throw ApiException.NotFound($"No such container: {call["id"]}");
-        await call.ReplyAsync(LocalContainerJson.Of(container, await new ContainerImages(node).ReadExposedPortsAsync(container, call.Ct)));
-    }
-
-    private static void RefuseSize(ApiCall call)
-    {
-        if (call.Flag("size")) throw ApiException.Invalid("size: how much containers have written is not counted: leave it out");
+        JsonObject shown = await new ContainerImages(node).ShowAsync(container, call.Ct);
+        if (call.Flag("size") && (await _own.MeasureAsync(container.Id, call.Ct)).GetValueOrDefault(container.Id) is { } size)
+            LocalContainerJson.AddSize(shown, size);
+        await call.ReplyAsync(shown);
     }
 
     private async Task CreateAsync(ApiCall call)
     {
         if (call.Query("platform") is { Length: > 0 } platform) Machine.MachineFacts.Check(platform);
-        Model.Specs.LocalContainerSpec spec = LocalContainerReader.Read(call.Query("name").TrimStart('/'), await call.BodyAsync());
+        JsonObject body = await call.BodyAsync();
+        Model.Specs.StandaloneSpec spec = LocalContainerReader.Read(call.Query("name").TrimStart('/'), body);
+        JsonArray warnings = UnsupportedContainerFields.WarningsOfHost(new JsonFields(body).Object("HostConfig"));
         CreateContainerRequest request = new() { Spec = spec.ToProto() };
         LocalContainer container = (await node.Containers.CreateContainerAsync(request, node.Soon(call.Ct))).Container;
-        await call.ReplyAsync(new JsonObject { ["Id"] = container.Id, ["Warnings"] = new JsonArray() }, 201);
+        await call.ReplyAsync(new JsonObject { ["Id"] = container.Id, ["Warnings"] = warnings }, 201);
     }
 
     private async Task StartAsync(ApiCall call)
@@ -75,8 +81,7 @@ internal sealed class ContainerRoutes(NodeConnection node)
 
     private async Task RestartAsync(ApiCall call)
     {
-        if (call.Query("signal").Length > 0) throw ApiException.Invalid("signal: a restart sends the container's own: leave it out");
-        StartContainerRequest request = new() { Container = call["id"], Restart = true };
+        StartContainerRequest request = new() { Container = call["id"], Restart = true, Signal = call.Query("signal") };
         if (Grace(call) is { } ticks) request.GraceTicks = ticks;
         await node.Containers.StartContainerAsync(request, cancellationToken: call.Ct);
         await call.DoneAsync(204);
@@ -96,16 +101,15 @@ internal sealed class ContainerRoutes(NodeConnection node)
         await call.DoneAsync(204);
     }
 
-    /// <summary>Volumes without a name go with it, whether <c>v</c> asks for it or not.</summary>
     private async Task RemoveAsync(ApiCall call)
     {
-        if (call.Flag("link")) throw ApiException.Invalid("link: what others call a container ends with those: leave it out");
-        RemoveContainerRequest request = new() { Container = call["id"], Force = call.Flag("force") };
+        if (call.Flag("link")) throw ApiException.Invalid("link: links are removed with the containers that declare them: leave it out");
+        RemoveContainerRequest request = new() { Container = call["id"], Force = call.Flag("force"), Volumes = call.Flag("v") };
         await node.Containers.RemoveContainerAsync(request, cancellationToken: call.Ct);
         await call.DoneAsync(204);
     }
 
-    /// <summary>Those that do not run, and are not to by themselves.</summary>
+    /// <summary>Removes containers that are not running and will not restart by themselves.</summary>
     private async Task PruneAsync(ApiCall call)
     {
         PruneFilter filter = new(call, node.Clock);
@@ -121,14 +125,16 @@ internal sealed class ContainerRoutes(NodeConnection node)
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.NotFound)
             {
-                // Somebody has started it, or removed it.
+                // Another client has started or removed the container.
             }
         }
 
         await call.ReplyAsync(new JsonObject { ["ContainersDeleted"] = JsonText.Of(removed), ["SpaceReclaimed"] = 0 });
     }
 
-    /// <summary>Clients start the container when the answer has begun: nothing is missed from then on.</summary>
+    /// <summary>
+    /// Clients start the container once the response has begun, so nothing may be missed from then on.
+    /// </summary>
     private async Task WaitAsync(ApiCall call)
     {
         WaitContainerRequest request = new()

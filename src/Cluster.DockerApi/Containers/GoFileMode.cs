@@ -1,11 +1,11 @@
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>The mode of a file as Go has it (https://pkg.go.dev/io/fs#FileMode), which Docker's API sends.</summary>
+/// <summary>Converts file modes to Go's format (https://pkg.go.dev/io/fs#FileMode), which Docker's API uses.</summary>
 internal static class GoFileMode
 {
     private const uint Permissions = 0x1FF, Type = 0xF000, SetUser = 0x800, SetGroup = 0x400, Sticky = 0x200;
 
-    /// <param name="mode">As stat(2) has it.</param>
+    /// <param name="mode">The mode from stat(2).</param>
     public static uint Of(uint mode) => (mode & Permissions) | ((mode & Type) switch
     {
         0x4000 => 1u << 31,

@@ -7,10 +7,10 @@ using Cluster.Model.Validation;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>What a container of this machine has of it, from Docker's HostConfig.</summary>
+/// <summary>Reads a standalone container's settings from Docker's HostConfig.</summary>
 internal static class HostConfigReader
 {
-    public static LocalContainerSpec Apply(LocalContainerSpec spec, JsonFields json)
+    public static StandaloneSpec Apply(StandaloneSpec spec, JsonFields json)
     {
         json.Pass("ContainerIDFile", "ConsoleSize"); // clients write the file themselves, and tell the size again once it runs
         json.Only("Isolation", "default");
@@ -18,14 +18,15 @@ internal static class HostConfigReader
         json.Only("VolumeDriver", "local");
         json.Only("CgroupnsMode", "private");
         json.Only("UsernsMode", "host");
-        ImpossibleFields.RefuseOfHost(json);
+        UnsupportedContainerFields.RefuseOfHost(json);
         Mount[] binds = [.. json.Texts("Binds").Select(text => VolumeSyntax.Parse(text).OrRefuse(json.PathOf("Binds")))];
-        JsonFields restart = json.Object("RestartPolicy");
+        Mount[] mounts = [.. json.Objects("Mounts").Select(MountReader.Read)];
+        JsonFields restart = json.Object("RestartPolicy"), ports = json.Object("PortBindings");
         return spec with
         {
             Container = spec.Container with
             {
-                Mounts = [.. binds, .. json.Objects("Mounts").Select(MountReader.Read), .. ReadMemory(json)],
+                Mounts = [.. binds, .. mounts, .. ReadMemory(json)],
                 Groups = json.Texts("GroupAdd"),
                 Hosts = json.Texts("ExtraHosts"),
                 Dns = new DnsSpec { Servers = json.Texts("Dns"), Search = json.Texts("DnsSearch"), Options = json.Texts("DnsOptions") },
@@ -50,31 +51,42 @@ internal static class HostConfigReader
             Network = NodeNetworks.ModeOf(json.Text("NetworkMode")) ?? NetworkMode.Bridge,
             NetworkOf = OtherIn(json.Text("NetworkMode")),
             ProcessesOf = OtherIn(json.Text("PidMode")),
-            Ports = ReadPorts(json.Object("PortBindings")),
+            Ports = ReadPorts(ports),
+            SentPorts =
+            [
+                .. ports.Names.SelectMany(target => ports.Objects(target)
+                    .Select(binding => $"{target} {binding.Text("HostIp")} {binding.Text("HostPort")}")),
+            ],
             PublishesAll = json.Flag("PublishAllPorts"),
             VolumesFrom = json.Texts("VolumesFrom"),
             Restart = LocalRestartSyntax.Parse(restart.Text("Name")).OrRefuse(json.PathOf("RestartPolicy")).Restart,
             RestartAttempts = restart.Count("MaximumRetryCount"),
             IsRemovedAtEnd = json.Flag("AutoRemove"),
+            SentBinds = json.Texts("Binds"),
+            SentMountTargets = [.. mounts.Select(static mount => mount.Target)],
         };
     }
 
-    /// <summary>The container that a mode names, such as <c>container:db</c>; empty: none.</summary>
+    /// <summary>
+    /// Returns the container that a mode such as <c>container:db</c> names, or an empty string if there is none.
+    /// </summary>
     public static string OtherIn(string mode) =>
         mode.StartsWith(HostConfigJson.OtherContainer, StringComparison.Ordinal) ? mode[HostConfigJson.OtherContainer.Length..] : "";
 
     private static long? ReadSwap(JsonFields json) =>
         json.Number("MemorySwap") is not 0 and var both ? SwapSize.Beyond(both, json.Number("Memory")).OrRefuse(json.PathOf("MemorySwap")) : null;
 
-    /// <summary>The usual one is told of where nobody has asked for any.</summary>
+    /// <summary>
+    /// The default driver without options counts as unset, because it is what is reported when none was chosen.
+    /// </summary>
     private static LogDriver? ReadLog(JsonFields json)
     {
         string name = json.Text("Type") is { Length: > 0 } given ? given : LogDriver.JsonFile;
-        Labels options = json.Map("Config");
+        Labels options = UnsupportedContainerFields.WithoutIdle(json.Map("Config"));
         return name == LogDriver.JsonFile && options.Items.Count == 0 ? null : new LogDriver(name, options);
     }
 
-    /// <summary>By the port in the container, such as <c>80/tcp</c>.</summary>
+    /// <summary>The bindings are keyed by container port, such as <c>80/tcp</c>.</summary>
     private static ValueList<LocalPort> ReadPorts(JsonFields json) => json.Names.SelectMany(target => json.Objects(target).SelectMany(binding =>
     {
         string address = binding.Text("HostIp"), port = binding.Text("HostPort");
@@ -82,7 +94,7 @@ internal static class HostConfigReader
         return LocalPortSyntax.Parse(text).OrRefuse(json.PathOf(target));
     })).ToValueList();
 
-    /// <summary>File systems in memory.</summary>
+    /// <summary>Reads the tmpfs mounts.</summary>
     private static IEnumerable<Mount> ReadMemory(JsonFields json)
     {
         foreach ((string target, string options) in json.Map("Tmpfs").Items)
@@ -94,6 +106,8 @@ internal static class HostConfigReader
     {
         const string Host = "host", Private = "private", Shareable = "shareable";
         if (OtherIn(json.Text("PidMode")).Length == 0) json.Only("PidMode", Private, Host, HostConfigJson.OtherContainer + "NAME");
+        if (OtherIn(json.Text("IpcMode")).Length > 0)
+            json.Refuse("IpcMode", "containers share memory through the node: give both IpcMode host, or one volume");
         json.Only("IpcMode", Private, Shareable, Host);
         Privileges privileges = new()
         {
@@ -108,7 +122,9 @@ internal static class HostConfigReader
             present, option, path => throw json.Wrong("SecurityOpt", $"the text of '{path}'")).OrRefuse(json.PathOf("SecurityOpt")));
     }
 
-    /// <summary>Of the Container Device Interface. What <c>--gpus</c> asks for has its names there, too, as with Docker.</summary>
+    /// <summary>
+    /// Reads Container Device Interface names. As in Docker, <c>--gpus</c> requests map to such names too.
+    /// </summary>
     private static IEnumerable<string> ReadNamedDevices(JsonFields json)
     {
         const string Gpu = "gpu";

@@ -7,16 +7,18 @@ using Cluster.Model.Validation;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>A container of this machine from what <c>docker run</c> sends: Docker's Config, with its HostConfig in it.</summary>
+/// <summary>
+/// Reads a standalone container from the request of <c>docker run</c>: Docker's Config, which contains the HostConfig.
+/// </summary>
 internal static class LocalContainerReader
 {
-    public static LocalContainerSpec Read(string name, JsonObject body)
+    public static StandaloneSpec Read(string name, JsonObject body)
     {
         JsonFields json = new(body);
 
-        // Whoever attaches says so again, and the rest stands in the query.
+        // An attach request repeats the first field, and the others are in the query string.
         json.Pass("AttachStdin", "name", "platform");
-        ImpossibleFields.RefuseOfConfig(json);
+        UnsupportedContainerFields.RefuseOfConfig(json);
         (ValueList<string> command, ValueList<string> arguments) = ReadCommand(json);
         ContainerSpec container = new()
         {
@@ -38,10 +40,11 @@ internal static class LocalContainerReader
         List<WantedAddress> addresses = [];
         ValueList<NetworkAttachment> networks =
             ReadNetworks(host.Text("NetworkMode"), json.Object("NetworkingConfig").Object("EndpointsConfig"), links, addresses);
-        LocalContainerSpec spec = HostConfigReader.Apply(new LocalContainerSpec
+        StandaloneSpec spec = HostConfigReader.Apply(new StandaloneSpec
         {
             Name = name,
             Container = container,
+            DomainName = json.Text("Domainname"),
             IsInteractive = json.Flag("OpenStdin"),
             IsInteractiveOnce = json.Flag("StdinOnce"),
             IsAttached = json.Flag("AttachStdout") | json.Flag("AttachStderr"),
@@ -54,7 +57,7 @@ internal static class LocalContainerReader
         return spec;
     }
 
-    /// <summary>An entrypoint that is one empty text takes away that of the image.</summary>
+    /// <summary>An entrypoint of one empty string clears the image's entrypoint.</summary>
     private static (ValueList<string> Command, ValueList<string> Arguments) ReadCommand(JsonFields json)
     {
         ValueList<string> entrypoint = json.Texts("Entrypoint"), command = json.Texts("Cmd");
@@ -62,14 +65,17 @@ internal static class LocalContainerReader
         return command.IsEmpty ? throw ApiException.Invalid("No command specified: Entrypoint is empty, and there is no Cmd") : (command, []);
     }
 
-    /// <summary>Those that somebody made: the one that the container is created for, and others that clients name with it.</summary>
+    /// <summary>
+    /// Reads the user-defined networks: the one that the container is created for, and any others that the client
+    /// lists.
+    /// </summary>
     private static ValueList<NetworkAttachment> ReadNetworks(
         string mode, JsonFields endpoints, List<string> links, List<WantedAddress> addresses)
     {
         List<NetworkAttachment> networks = [];
         foreach (string name in endpoints.Names.Prepend(mode).Distinct(StringComparer.Ordinal))
         {
-            // On what each node has by itself there are no names.
+            // The built-in networks of a node have no DNS names.
             JsonFields endpoint = endpoints.Object(name);
             EndpointRoutes.PassFacts(endpoint);
             links.AddRange(endpoint.Texts("Links"));
@@ -82,7 +88,9 @@ internal static class LocalContainerReader
         return networks.ToValueList();
     }
 
-    /// <summary>Clients name those that are published, too. More than a container may have are refused with the rest of it.</summary>
+    /// <summary>
+    /// Clients also list published ports here. Too many ports are rejected later, when the whole spec is validated.
+    /// </summary>
     private static ValueList<string> ReadExposed(JsonFields json, ValueList<LocalPort> published) =>
     [
         .. json.Object("ExposedPorts").Names.SelectMany(text => PortSyntax.Parse(text).OrRefuse(json.PathOf("ExposedPorts")))
@@ -91,7 +99,9 @@ internal static class LocalContainerReader
             .Select(static port => $"{port.TargetPort}/{PortSyntax.Name(port.Protocol)}"),
     ];
 
-    /// <summary>As clients write it, <c>db:database</c>, or as they are told of it, <c>/db:/web/database</c>.</summary>
+    /// <summary>
+    /// Parses a link as clients write it, <c>db:database</c>, or as it is reported to them, <c>/db:/web/database</c>.
+    /// </summary>
     public static LocalLink ReadLink(string text)
     {
         string[] parts = text.Split(':');
@@ -100,8 +110,10 @@ internal static class LocalContainerReader
             : throw ApiException.Invalid($"Links: '{text}' is not CONTAINER:NAME, such as db:database");
     }
 
-    /// <summary>Volumes without a name, where nothing else is mounted: clients name all places here.</summary>
-    private static LocalContainerSpec WithVolumes(LocalContainerSpec spec, IEnumerable<string> targets)
+    /// <summary>
+    /// Adds anonymous volumes at the targets that have no other mount. Clients list all mount targets here.
+    /// </summary>
+    private static StandaloneSpec WithVolumes(StandaloneSpec spec, IEnumerable<string> targets)
     {
         ValueList<Mount> mounts = spec.Container.Mounts;
         IEnumerable<Mount> others = targets.Where(target => mounts.All(mount => mount.Target != target))

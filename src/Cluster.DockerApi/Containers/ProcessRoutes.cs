@@ -6,12 +6,15 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>What runs in containers here, tasks among them, and what it uses: <c>/containers/{id}/top</c> and <c>…/stats</c>.</summary>
+/// <summary>
+/// Serves the processes and resource usage of local containers, including tasks: <c>/containers/{id}/top</c> and
+/// <c>…/stats</c>.
+/// </summary>
 internal sealed class ProcessRoutes(NodeConnection node)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -21,8 +24,9 @@ internal sealed class ProcessRoutes(NodeConnection node)
 
     private async Task ListAsync(ApiCall call)
     {
-        if (call.Query("ps_args") is not ("" or "-ef")) throw ApiException.Invalid("ps_args: processes are shown as by 'ps -ef': leave it out");
         ExecStart start = new() { TaskId = await _own.IdOfAsync(call["id"], call.Ct), ListProcesses = true };
+        if (call.Query("ps_args") is not "-ef" and var arguments)
+            start.Command.Add(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         CommandResponse created = await node.Containers.CreateCommandAsync(new CreateCommandRequest { Start = start }, node.Soon(call.Ct));
         using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.RunInContainer(cancellationToken: call.Ct);
         await process.RequestStream.WriteAsync(new ExecInput { Start = new ExecStart { TaskId = created.Command.Id } }, call.Ct);
@@ -32,7 +36,7 @@ internal sealed class ProcessRoutes(NodeConnection node)
         await call.ReplyAsync(ProcessTableJson.Of(table.ToString()));
     }
 
-    /// <summary>Clients compute what was used between two looks.</summary>
+    /// <summary>Clients compute the usage between two samples.</summary>
     private async Task MeasureAsync(ApiCall call)
     {
         string id = await _own.IdOfAsync(call["id"], call.Ct), name = (await _own.FindAsync(id, call.Ct))?.Spec.Name ?? id;

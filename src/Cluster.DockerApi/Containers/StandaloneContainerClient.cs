@@ -4,12 +4,15 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>Containers that people run on this machine: root's alone, and known whether it is in a cluster or not.</summary>
-internal sealed class OwnContainers(NodeConnection node)
+/// <summary>
+/// Accesses this machine's standalone containers. Only root may use them, and they are available with or without a
+/// cluster.
+/// </summary>
+internal sealed class StandaloneContainerClient(NodeConnection node)
 {
-    private readonly TaskContainers _tasks = new(node);
+    private readonly ClusterTaskContainers _tasks = new(node);
 
-    /// <summary>The answer; false where people with certificates get none.</summary>
+    /// <summary>Returns the call's result, or false if the call is not served to users with certificates.</summary>
     public static async Task<bool> IsServedAsync(Func<Task<bool>> ask)
     {
         try
@@ -22,29 +25,19 @@ internal sealed class OwnContainers(NodeConnection node)
         }
     }
 
-    /// <summary>With the tasks that the cluster runs here. While no manager answers, a machine still shows its own.</summary>
-    public async Task<IReadOnlyList<ListedContainer>> ListWithTasksAsync(CancellationToken ct)
-    {
-        IReadOnlyList<LocalContainer>? own = await ListAsync(ct);
-        List<ListedContainer> all = [.. (own ?? []).Select(static container => new ListedContainer(container, IsTask: false))];
-        try
-        {
-            all.AddRange((await _tasks.ListAsync(ct)).Select(static container => new ListedContainer(container, IsTask: true)));
-        }
-        catch (RpcException e) when (own is not null && e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
-        {
-            // What runs here by the cluster is not known now.
-        }
+    /// <summary>
+    /// With the tasks that run here. People with certificates see only those, as the managers know them.
+    /// </summary>
+    public async Task<IReadOnlyList<LocalContainer>> ListWithTasksAsync(CancellationToken ct) =>
+        await ListAsync(ct, withTasks: true) ?? await _tasks.ListAsync(ct);
 
-        return all;
-    }
-
-    /// <summary>Null: people with certificates see none.</summary>
-    public async Task<IReadOnlyList<LocalContainer>?> ListAsync(CancellationToken ct)
+    /// <summary>Returns null for users with certificates, who see no standalone containers.</summary>
+    public async Task<IReadOnlyList<LocalContainer>?> ListAsync(CancellationToken ct, bool withTasks = false)
     {
         try
         {
-            return (await node.Containers.ListContainersAsync(new ListContainersRequest(), node.Soon(ct))).Containers;
+            return (await node.Containers.ListContainersAsync(
+                new ListContainersRequest { Tasks = withTasks }, node.Soon(ct))).Containers;
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unimplemented)
         {
@@ -52,12 +45,30 @@ internal sealed class OwnContainers(NodeConnection node)
         }
     }
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>How large they are, by id.</summary>
+    /// <param name="name">Empty: all.</param>
+    /// <param name="ct">Gives up.</param>
+    public async Task<Dictionary<string, ContainerSize>> MeasureAsync(string name, CancellationToken ct)
+    {
+        try
+        {
+            ListContainersRequest request = new() { Container = name, Sizes = true, Tasks = true };
+            ListContainersResponse response = await node.Containers.ListContainersAsync(request, node.Soon(ct));
+            return response.Containers.Zip(response.Sizes).ToDictionary(static pair => pair.First.Id, static pair => pair.Second);
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unimplemented or StatusCode.NotFound)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns null if there is none.</summary>
     public async Task<LocalContainer?> FindAsync(string name, CancellationToken ct)
     {
         try
         {
-            return (await node.Containers.ListContainersAsync(new ListContainersRequest { Container = name }, node.Soon(ct))).Containers[0];
+            ListContainersRequest request = new() { Container = name, Tasks = true };
+            return (await node.Containers.ListContainersAsync(request, node.Soon(ct))).Containers[0];
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unimplemented or StatusCode.NotFound)
         {
@@ -65,13 +76,13 @@ internal sealed class OwnContainers(NodeConnection node)
         }
     }
 
-    /// <summary>Tasks that run here have containers, too; the machine knows them by their ids alone.</summary>
+    /// <summary>Local tasks have containers too, which the machine knows only by id.</summary>
     public async Task<string> IdOfAsync(string name, CancellationToken ct) =>
         (await FindAsync(name, ct))?.Id ?? (await _tasks.FindAsync(name, ct))?.Id.ToString() ?? name;
 
     /// <summary>
     /// What a machine refuses has other reasons than that there is no manager, and Docker's statuses for them. One that it does not know may be
-    /// a task of the cluster: nobody else changes that.
+    /// a task on another node.
     /// </summary>
     public Func<ApiCall, Task> Answer(Func<ApiCall, Task> answer) => async call =>
     {
@@ -89,8 +100,12 @@ internal sealed class OwnContainers(NodeConnection node)
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound && call.Has("id"))
         {
-            if (await _tasks.FindAsync(call["id"], call.Ct) is null) throw;
-            throw new ApiException(409, $"container {call["id"]} is a task of the cluster, which keeps it as its service says: change the service");
+            Model.Objects.TaskRecord? task = await _tasks.FindAsync(call["id"], call.Ct);
+            if (task is not { Status.State: <= Model.States.TaskState.Running }
+                || task.NodeId.ToString() == (await node.StatusAsync(call.Ct)).NodeId) throw;
+            throw new ApiException(
+                409, $"container {call["id"]} is a task of the cluster that does not run on this node: "
+                + "ask its node, or use 'cluster task exec' and 'cluster task kill'");
         }
     };
 }

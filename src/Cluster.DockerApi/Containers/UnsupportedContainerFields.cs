@@ -1,9 +1,13 @@
+using Cluster.Model.Specs;
+
 namespace Cluster.DockerApi.Containers;
 
-/// <summary>What Docker's clients may ask for a container, and nobody does here: each with what there is in its place.</summary>
-internal static class ImpossibleFields
+/// <summary>
+/// Container fields that Docker clients may set but Cluster does not support, each with its alternative.
+/// </summary>
+internal static class UnsupportedContainerFields
 {
-    private const string OfWindows = "it is for containers of Windows";
+    private const string OfWindows = "it is for Windows containers";
 
     private static readonly (string Name, string Instead)[]
         OfHost =
@@ -13,31 +17,49 @@ internal static class ImpossibleFields
             ("CgroupParent", "each container has a cgroup of its own, with its own limits: leave it out"),
             ("CpuCount", OfWindows),
             ("CpuPercent", OfWindows),
-            ("CpuRealtimePeriod", "no time is kept for real-time processes: use CpusetCpus and CpuShares"),
-            ("CpuRealtimeRuntime", "no time is kept for real-time processes: use CpusetCpus and CpuShares"),
+            ("CpuRealtimePeriod", "real-time scheduling is not supported: use CpusetCpus and CpuShares"),
+            ("CpuRealtimeRuntime", "real-time scheduling is not supported: use CpusetCpus and CpuShares"),
             ("DeviceCgroupRules", "name the devices themselves, with Devices"),
             ("IOMaximumBandwidth", OfWindows),
             ("IOMaximumIOps", OfWindows),
-            ("KernelMemory", "the kernel counts its part with Memory: limit that"),
-            ("KernelMemoryTCP", "the kernel counts its part with Memory: limit that"),
-            ("OomKillDisable", "the kernel may end any container that is out of memory: OomScoreAdj says which are last"),
-            ("StorageOpt", "what containers write has no limit of its own: use a volume on a device of its size"),
+            ("KernelMemory", "kernel memory counts towards Memory: limit that"),
+            ("KernelMemoryTCP", "kernel memory counts towards Memory: limit that"),
+            ("StorageOpt", "a container's writable layer has no size limit: use a volume on a device of the size you need"),
             ("UTSMode", "each container has a host name of its own: set Hostname"),
         ],
         OfConfig =
         [
-            ("Domainname", "Hostname takes the whole name, such as web.example.org"),
             ("MacAddress", "it follows from the container's address, which --ip chooses"),
             ("NetworkDisabled", "use the network mode none"),
         ];
 
+    /// <summary>Options that only tune how Docker stores a log, and change none of its lines.</summary>
+    private static readonly string[] IdleLogOptions = ["compress", "max-buffer-size", "mode"];
+
     public static void RefuseOfHost(JsonFields json)
     {
         foreach ((string name, string instead) in OfHost) json.Refuse(name, instead);
-        if (json.NumberOrNull("MemorySwappiness") is not (null or -1)) throw json.Wrong("MemorySwappiness", "-1, which leaves it to the kernel,");
         foreach (string paths in (string[])["MaskedPaths", "ReadonlyPaths"]) // an empty list takes away those that all containers have
             if (json.Has(paths)) throw json.Wrong(paths, "null, since only privileged containers see all of /proc and /sys,");
     }
+
+    /// <summary>Warnings for discarded settings: idle log options, and those that cgroup v2 lacks.</summary>
+    public static JsonArray WarningsOfHost(JsonFields json)
+    {
+        List<string> warnings = [];
+        if (json.Flag("OomKillDisable"))
+            warnings.Add("OomKillDisable is discarded: the kernel may kill any container; OomScoreAdj sets the order");
+        if (json.NumberOrNull("MemorySwappiness") is not (null or -1))
+            warnings.Add("MemorySwappiness is discarded: MemorySwap limits how much a container swaps");
+        foreach (string option in json.Object("LogConfig").Map("Config").Items.Select(static item => item.Key)
+            .Intersect(IdleLogOptions))
+            warnings.Add($"the log option {option} is discarded: {LogDriver.WhyNot(option)}");
+        return JsonText.Of(warnings);
+    }
+
+    /// <summary>Leaves out the log options that <see cref="WarningsOfHost"/> warns of.</summary>
+    public static Labels WithoutIdle(Labels logOptions) =>
+        Labels.From(logOptions.Items.Where(static option => !IdleLogOptions.Contains(option.Key)));
 
     public static void RefuseOfConfig(JsonFields json)
     {

@@ -8,13 +8,13 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Cluster.DockerApi.Http;
 
-/// <summary>One request: what it asks for, and the way to answer it.</summary>
+/// <summary>One API request, with helpers to read it and to respond.</summary>
 /// <param name="http">The request.</param>
-/// <param name="version">That the client speaks.</param>
-/// <param name="names">What the path says, by the names in the route's pattern.</param>
+/// <param name="version">The client's API version.</param>
+/// <param name="names">The path parameters, keyed by their names in the route's pattern.</param>
 internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDictionary<string, string> names)
 {
-    /// <summary>A config of the largest size, in base64, with what else there is.</summary>
+    /// <summary>Enough for a config of the maximum size in base64, plus the other fields.</summary>
     private const int MostBodyBytes = 4 << 20;
 
     private const string VersionKey = "version";
@@ -27,25 +27,25 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
 
     public HttpResponse Response => http.Response;
 
-    /// <summary>A part of the path.</summary>
+    /// <summary>Returns a path parameter.</summary>
     public string this[string name] => names[name];
 
     public bool Has(string name) => names.ContainsKey(name);
 
-    /// <summary>Empty: not given.</summary>
+    /// <summary>Returns an empty string if the parameter is not given.</summary>
     public string Query(string name) => http.Request.Query[name].ToString();
 
-    /// <summary>All that are given.</summary>
+    /// <summary>Returns all values of the parameter.</summary>
     public IEnumerable<string> Queries(string name) => http.Request.Query[name].OfType<string>();
 
     public IEnumerable<string> QueryNames => http.Request.Query.Keys;
 
     public string Header(string name) => http.Request.Headers[name].ToString();
 
-    /// <summary>As Docker reads them: anything but these words is true.</summary>
+    /// <summary>As in Docker, any value other than these words is true.</summary>
     public bool Flag(string name) => Query(name).Trim().ToLowerInvariant() is not ("" or "0" or "no" or "false" or "none");
 
-    /// <summary>Null: not given.</summary>
+    /// <summary>Returns null if the value is not given.</summary>
     public int? Number(string name) => Query(name) switch
     {
         "" => null,
@@ -55,15 +55,17 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
 
     public ListFilters Filters(params string[] known) => ListFilters.Parse(Query("filters"), known);
 
-    /// <summary>That a change was made from.</summary>
+    /// <summary>Returns the object version that an update is based on.</summary>
     public ulong ObjectVersion() => ulong.TryParse(Query(VersionKey), NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
         ? number
         : throw ApiException.Invalid($"invalid version '{Query(VersionKey)}': the query names the Version.Index that the change was made from");
 
-    /// <summary>Seconds since 1970, perhaps with a part, or RFC 3339. None: not given.</summary>
+    /// <summary>
+    /// Parses seconds since 1970, possibly fractional, or RFC 3339. Returns none if the parameter is not given.
+    /// </summary>
     public ClusterTime Time(string name) => Query(name) is not ("" or "0") and var text ? ReadTime(name, text) : default;
 
-    /// <summary>As <see cref="Time"/>.</summary>
+    /// <summary>Parses a time as <see cref="Time"/> does.</summary>
     public static ClusterTime ReadTime(string name, string text)
     {
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal seconds) && seconds < 1e11m)
@@ -73,7 +75,7 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
             : throw ApiException.Invalid($"{name} '{text}' is not a time: write seconds since 1970, or 2026-01-02T15:04:05Z");
     }
 
-    /// <summary>As large as it is, and as slow.</summary>
+    /// <summary>Opens the body without a size limit or a minimum data rate.</summary>
     public Stream OpenBody()
     {
         http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
@@ -81,7 +83,7 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
         return http.Request.Body;
     }
 
-    /// <summary>What the body says; an empty one says nothing.</summary>
+    /// <summary>Parses the body as JSON. An empty body has no fields.</summary>
     public async Task<JsonObject> BodyAsync()
     {
         using MemoryStream body = new();
@@ -94,7 +96,7 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
         }
 
         if (body.Length == 0 || RequestJson.Parse(body.GetBuffer().AsSpan(0, (int)body.Length), "the request's body") is not { } json) return [];
-        JsonObject content = json as JsonObject ?? throw ApiException.Invalid("the request's body is no JSON object");
+        JsonObject content = json as JsonObject ?? throw ApiException.Invalid("the request's body is not a JSON object");
         if (Query(VersionKey).Length > 0) content.Remove(VersionKey); // dockerode says all of the query in the body, too, and the other way round
         return content;
     }
@@ -102,6 +104,15 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
     public Task ReplyAsync(JsonNode? json, int status = 200) => ReplyAsync(Encoding.UTF8.GetBytes(JsonText.Compact(json) + "\n"), status);
 
     public Task ReplyAsync(LongList list) => ReplyAsync(list.End(), status: 200);
+
+    /// <summary>Sends a list item by item, for items that are too large to be held all at once.</summary>
+    public async Task ReplyAsync(IAsyncEnumerable<JsonObject> items)
+    {
+        http.Response.ContentType = "application/json";
+        await foreach (JsonObject item in items)
+            await http.Response.WriteAsync((http.Response.HasStarted ? "," : "[") + JsonText.Compact(item), Ct);
+        await http.Response.WriteAsync(http.Response.HasStarted ? "]\n" : "[]\n", Ct);
+    }
 
     private async Task ReplyAsync(ReadOnlyMemory<byte> bytes, int status)
     {
@@ -111,7 +122,7 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
         await http.Response.Body.WriteAsync(bytes, Ct);
     }
 
-    /// <summary>There is nothing to say but that it is done.</summary>
+    /// <summary>Responds with a status and no body.</summary>
     public Task DoneAsync(int status = 200)
     {
         http.Response.StatusCode = status;
@@ -119,10 +130,10 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
         return Task.CompletedTask;
     }
 
-    /// <summary>What follows is not HTTP.</summary>
+    /// <summary>Takes over the connection, which stops speaking HTTP.</summary>
     public Task<RawConnection> TakeConnectionAsync(string type, TimeProvider clock) => RawConnection.TakeAsync(http, type, clock);
 
-    /// <summary>What follows comes in parts, as it happens: the client is told at once that there will be something.</summary>
+    /// <summary>Begins a streaming response, and sends its headers at once.</summary>
     public async Task<Stream> BeginStreamAsync(string type)
     {
         http.Response.ContentType = type;

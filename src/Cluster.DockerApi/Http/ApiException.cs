@@ -1,6 +1,6 @@
 namespace Cluster.DockerApi.Http;
 
-/// <summary>A request that is refused: its status, and a message that says what was refused, why, and what to do.</summary>
+/// <summary>A rejected request: its status, and a message that says what was rejected, why, and what to do.</summary>
 internal sealed class ApiException(int status, string message) : Exception(message)
 {
     public int Status { get; } = status;
@@ -14,9 +14,9 @@ internal sealed class ApiException(int status, string message) : Exception(messa
 
 internal static class ApiResults
 {
-    public static T OrRefuse<T>(this Result<T> result) => result.Refusal is { } refusal ? throw ApiException.Invalid(refusal.Message) : result.Value;
+    public static T OrRefuse<T>(this Result<T> result) => result.Error is { } error ? throw ApiException.Invalid(error.Message) : result.Value;
 
-    /// <summary>For a refusal that does not say which field it is about.</summary>
+    /// <summary>Returns the value or throws, adding the field to an error that does not name it.</summary>
     public static T OrRefuse<T>(this Result<T> result, string field) =>
-        result.Refusal is { } refusal ? throw ApiException.Invalid($"{field}: {refusal.Message}") : result.Value;
+        result.Error is { } error ? throw ApiException.Invalid($"{field}: {error.Message}") : result.Value;
 }

@@ -2,15 +2,18 @@ using System.Globalization;
 
 namespace Cluster.DockerApi.Http;
 
-/// <summary>The version of Docker's API that a client speaks: it begins the path, as in <c>/v1.41/services</c>.</summary>
+/// <summary>A client's Docker API version, which prefixes the path, as in <c>/v1.41/services</c>.</summary>
 internal readonly record struct ApiVersion(int Minor)
 {
     public static readonly ApiVersion Oldest = new(24);
-    public static readonly ApiVersion Newest = new(44);
+    public static readonly ApiVersion Newest = new(54);
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"1.{Minor}");
 
-    /// <summary>The version and what is behind it; who names none speaks the newest. Refuses others in Docker's words, which clients know.</summary>
+    /// <summary>
+    /// Splits a path into the version and the rest. No version means the newest. Unsupported versions are rejected with
+    /// Docker's wording, which clients recognize.
+    /// </summary>
     public static (ApiVersion Version, string Path) Split(string path)
     {
         int end = path.IndexOf('/', Math.Min(1, path.Length));

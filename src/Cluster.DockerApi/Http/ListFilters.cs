@@ -5,8 +5,8 @@ using Cluster.Model.Time;
 namespace Cluster.DockerApi.Http;
 
 /// <summary>
-/// The query <c>filters</c>: <c>{"label":["a=b"]}</c>, or as older clients write it <c>{"label":{"a=b":true}}</c>. Values of one key are
-/// alternatives; different keys, and labels, must all hold.
+/// Parses the <c>filters</c> parameter: <c>{"label":["a=b"]}</c>, or from older clients <c>{"label":{"a=b":true}}</c>.
+/// Values of one key are alternatives, whereas different keys and all labels must match.
 /// </summary>
 internal sealed class ListFilters
 {
@@ -27,12 +27,12 @@ internal sealed class ListFilters
         foreach ((string key, JsonNode? values) in all)
         {
             if (!known.Contains(key, StringComparer.Ordinal))
-                throw ApiException.Invalid($"invalid filter '{key}': known here are {string.Join(", ", known)}");
+                throw ApiException.Invalid($"invalid filter '{key}': you can use {string.Join(", ", known)}");
             List<string> given = values switch
             {
                 JsonObject map => [.. map.Select(pair => pair.Key)],
                 JsonArray list when list.All(item => item is JsonValue) => [.. list.Select(item => item!.ToString())],
-                _ => throw ApiException.Invalid($"invalid filter '{key}': its values come as a list of texts"),
+                _ => throw ApiException.Invalid($"invalid filter '{key}': its values must be a list of strings"),
             };
             if (given.Count > 0) filters._values[key] = given;
         }
@@ -40,10 +40,10 @@ internal sealed class ListFilters
         return filters;
     }
 
-    /// <summary>Null: the key is not given.</summary>
+    /// <summary>Returns null if the key is not given.</summary>
     public IReadOnlyList<string>? Of(string key) => _values.GetValueOrDefault(key);
 
-    /// <summary>Those that take work each.</summary>
+    /// <summary>Returns the values of a key for which each value costs work, and limits their number.</summary>
     public IReadOnlyList<string> Few(string key) => Of(key) switch
     {
         null => [],
@@ -52,16 +52,16 @@ internal sealed class ListFilters
         var values => values,
     };
 
-    /// <summary>Whether one of the key's values fits, or the key is not given.</summary>
+    /// <summary>Whether one of the key's values matches, or the key is not given.</summary>
     public bool Allows(string key, Func<string, bool> fits) => !_values.TryGetValue(key, out List<string>? values) || values.Exists(v => fits(v));
 
     public bool AllowsPrefix(string key, string text) => Allows(key, prefix => text.StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>For values such as <c>true</c> and <c>1</c>.</summary>
+    /// <summary>Matches boolean values such as <c>true</c> and <c>1</c>.</summary>
     public bool AllowsFlag(string key, bool holds) => Allows(key, value => value is "true" or "1" ? holds : value is "false" or "0" ? !holds
         : throw ApiException.Invalid($"invalid filter '{key}={value}': true or false"));
 
-    /// <summary>A time that is given as such, or as how long ago it was; none: the key is not given.</summary>
+    /// <summary>Parses an absolute time, or a duration before now. Returns none if the key is not given.</summary>
     public ClusterTime TimeOf(string key, TimeProvider clock) => Of(key) switch
     {
         null => default,
@@ -71,7 +71,7 @@ internal sealed class ListFilters
         _ => throw ApiException.Invalid($"invalid filter '{key}': one time is enough"),
     };
 
-    /// <summary>Values such as <c>name</c> or <c>name=value</c>.</summary>
+    /// <summary>Matches labels against values such as <c>name</c> or <c>name=value</c>.</summary>
     public bool AllowsLabels(string key, Labels labels) =>
         !_values.TryGetValue(key, out List<string>? values) || values.TrueForAll(labels.Match);
 }

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Cluster.DockerApi.Http;
 
-/// <summary>A list that is written as it comes about. As objects all of it would outlive several collections, and these cost most.</summary>
+/// <summary>
+/// A JSON list that is serialized as it is built. As objects, the items would survive several garbage collections,
+/// which would dominate the cost.
+/// </summary>
 internal sealed class LongList
 {
     private readonly MemoryStream _text = new();

@@ -1,19 +1,19 @@
 namespace Cluster.DockerApi.Http;
 
-/// <summary>What to say of a path that nothing answers: what is missing, and what there is instead.</summary>
+/// <summary>The errors for unsupported paths, which say what is missing and what to use instead.</summary>
 internal static class MissingPaths
 {
     public static ApiException Of(string method, string path) => ApiException.Unsupported($"{method} {path} is not served here: {Reason(path)}");
 
     private static string Reason(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault() switch
     {
-        "containers" or "exec" => "containers here can be run, looked at, stopped and removed, but not this",
-        "build" or "session" or "grpc" => "images are built here without BuildKit: set DOCKER_BUILDKIT=0 for the client",
-        "images" => "images here can be pulled, pushed, saved, loaded, named and removed, but not this",
-        "networks" => "networks here can be made, looked at, connected and removed, but not this",
+        "containers" or "exec" => "this container operation is not supported; containers can be run, inspected, stopped and removed",
+        "build" or "session" or "grpc" => "images are built on the node's own socket: run 'docker build' there",
+        "images" when path == "/images/search" => "nodes do not search registries: use the registry's own pages",
+        "images" => "this image operation is not supported; images can be pulled, pushed, saved, loaded, tagged and removed",
+        "networks" => "this network operation is not supported; networks can be created, inspected, connected and removed",
         "plugins" => "there are no plugins",
-        "system" => "'cluster image ls' and 'cluster volume ls' tell what is on this machine",
-        "volumes" => "volumes are directories of their node, without settings",
-        _ => "Cluster has nothing of that kind",
+        "system" => "'cluster image ls' and 'cluster volume ls' show what is on this machine",
+        _ => "Cluster has no such feature",
     };
 }

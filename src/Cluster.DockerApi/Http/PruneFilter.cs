@@ -3,7 +3,7 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerApi.Http;
 
-/// <summary>What somebody wants to be rid of, among all that is of no use: by labels, and by age.</summary>
+/// <summary>Selects which unused objects to prune, by labels and by age.</summary>
 internal sealed class PruneFilter
 {
     private const string Label = "label", NoLabel = "label!", Before = "until";
@@ -16,11 +16,11 @@ internal sealed class PruneFilter
         Until = _filters.TimeOf(Before, clock);
     }
 
-    /// <summary>Only what was there before; none: not given.</summary>
+    /// <summary>Only objects created before this time are pruned. None if it is not given.</summary>
     public ClusterTime Until { get; }
 
-    /// <param name="labels">That it has.</param>
-    /// <param name="createdAtTicks">As messages have it.</param>
+    /// <param name="labels">The object's labels.</param>
+    /// <param name="createdAtTicks">Its creation time, as in API messages.</param>
     public bool Allows(Labels labels, long createdAtTicks) =>
         _filters.AllowsLabels(Label, labels) && _filters.Of(NoLabel)?.Any(labels.Match) != true
         && (Until.IsNone || createdAtTicks < Until.Ticks);

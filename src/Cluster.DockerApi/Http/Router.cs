@@ -2,12 +2,14 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Cluster.DockerApi.Http;
 
-/// <summary>Which path is answered by what. <c>{name}</c> in a pattern is one part of a path, <c>{name+}</c> as many as there are.</summary>
+/// <summary>
+/// Maps paths to handlers. In a pattern, <c>{name}</c> matches one path segment and <c>{name+}</c> matches several.
+/// </summary>
 internal sealed class Router
 {
     private readonly List<(string Method, string[] Pattern, Func<ApiCall, Task> Answer)> _routes = [];
 
-    /// <summary>All that is served, as it was added.</summary>
+    /// <summary>All routes, in the order in which they were added.</summary>
     public IEnumerable<(string Method, string Pattern)> Routes => _routes.Select(static route => (route.Method, string.Join('/', route.Pattern)));
 
     public void Get(string pattern, Func<ApiCall, Task> answer) => Add("GET", pattern, answer);
@@ -18,7 +20,7 @@ internal sealed class Router
 
     public void Add(string method, string pattern, Func<ApiCall, Task> answer) => _routes.Add((method, pattern.Split('/'), answer));
 
-    /// <summary>The first that fits.</summary>
+    /// <summary>Finds the first matching route.</summary>
     public bool TryFind(
         string method, string path, [NotNullWhen(true)] out Func<ApiCall, Task>? answer, out IReadOnlyDictionary<string, string> names)
     {
@@ -40,7 +42,7 @@ internal sealed class Router
         int at = 0;
         for (int i = 0; i < pattern.Length; i++)
         {
-            // As many as the rest of the pattern leaves.
+            // Take as many segments as the rest of the pattern leaves.
             int taken = pattern[i].EndsWith("+}", StringComparison.Ordinal) ? parts.Length - at - (pattern.Length - i - 1) : 1;
             if (taken < 1 || at + taken > parts.Length) return null;
             string text = string.Join('/', parts, at, taken);

@@ -7,12 +7,14 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary>Images as archives, which <c>docker save</c> and <c>docker load</c> ask for. They are handed on as they come.</summary>
+/// <summary>
+/// Serves image archives for <c>docker save</c> and <c>docker load</c>. The data is streamed through.
+/// </summary>
 internal sealed class ImageArchiveRoutes(NodeConnection node)
 {
     private const int PartBytes = 256 << 10;
 
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -23,8 +25,9 @@ internal sealed class ImageArchiveRoutes(NodeConnection node)
 
     private async Task SaveAsync(ApiCall call, IEnumerable<string> names)
     {
+        MachineFacts.CheckPlatforms(call);
         SaveImagesRequest request = new() { References = { names } };
-        if (request.References.Count == 0) throw ApiException.Invalid("names: it is to say which images are wanted");
+        if (request.References.Count == 0) throw ApiException.Invalid("names: at least one image is required");
         using AsyncServerStreamingCall<SaveImagesResponse> saving = node.Images.SaveImages(request, cancellationToken: call.Ct);
         Stream? body = null;
         while (await saving.ResponseStream.MoveNext(call.Ct))
@@ -34,9 +37,10 @@ internal sealed class ImageArchiveRoutes(NodeConnection node)
         }
     }
 
-    /// <summary>There are no pictures of progress that <c>quiet</c> would leave out.</summary>
+    /// <summary>There are no progress bars for <c>quiet</c> to suppress.</summary>
     private async Task LoadAsync(ApiCall call)
     {
+        MachineFacts.CheckPlatforms(call);
         using AsyncClientStreamingCall<LoadImageRequest, LoadImageResponse> loading = node.Images.LoadImage(cancellationToken: call.Ct);
         await RequestParts.SendAsync(
             loading.RequestStream, first: null, call.OpenBody(), PartBytes,

@@ -3,10 +3,10 @@ using Cluster.DockerApi.Containers;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary>Names of this machine's images: given, and taken away with what nothing else names.</summary>
+/// <summary>Tags and untags this machine's images, and removes images that lose their last name.</summary>
 internal sealed class ImageChangeRoutes(NodeConnection node)
 {
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -15,7 +15,9 @@ internal sealed class ImageChangeRoutes(NodeConnection node)
         router.Delete("/images/{name+}", _own.Answer(RemoveAsync));
     }
 
-    /// <summary>What a client wants an image to be called. A tag may stand with the name, and beside it, which then counts.</summary>
+    /// <summary>
+    /// Returns the image name that the client requests. A separate tag parameter overrides a tag in the name.
+    /// </summary>
     public static string NewName(ApiCall call)
     {
         string repository = call.Query("repo"), tag = call.Query("tag");
@@ -35,11 +37,12 @@ internal sealed class ImageChangeRoutes(NodeConnection node)
 
     private async Task RemoveAsync(ApiCall call)
     {
+        MachineFacts.CheckPlatforms(call);
         RemoveImageRequest request = new() { Reference = call["name"], Force = call.Flag("force") };
         await call.ReplyAsync(Json(await node.Images.RemoveImageAsync(request, cancellationToken: call.Ct)));
     }
 
-    /// <summary>What a container is made of stays. Layers count for each image that has them.</summary>
+    /// <summary>Keeps images that a container uses. A layer counts once for each image that has it.</summary>
     private async Task PruneAsync(ApiCall call)
     {
         PruneImagesRequest request = new() { All = true, Filter = ImageFilterReader.OfPrune(call, node.Clock) };

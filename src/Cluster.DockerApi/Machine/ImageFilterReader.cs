@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary>Which images a client means, by the filters that <c>docker images</c> and <c>docker image prune</c> have.</summary>
+/// <summary>Reads the filters of <c>docker images</c> and <c>docker image prune</c>.</summary>
 internal static class ImageFilterReader
 {
     private const string Dangling = "dangling", Label = "label", NoLabel = "label!", Until = "until";
@@ -18,7 +18,7 @@ internal static class ImageFilterReader
         return filter;
     }
 
-    /// <summary>Without more words only images that have no name are meant; with <c>dangling=false</c> all.</summary>
+    /// <summary>By default only unnamed images are pruned. <c>dangling=false</c> selects all.</summary>
     public static ImageFilter OfPrune(ApiCall call, TimeProvider clock)
     {
         ListFilters filters = call.Filters(Dangling, Label, NoLabel, Until);

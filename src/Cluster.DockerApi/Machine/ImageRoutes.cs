@@ -5,19 +5,26 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary><c>/images</c>, those of this node, and <c>/distribution</c>: what a name stands for.</summary>
-internal sealed class ImageRoutes(NodeConnection node, RegistryLogins logins)
+/// <summary>
+/// Serves <c>/images</c>, this node's images, and <c>/distribution</c>, which resolves an image name.
+/// </summary>
+internal sealed class ImageRoutes(NodeConnection node)
 {
-    /// <summary>Of the API: until then what has no name had some all the same.</summary>
+    /// <summary>Before this API version, an unnamed image was reported with placeholder names.</summary>
     private const int VersionWithoutNone = 43;
 
-    private readonly OwnContainers _own = new(node);
+    /// <summary>Since this version of the API a list says how many containers each image has.</summary>
+    private const int VersionWithContainers = 51;
+
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
         router.Get("/images/json", _own.Answer(ListAsync));
-        ImageTransfer transfer = new(node, logins);
-        router.Post("/images/create", transfer.PullAsync);
+        ImageTransfer transfer = new(node);
+        Func<ApiCall, Task> import = _own.Answer(new ImageImport(node).AnswerAsync);
+        router.Post(
+            "/images/create", call => call.Query("fromSrc").Length > 0 ? import(call) : transfer.PullAsync(call));
         router.Post("/images/{name+}/push", transfer.PushAsync);
         router.Get("/images/{name+}/json", _own.Answer(InspectAsync));
         router.Get("/images/{name+}/history", _own.Answer(ShowHistoryAsync));
@@ -30,6 +37,13 @@ internal sealed class ImageRoutes(NodeConnection node, RegistryLogins logins)
         JsonObject[] images = [.. (await FindAsync(node, ImageFilterReader.OfList(call, node.Clock), call.Ct)).Select(Json)];
         foreach (JsonObject image in images.Where(image => call.Version.Minor < VersionWithoutNone && image["RepoDigests"] is JsonArray { Count: 0 }))
             (image["RepoTags"], image["RepoDigests"]) = (JsonText.Of(["<none>:<none>"]), JsonText.Of(["<none>@<none>"]));
+        if (call.Version.Minor >= VersionWithContainers)
+        {
+            IReadOnlyList<LocalContainer> containers = await _own.ListWithTasksAsync(call.Ct);
+            foreach (JsonObject image in images)
+                image["Containers"] = containers.Count(container => container.ImageDigest == (string?)image["Id"]);
+        }
+
         await call.ReplyAsync(new JsonArray([.. images]));
     }
 
@@ -70,6 +84,7 @@ internal sealed class ImageRoutes(NodeConnection node, RegistryLogins logins)
 
     private async Task<(DescribeImageResponse Image, IReadOnlyList<Image> Names)> DescribeAsync(ApiCall call)
     {
+        MachineFacts.CheckPlatforms(call);
         DescribeImageRequest request = new() { Reference = call["name"] };
         DescribeImageResponse image = await node.Builds.DescribeImageAsync(request, node.Soon(call.Ct));
         Image[] names =
@@ -77,7 +92,9 @@ internal sealed class ImageRoutes(NodeConnection node, RegistryLogins logins)
         return names.Length > 0 ? (image, names) : throw ApiException.NotFound($"No such image: {call["name"]}");
     }
 
-    /// <summary>By their digests, each with those of its names that are wanted, and the first of these with the labels.</summary>
+    /// <summary>
+    /// Returns the images grouped by digest, each with its matching names. The first entry of a group has the labels.
+    /// </summary>
     public static async Task<IEnumerable<IGrouping<string, Image>>> FindAsync(NodeConnection node, ImageFilter filter, CancellationToken ct) =>
         (await node.Images.ListImagesAsync(new ListImagesRequest { Filter = filter, WithLabels = true }, node.Soon(ct))).Images
             .GroupBy(image => image.Digest, StringComparer.Ordinal);
@@ -111,7 +128,7 @@ internal sealed class ImageRoutes(NodeConnection node, RegistryLogins logins)
             JsonText.Of(references.Select(name => $"{name.FamiliarName}@{digest}").Distinct()));
     }
 
-    /// <summary>Clients write the answer into the service's spec.</summary>
+    /// <summary>Clients write the response into the service's spec.</summary>
     private async Task ResolveAsync(ApiCall call)
     {
         ResolveImagesRequest request = new() { References = { call["name"] } };

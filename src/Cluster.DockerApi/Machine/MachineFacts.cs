@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary>What the kernel says of this machine.</summary>
+/// <summary>Facts about this machine, as the kernel reports them.</summary>
 internal static class MachineFacts
 {
     public static string Architecture => RuntimeInformation.OSArchitecture switch
@@ -13,13 +13,25 @@ internal static class MachineFacts
     };
 
     /// <summary>Images are for this machine: a client may say so.</summary>
+    /// <param name="platform">Such as <c>linux/amd64</c>, one half of that, or JSON as the OCI has it.</param>
     public static void Check(string platform)
     {
-        if (platform != $"linux/{Architecture}")
+        if (platform.StartsWith('{') && RequestJson.Parse(platform, "platform") is JsonObject json)
+            platform = $"{json["os"]}/{json["architecture"]}";
+        if (platform.Split('/').Any(part => part != "linux" && part != Architecture && part != HardwareName))
             throw ApiException.Invalid($"platform '{platform}': images here are for this machine, linux/{Architecture}");
     }
 
-    /// <summary>As <c>uname -m</c> says it.</summary>
+    /// <summary>Checks each platform that the query names.</summary>
+    public static void CheckPlatforms(ApiCall call)
+    {
+        foreach (string platform in call.Queries("platform").Concat(call.Queries("platforms")))
+            if (platform.Length > 0) Check(platform);
+    }
+
+    public static string CgroupVersion => File.Exists("/sys/fs/cgroup/cgroup.controllers") ? "2" : "1";
+
+    /// <summary>The architecture as <c>uname -m</c> prints it.</summary>
     public static string HardwareName => RuntimeInformation.OSArchitecture switch
     {
         System.Runtime.InteropServices.Architecture.X64 => "x86_64",

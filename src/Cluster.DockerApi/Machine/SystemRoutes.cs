@@ -5,7 +5,9 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary><c>/_ping</c>, <c>/version</c>, <c>/info</c> and the like: answered by every node, in a cluster or not.</summary>
+/// <summary>
+/// Serves <c>/_ping</c>, <c>/version</c>, <c>/info</c> and similar paths on every node, in a cluster or not.
+/// </summary>
 internal sealed class SystemRoutes(NodeConnection node)
 {
     public void AddTo(Router router)
@@ -19,13 +21,13 @@ internal sealed class SystemRoutes(NodeConnection node)
         router.Get("/plugins/{name+}/json", static call => throw ApiException.NotFound($"plugin {call["name"]} not found: there are none here"));
     }
 
-    /// <summary>Clients learn here which version to speak, and whether they talk to a manager.</summary>
+    /// <summary>Clients learn from the response which API version to use, and whether this node is a manager.</summary>
     private async Task PingAsync(ApiCall call)
     {
         GetNodeStatusResponse status = await node.StatusAsync(call.Ct);
         string state = StateOf(status.State);
         call.Response.Headers["Swarm"] = state != "active" ? state : IsManager(status) ? "active/manager" : "active/worker";
-        call.Response.Headers["Builder-Version"] = "1"; // without BuildKit
+        call.Response.Headers["Builder-Version"] = "1"; // buildx does not ask, and docker 20.10 must not try BuildKit
         call.Response.Headers.CacheControl = "no-cache, no-store, must-revalidate";
         call.Response.ContentType = "text/plain; charset=utf-8";
         call.Response.ContentLength = 2;
@@ -61,14 +63,15 @@ internal sealed class SystemRoutes(NodeConnection node)
         {
             ["ID"] = status.NodeId,
             ["Driver"] = "overlayfs",
+            ["DockerRootDir"] = node.StateDirectory,
             ["LoggingDriver"] = "json-file",
             ["CgroupDriver"] = "cgroupfs",
-            ["CgroupVersion"] = "2",
+            ["CgroupVersion"] = MachineFacts.CgroupVersion,
             ["Plugins"] = new JsonObject
             {
                 ["Volume"] = JsonText.Of([VolumeJson.Driver]),
                 ["Network"] = JsonText.Of(["bridge", "host", "null", NetworkJson.Driver]),
-                ["Log"] = JsonText.Of(["json-file", "none"]),
+                ["Log"] = JsonText.Of(Model.Specs.LogDriver.Names),
             },
             ["SystemTime"] = JsonText.Of(Model.Time.ClusterTime.FromUtc(node.Clock.GetUtcNow())),
             ["KernelVersion"] = MachineFacts.Kernel,
@@ -78,7 +81,7 @@ internal sealed class SystemRoutes(NodeConnection node)
             ["NCPU"] = Environment.ProcessorCount,
             ["MemTotal"] = MachineFacts.MemoryBytes,
 
-            // Without these clients warn that they are missing.
+            // Without these fields, clients warn that the features are missing.
             ["MemoryLimit"] = true,
             ["SwapLimit"] = true,
             ["CpuCfsPeriod"] = true,
@@ -100,14 +103,16 @@ internal sealed class SystemRoutes(NodeConnection node)
         await call.ReplyAsync(json);
     }
 
-    /// <summary>What is on this machine is root's to know; people's clients ask for the rest of the answer with every other command.</summary>
+    /// <summary>
+    /// Only root may see these counts. Other users' clients request the rest of the response with every other command.
+    /// </summary>
     private async Task<(JsonObject Counts, string Warning)> CountAsync(CancellationToken ct)
     {
         try
         {
             int tasks = (await node.Node.ListOwnedAsync(new ListOwnedRequest(), node.Soon(ct))).TaskIds.Count;
             ListImagesResponse images = await node.Images.ListImagesAsync(new ListImagesRequest(), node.Soon(ct));
-            ILookup<string, LocalContainer> own = (await new OwnContainers(node).ListAsync(ct) ?? []).ToLookup(LocalContainerText.State);
+            ILookup<string, LocalContainer> own = (await new StandaloneContainerClient(node).ListAsync(ct) ?? []).ToLookup(LocalContainerText.State);
             int all = own.Sum(static state => state.Count()), paused = own["paused"].Count();
             int running = own["running"].Count() + own["restarting"].Count();
             JsonObject counts = new()
@@ -122,11 +127,11 @@ internal sealed class SystemRoutes(NodeConnection node)
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
         {
-            return ([], "WARNING: containers and images are not counted for people with certificates, only for root on the machine");
+            return ([], "WARNING: containers and images are not counted for users with certificates, only for root on the machine");
         }
     }
 
-    /// <summary>What only managers know is left out when they do not answer, and the error says so.</summary>
+    /// <summary>If the managers do not respond, their fields are omitted and the error field says so.</summary>
     private async Task<JsonObject> SwarmAsync(GetNodeStatusResponse status, CancellationToken ct)
     {
         JsonObject json = new()

@@ -1,21 +1,20 @@
 using Cluster.Api.V1;
 using Cluster.DockerApi.Containers;
 using Cluster.Model.Validation;
+using AnonymousVolume = Cluster.Model.Specs.AnonymousVolume;
 using Labels = Cluster.Model.Specs.Labels;
 using VolumeStorage = Cluster.Model.Specs.VolumeStorage;
 
 namespace Cluster.DockerApi.Machine;
 
-/// <summary><c>/volumes</c>: those of this node.</summary>
+/// <summary>Serves <c>/volumes</c>, this node's volumes.</summary>
 internal sealed class VolumeRoutes(NodeConnection node)
 {
-    /// <summary>Of the API: since then volumes with names are spared unless <c>all</c> is wanted.</summary>
+    /// <summary>Since this API version, named volumes are kept unless <c>all</c> is requested.</summary>
     private const int VersionOfAll = 42;
 
-    /// <summary>Has a volume that nobody has named. Those that containers have made for themselves go with these.</summary>
-    private const string Anonymous = "com.docker.volume.anonymous";
-
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
+    private readonly CsiVolumeRoutes _csi = new(node);
 
     public void AddTo(Router router)
     {
@@ -23,6 +22,7 @@ internal sealed class VolumeRoutes(NodeConnection node)
         router.Post("/volumes/create", _own.Answer(CreateAsync));
         router.Post("/volumes/prune", _own.Answer(PruneAsync));
         router.Get("/volumes/{name}", InspectAsync);
+        router.Add("PUT", "/volumes/{name}", _own.Answer(_csi.UpdateAsync));
         router.Delete("/volumes/{name}", _own.Answer(RemoveAsync));
     }
 
@@ -35,14 +35,23 @@ internal sealed class VolumeRoutes(NodeConnection node)
             && filters.Allows("driver", driver => driver == VolumeJson.Driver)
             && filters.AllowsLabels("label", Labels.From(volume.Labels))
             && names.Allow(volume.Name));
-        await call.ReplyAsync(new JsonObject { ["Volumes"] = new JsonArray([.. wanted.Select(VolumeJson.Of)]), ["Warnings"] = new JsonArray() });
+        JsonArray all = new([.. wanted.Select(VolumeJson.Of), .. await _csi.ListAsync(filters, names, call.Ct)]);
+        await call.ReplyAsync(new JsonObject { ["Volumes"] = all, ["Warnings"] = new JsonArray() });
     }
 
-    private async Task InspectAsync(ApiCall call) => await call.ReplyAsync(VolumeJson.Of(await FindAsync(call["name"], call.Ct)));
+    private async Task InspectAsync(ApiCall call)
+    {
+        if (await IsLocalAsync(call) || !await _csi.TryInspectAsync(call))
+            await call.ReplyAsync(VolumeJson.Of(await FindAsync(call["name"], call.Ct)));
+    }
+
+    /// <summary>A volume of this node hides a cluster volume of the same name, as in Docker.</summary>
+    private async Task<bool> IsLocalAsync(ApiCall call) => (await AllAsync(call.Ct)).Any(volume => volume.Name == call["name"]);
 
     private async Task CreateAsync(ApiCall call)
     {
         JsonFields json = new(await call.BodyAsync());
+        if (await _csi.TryCreateAsync(call, json)) return;
         string name = json.Text("Name");
         bool isAnonymous = name.Length == 0;
         json.Only("Driver", VolumeJson.Driver);
@@ -50,7 +59,7 @@ internal sealed class VolumeRoutes(NodeConnection node)
         VolumeStorage? storage =
             VolumeStorage.Parse(json.Map("DriverOpts").Items.Select(static option => $"{option.Key}={option.Value}")).OrRefuse("DriverOpts");
         json.RefuseRest();
-        if (isAnonymous) (name, labels) = (node.NewName(), labels.With(Anonymous, ""));
+        if (isAnonymous) (name, labels) = (AnonymousVolume.NameOf(node.NewName()), labels.With(AnonymousVolume.Label, ""));
         if (VolumeValidator.Validate(labels, storage) is { } wrong) throw ApiException.Invalid(wrong.Message);
         CreateVolumeRequest request = new() { Name = name, Labels = { labels.Items }, Storage = storage?.ToProto() };
         await node.Volumes.CreateVolumeAsync(request, node.Soon(call.Ct));
@@ -59,6 +68,7 @@ internal sealed class VolumeRoutes(NodeConnection node)
 
     private async Task RemoveAsync(ApiCall call)
     {
+        if (!await IsLocalAsync(call) && await _csi.TryRemoveAsync(call)) return;
         bool isGone = call.Flag("force") && (await AllAsync(call.Ct)).All(volume => volume.Name != call["name"]);
         if (!isGone)
         {
@@ -74,7 +84,7 @@ internal sealed class VolumeRoutes(NodeConnection node)
         ListFilters filters = call.Filters("all", "label", "label!");
         PruneVolumesRequest request = new() { Labels = { filters.Of("label") ?? [] }, WithoutLabels = { filters.Of("label!") ?? [] } };
         bool isForAll = call.Version.Minor < VersionOfAll || (filters.Of("all") is not null && filters.AllowsFlag("all", true));
-        if (!isForAll) request.Labels.Add(Anonymous);
+        if (!isForAll) request.Labels.Add(AnonymousVolume.Label);
         ListVolumesResponse before = await node.Volumes.ListVolumesAsync(new ListVolumesRequest { WithSize = true }, cancellationToken: call.Ct);
         PruneVolumesResponse response = await node.Volumes.PruneVolumesAsync(request, node.Soon(call.Ct));
         long bytes = before.Volumes.Where(volume => response.Names.Contains(volume.Name)).Sum(static volume => volume.SizeBytes);

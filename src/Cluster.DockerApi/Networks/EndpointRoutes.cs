@@ -4,10 +4,10 @@ using Cluster.Model.Addresses;
 
 namespace Cluster.DockerApi.Networks;
 
-/// <summary>Puts containers of this machine on its networks, and takes them off.</summary>
+/// <summary>Connects standalone containers to this machine's networks, and disconnects them.</summary>
 internal sealed class EndpointRoutes(NodeConnection node)
 {
-    private readonly OwnContainers _own = new(node);
+    private readonly StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
@@ -15,14 +15,14 @@ internal sealed class EndpointRoutes(NodeConnection node)
         router.Post("/networks/{id}/disconnect", _own.Answer(DisconnectAsync));
     }
 
-    /// <summary>How a container is on a network, from Docker's EndpointSettings.</summary>
+    /// <summary>Reads a network attachment from Docker's EndpointSettings.</summary>
     public static Model.Specs.NetworkAttachment Read(string network, JsonFields json)
     {
         PassFacts(json);
         return new(network, default, json.Texts("Aliases"));
     }
 
-    /// <summary>The one that a client has chosen for it there; none: the next free one.</summary>
+    /// <summary>Returns the static address that the client chose. None means the next free one.</summary>
     public static NetworkAddress ReadAddress(JsonFields json)
     {
         JsonFields chosen = json.Object("IPAMConfig");
@@ -31,9 +31,14 @@ internal sealed class EndpointRoutes(NodeConnection node)
             : throw chosen.Wrong("IPv4Address", "an IP address");
     }
 
-    /// <summary>Clients send back what was told of another container, and want none of it.</summary>
-    public static void PassFacts(JsonFields json) => json.Pass(
-        "NetworkID", "EndpointID", "Gateway", "IPAddress", "IPPrefixLen", "IPv6Gateway", "GlobalIPv6Address", "GlobalIPv6PrefixLen", "DNSNames");
+    /// <summary>Clients send back what was told of another container, and want none of it. A wish is refused.</summary>
+    public static void PassFacts(JsonFields json)
+    {
+        if (json.Text("MacAddress") != NetworkJson.MacAddressOf(json.Text("IPAddress")))
+            json.Refuse("MacAddress", "it follows from the container's address, which --ip chooses");
+        json.Refuse("DriverOpts", "networks have no options for single containers");
+        json.Refuse("GwPriority", "the default route always leads over the node's bridge");
+    }
 
     private async Task ConnectAsync(ApiCall call)
     {
@@ -47,7 +52,7 @@ internal sealed class EndpointRoutes(NodeConnection node)
         await call.DoneAsync();
     }
 
-    /// <summary>docker-compose says them again for each network, and they hold on all.</summary>
+    /// <summary>docker-compose repeats the links for each network, but they apply to all networks.</summary>
     private async Task CheckLinksAsync(string container, string[] links, CancellationToken ct)
     {
         ListContainersRequest request = new() { Container = container };
@@ -56,7 +61,7 @@ internal sealed class EndpointRoutes(NodeConnection node)
             throw ApiException.Invalid($"EndpointConfig.Links: {spec.Name} was created without the link {unknown}: create it with that");
     }
 
-    /// <summary>There is nothing that force could do more.</summary>
+    /// <summary>The force option would make no difference.</summary>
     private async Task DisconnectAsync(ApiCall call)
     {
         JsonFields json = new(await call.BodyAsync());

@@ -2,10 +2,10 @@ using Cluster.Model.Specs;
 
 namespace Cluster.DockerApi.Networks;
 
-/// <summary>A network's spec from Docker's shape.</summary>
+/// <summary>Reads a network spec from Docker's format.</summary>
 internal static class NetworkReader
 {
-    /// <returns>The spec, and whether it is one of this machine.</returns>
+    /// <returns>The spec, and whether the network is local to this machine.</returns>
     public static (NetworkSpec Spec, bool IsLocal) Read(JsonObject body)
     {
         JsonFields json = new(body);

@@ -1,12 +1,15 @@
 using Cluster.Api.V1;
 using Cluster.DockerApi.Services;
+using Cluster.Model.Addresses;
 using Cluster.Model.Objects;
 using Grpc.Core;
 using NetworkSpec = Cluster.Model.Specs.NetworkSpec;
 
 namespace Cluster.DockerApi.Networks;
 
-/// <summary><c>/networks</c>: the cluster's, this machine's, and those that each node has by itself.</summary>
+/// <summary>
+/// Serves <c>/networks</c>: the cluster's networks, this machine's, and the built-in ones of each node.
+/// </summary>
 internal sealed class NetworkRoutes(NodeConnection node)
 {
     private readonly NetworkSource _source = new(node);
@@ -30,11 +33,13 @@ internal sealed class NetworkRoutes(NodeConnection node)
         foreach (NetworkRecord network in networks)
         {
             if (filters.AllowsLabels("label", network.Spec.Labels) && filters.AllowsFlag("dangling", !used.Contains(network.Id.ToString())))
-                Add(NetworkJson.Of(network), isCustom: !network.IsIngress);
+                Add(Show(network), isCustom: !network.IsIngress);
         }
 
+        Subnet bridge = await _source.BridgeSubnetAsync(call.Ct);
         foreach (string name in NodeNetworks.Names)
-            if (filters.Of("label") is null && filters.AllowsFlag("dangling", false)) Add(NodeNetworks.Json(name), isCustom: false);
+            if (filters.Of("label") is null && filters.AllowsFlag("dangling", false))
+                Add(NodeNetworks.Json(name, bridge), isCustom: false);
         await call.ReplyAsync(list);
 
         void Add(JsonObject json, bool isCustom)
@@ -52,22 +57,40 @@ internal sealed class NetworkRoutes(NodeConnection node)
     {
         if (NodeNetworks.ModeOf(call["id"]) is not null)
         {
-            await call.ReplyAsync(NodeNetworks.Json(call["id"]));
+            await call.ReplyAsync(NodeNetworks.Json(call["id"], await _source.BridgeSubnetAsync(call.Ct)));
             return;
         }
 
         NetworkRecord network = await _source.FindAsync(call["id"], call.Ct);
         if (call.Query("scope") is { Length: > 0 } scope && scope != NetworkJson.ScopeOf(network))
             throw ApiException.NotFound($"network {call["id"]} not found: its scope is {NetworkJson.ScopeOf(network)}");
-        JsonObject json = NetworkJson.Of(network);
+        JsonObject json = Show(network);
         if (network.IsLocal) json["Containers"] = NetworkJson.ContainersOn(network, await _source.ContainersAsync(call.Ct));
         else if (call.Flag("verbose"))
         {
             json["Services"] = await ServicesAsync(network, call.Ct);
             json["Containers"] = NetworkJson.ContainersOn(network, await node.ListNodesAsync(call.Ct));
         }
+        else
+        {
+            string own = (await node.StatusAsync(call.Ct)).NodeId;
+            json["Containers"] =
+                NetworkJson.ContainersOn(network, (await node.ListNodesAsync(call.Ct)).Where(one => one.Id == own));
+        }
 
         await call.ReplyAsync(json);
+    }
+
+    /// <summary>Clients expect a gateway in each subnet: it is the address that no container gets.</summary>
+    private static JsonObject Show(NetworkRecord network)
+    {
+        JsonObject json = NetworkJson.Of(network);
+        JsonNode subnets = json["IPAM"]!["Config"]!;
+        NetworkAddress gateway = network.Spec.Gateway.IsNone ? network.Subnet.At(1) : network.Spec.Gateway;
+        subnets[0]!["Gateway"] = gateway.ToString();
+        if (!network.Ipv6Subnet.IsNone) subnets[1]!["Gateway"] = network.Ipv6Subnet.AddressOf(gateway).ToString();
+        json["EnableIPv4"] = true;
+        return json;
     }
 
     private async Task<JsonObject> ServicesAsync(NetworkRecord network, CancellationToken ct)
@@ -124,7 +147,7 @@ internal sealed class NetworkRoutes(NodeConnection node)
             }
             catch (Exception e) when (e is RpcException { StatusCode: StatusCode.FailedPrecondition or StatusCode.NotFound } or ApiException)
             {
-                // Something is on it by now, or somebody else has removed it.
+                // The network is in use by now, or was already removed.
             }
         }
 
@@ -140,7 +163,7 @@ internal sealed class NetworkRoutes(NodeConnection node)
     private Task<Network> RemoveLocalAsync(string network, CancellationToken ct) => LocalAsync(
         async () => await node.LocalNetworks.RemoveLocalNetworkAsync(new RemoveLocalNetworkRequest { Network = network }, node.Soon(ct)));
 
-    /// <summary>Docker's status for what stands in the way on the machine itself.</summary>
+    /// <summary>Maps a failed precondition on the machine itself to Docker's status code.</summary>
     private static async Task<Network> LocalAsync(Func<Task<LocalNetworkResponse>> change)
     {
         try

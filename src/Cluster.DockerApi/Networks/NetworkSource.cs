@@ -1,12 +1,13 @@
 using Cluster.Api.V1;
+using Cluster.Model.Addresses;
 using Cluster.Model.Objects;
 using Grpc.Core;
 
 namespace Cluster.DockerApi.Networks;
 
 /// <summary>
-/// The networks of this machine and those of the cluster. People who come over TLS have only those of the cluster, and a machine that is no manager
-/// has only its own.
+/// Provides this machine's networks and the cluster's. TLS users see only the cluster's, and a machine that is not a
+/// manager has only its own.
 /// </summary>
 internal sealed class NetworkSource(NodeConnection node)
 {
@@ -24,7 +25,7 @@ internal sealed class NetworkSource(NodeConnection node)
         }
     }
 
-    /// <summary>One of this machine goes before one of the cluster that has the same name.</summary>
+    /// <summary>A local network takes precedence over a cluster network with the same name.</summary>
     public async Task<NetworkRecord> FindAsync(string name, CancellationToken ct)
     {
         if (await OwnAsync(name, ct) is [var own]) return own;
@@ -38,7 +39,9 @@ internal sealed class NetworkSource(NodeConnection node)
         }
     }
 
-    /// <summary>Ids of those that a service, or a container of this machine, is on; and of that for published ports.</summary>
+    /// <summary>
+    /// Returns the ids of the networks that a service or standalone container uses, and of the ingress network.
+    /// </summary>
     public async Task<IReadOnlySet<string>> UsedAsync(IReadOnlyList<NetworkRecord> networks, CancellationToken ct)
     {
         HashSet<string> used = [.. networks.Where(static network => network.IsIngress).Select(static network => network.Id.ToString())];
@@ -55,7 +58,22 @@ internal sealed class NetworkSource(NodeConnection node)
     public async Task<IEnumerable<LocalContainer>> ContainersAsync(CancellationToken ct) =>
         (await node.Containers.ListContainersAsync(new ListContainersRequest(), node.Soon(ct))).Containers;
 
-    /// <summary>Null: they are not for the caller.</summary>
+    /// <summary>The subnet of the node's own bridge; none for people with certificates.</summary>
+    public async Task<Subnet> BridgeSubnetAsync(CancellationToken ct)
+    {
+        try
+        {
+            ListLocalNetworksResponse own =
+                await node.LocalNetworks.ListLocalNetworksAsync(new ListLocalNetworksRequest(), node.Soon(ct));
+            return Subnet.TryParse(own.BridgeSubnet, out Subnet subnet) ? subnet : default;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            return default;
+        }
+    }
+
+    /// <summary>Returns null if the caller may not see local networks.</summary>
     private async Task<List<NetworkRecord>?> OwnAsync(string name, CancellationToken ct)
     {
         try

@@ -1,16 +1,17 @@
+using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 
 namespace Cluster.DockerApi.Networks;
 
 /// <summary>
-/// What each node has by itself: Docker's clients look for these networks before they create a service with <c>--network host</c>. They have no rows,
-/// and their names are their ids.
+/// The built-in networks of every node. Docker clients look them up before creating a service with <c>--network
+/// host</c>. They have no records, and their names are their ids.
 /// </summary>
 internal static class NodeNetworks
 {
     public static IEnumerable<string> Names => Enum.GetValues<NetworkMode>().Select(NameOf);
 
-    /// <summary>Null: it is none of them.</summary>
+    /// <summary>Returns null if the name is not a built-in network.</summary>
     public static NetworkMode? ModeOf(string name)
     {
         foreach (NetworkMode mode in Enum.GetValues<NetworkMode>())
@@ -18,14 +19,22 @@ internal static class NodeNetworks
         return null;
     }
 
-    public static JsonObject Json(string name) => new()
+    public static JsonObject Json(string name, Subnet bridge) => new()
     {
         ["Name"] = name,
         ["Id"] = name,
         ["Scope"] = "local",
         ["Driver"] = name == NameOf(NetworkMode.None) ? "null" : name,
+        ["EnableIPv4"] = true,
         ["EnableIPv6"] = false,
-        ["IPAM"] = new JsonObject { ["Driver"] = "default", ["Config"] = new JsonArray() },
+        ["IPAM"] = new JsonObject
+        {
+            ["Driver"] = "default",
+            ["Config"] = name == NameOf(NetworkMode.Bridge) && !bridge.IsNone
+                ? new JsonArray(
+                    new JsonObject { ["Subnet"] = bridge.ToString(), ["Gateway"] = bridge.At(1).ToString() })
+                : new JsonArray(),
+        },
         ["Internal"] = false,
         ["Attachable"] = false,
         ["Ingress"] = false,

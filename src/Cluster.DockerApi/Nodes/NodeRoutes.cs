@@ -6,7 +6,9 @@ using NodeRole = Cluster.Model.States.NodeRole;
 
 namespace Cluster.DockerApi.Nodes;
 
-/// <summary><c>/nodes</c>. A node's host name is told as the cluster calls it: clients go by that.</summary>
+/// <summary>
+/// Serves <c>/nodes</c>. A node's cluster name is reported as its host name, because clients identify nodes by that.
+/// </summary>
 internal sealed class NodeRoutes(NodeConnection node)
 {
     public void AddTo(Router router)
@@ -83,7 +85,7 @@ internal static class Availabilities
 {
     public const string Field = "Availability", Known = "active, pause or drain";
 
-    /// <summary>Null: not given.</summary>
+    /// <summary>Returns null if the value is not given.</summary>
     public static NodeAvailability? Read(JsonFields json) => json.Text(Field) switch
     {
         "" => null,

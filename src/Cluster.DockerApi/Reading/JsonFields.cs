@@ -5,7 +5,7 @@ namespace Cluster.DockerApi.Reading;
 
 /// <summary>
 /// An object of a request, field by field. Names count in any case, as Go reads them, and a field that is null, empty, zero or false is one that is
-/// not given. What nobody has read in the end is refused by its name (<see cref="RefuseRest"/>): nothing is taken and then forgotten.
+/// not given. A field of Docker's that nobody has read in the end is refused by its name (<see cref="RefuseRest"/>).
 /// </summary>
 internal sealed class JsonFields
 {
@@ -29,17 +29,17 @@ internal sealed class JsonFields
         }
     }
 
-    /// <summary>Where they say something themselves.</summary>
+    /// <summary>The field names, for objects whose keys are data.</summary>
     public IEnumerable<string> Names => _fields.Keys;
 
-    /// <summary>Whether the field is there with any value but null, so that an empty object counts.</summary>
+    /// <summary>Whether the field has any value other than null, including an empty object.</summary>
     public bool Has(string name) => _fields.GetValueOrDefault(name) is not null;
 
     public string Text(string name) => Take(name) switch
     {
         null => "",
         JsonValue value when value.TryGetValue(out string? text) => text,
-        _ => throw Wrong(name, "a text"),
+        _ => throw Wrong(name, "a string"),
     };
 
     public bool Flag(string name) => FlagOrNull(name) ?? false;
@@ -76,27 +76,28 @@ internal sealed class JsonFields
         _ => throw Wrong(name, "a number"),
     };
 
-    /// <summary>In nanoseconds. Null: not given.</summary>
+    /// <summary>Reads a duration in nanoseconds. Returns null if it is not given.</summary>
     public TimeSpan? Span(string name) => NumberOrNull(name) is { } nanoseconds ? new TimeSpan(nanoseconds / NanosecondsPerTick) : null;
 
     public ValueList<string> Texts(string name) =>
-        [.. List(name).Select(item => item is JsonValue value && value.TryGetValue(out string? text) ? text : throw Wrong(name, "a list of texts"))];
+        [.. List(name).Select(item => item is JsonValue value && value.TryGetValue(out string? text) ? text : throw Wrong(name,
+            "a list of strings"))];
 
-    /// <summary>Lists in a list.</summary>
+    /// <summary>Reads a list of lists.</summary>
     public IEnumerable<IEnumerable<string>> Lists(string name) => List(name).Select(item => item is JsonArray inner
         && inner.All(static one => one is JsonValue value && value.TryGetValue(out string? _))
             ? inner.Select(static one => one!.GetValue<string>())
-            : throw Wrong(name, "a list of lists of texts"));
+            : throw Wrong(name, "a list of lists of strings"));
 
     public Labels Map(string name) => Take(name) switch
     {
         null => Labels.Empty,
         JsonObject map when map.All(pair => pair.Value is null || (pair.Value is JsonValue value && value.TryGetValue(out string? _))) =>
             Labels.From(map.Select(pair => KeyValuePair.Create(pair.Key, pair.Value?.GetValue<string>() ?? ""))),
-        _ => throw Wrong(name, "an object with texts"),
+        _ => throw Wrong(name, "an object with strings"),
     };
 
-    /// <summary>Null: not given.</summary>
+    /// <summary>Returns null if the value is not given.</summary>
     public JsonFields? ObjectOrNull(string name) => Take(name) switch
     {
         null => null,
@@ -104,7 +105,7 @@ internal sealed class JsonFields
         _ => throw Wrong(name, "an object"),
     };
 
-    /// <summary>One without fields where it is not given.</summary>
+    /// <summary>Returns an empty object if the field is not given.</summary>
     public JsonFields Object(string name) => ObjectOrNull(name) ?? new JsonFields([], PathOf(name));
 
     public IReadOnlyList<JsonFields> Objects(string name) =>
@@ -112,10 +113,10 @@ internal sealed class JsonFields
             ? Nested(json, string.Create(CultureInfo.InvariantCulture, $"{PathOf(name)}[{i}]"))
             : throw Wrong(name, "a list of objects"))];
 
-    /// <summary>Takes fields that ask for nothing: what they say is so, or done, without this.</summary>
+    /// <summary>Accepts fields that need no action, because their effect holds anyway.</summary>
     public void Pass(params string[] names) => _read.UnionWith(names);
 
-    /// <summary>Takes a field whose only value says what is so anyway.</summary>
+    /// <summary>Accepts a field only with values that describe the existing behaviour.</summary>
     public void Only(string name, params string[] allowed)
     {
         string text = Text(name);
@@ -123,19 +124,24 @@ internal sealed class JsonFields
             throw ApiException.Invalid($"{PathOf(name)} '{text}' is not possible here: leave it out, or write {string.Join(" or ", allowed)}");
     }
 
-    /// <summary>Refuses a field that asks for something nobody does here.</summary>
-    /// <param name="name">Of the field.</param>
-    /// <param name="instead">Why, and what there is in its place.</param>
+    /// <summary>Rejects a field that requests an unsupported feature.</summary>
+    /// <param name="name">The field's name.</param>
+    /// <param name="instead">The reason and the alternative.</param>
     public void Refuse(string name, string instead)
     {
         if (!IsNothing(Take(name))) throw ApiException.Invalid($"{PathOf(name)} is not possible here: {instead}");
     }
 
-    /// <summary>To be called when all was read that can be.</summary>
-    public void RefuseRest()
+    /// <summary>
+    /// Refuses the unread fields that Docker would act on (<see cref="UnsupportedFields"/>). Other fields are passed
+    /// over, as Docker does: libraries send their own options along.
+    /// </summary>
+    /// <param name="more">Further fields that Docker acts on in this request only.</param>
+    public void RefuseRest(params string[] more)
     {
         foreach ((string name, JsonNode? value) in _fields)
-            if (!_read.Contains(name) && !IsNothing(value))
+            if (!_read.Contains(name) && !IsNothing(value)
+                && (UnsupportedFields.Has(_path, name) || more.Contains(name, StringComparer.OrdinalIgnoreCase)))
                 throw ApiException.Invalid($"{PathOf(name)} is not supported by this cluster: leave it out");
         foreach (JsonFields nested in _nested) nested.RefuseRest();
     }

@@ -4,15 +4,15 @@ using System.Text.Json;
 namespace Cluster.DockerApi.Reading;
 
 /// <summary>
-/// JSON that a client has sent. The reader of .NET finds names that are there twice, and texts that are none, only when somebody asks for them: here
-/// they are refused at once.
+/// Parses a client's JSON. .NET's reader detects duplicate names and invalid strings only when they are accessed; this
+/// class rejects them up front.
 /// </summary>
 internal static class RequestJson
 {
     private static readonly JsonDocumentOptions Options = new() { AllowDuplicateProperties = false };
 
-    /// <param name="json">UTF-8.</param>
-    /// <param name="what">Is refused when it is none.</param>
+    /// <param name="json">The JSON in UTF-8.</param>
+    /// <param name="what">Names the input in the error if it is invalid.</param>
     public static JsonNode? Parse(ReadOnlySpan<byte> json, string what)
     {
         try

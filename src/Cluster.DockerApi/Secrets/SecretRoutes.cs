@@ -1,20 +1,22 @@
+using System.Runtime.CompilerServices;
 using Cluster.Api.V1;
 using Cluster.DockerApi.Services;
 using Cluster.Model.Objects;
 using Google.Protobuf;
 using Grpc.Core;
-using FileKind = Cluster.Model.States.FileKind;
+using SecretKind = Cluster.Model.States.SecretKind;
 
-namespace Cluster.DockerApi.Files;
+namespace Cluster.DockerApi.Secrets;
 
 /// <summary>
-/// <c>/secrets</c> or <c>/configs</c>. Another content is taken under the same name, where Docker would refuse it: services follow by an update.
+/// Serves <c>/secrets</c> or <c>/configs</c>. Unlike Docker, it accepts new content under the same name, and services
+/// pick that up through an update.
 /// </summary>
-internal sealed class FileRoutes(NodeConnection node, FileKind kind)
+internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
 {
     private static readonly string[] Known = ["id", "label", "name", "names"];
 
-    private readonly string _noun = FileReferenceSyntax.Name(kind);
+    private readonly string _noun = SecretReferenceSyntax.Name(kind);
 
     public void AddTo(Router router)
     {
@@ -28,20 +30,33 @@ internal sealed class FileRoutes(NodeConnection node, FileKind kind)
     private async Task ListAsync(ApiCall call)
     {
         ListFilters filters = call.Filters(Known);
-        JsonArray list = [];
-        foreach (FileRecord file in await node.ListFilesAsync(kind, call.Ct))
-        {
-            bool isWanted = filters.AllowsPrefix("id", file.Id.ToString()) && filters.AllowsPrefix("name", file.Name)
-                && filters.Allows("names", name => name == file.Name) && filters.AllowsLabels("label", file.Labels);
-
-            // Lists have no contents; Docker's clients take those of configs from there.
-            if (isWanted) list.Add((JsonNode)FileJson.Of(kind == FileKind.Config ? await GetAsync(file.Id.ToString(), call.Ct) : file));
-        }
-
-        await call.ReplyAsync(list);
+        SecretRecord[] files = [.. (await node.ListSecretsAsync(kind, call.Ct)).Where(file =>
+            filters.AllowsPrefix("id", file.Id.ToString()) && filters.AllowsPrefix("name", file.Name)
+            && filters.Allows("names", name => name == file.Name) && filters.AllowsLabels("label", file.Labels))];
+        if (kind == SecretKind.Config) await call.ReplyAsync(WithContentsAsync(files, call.Ct));
+        else await call.ReplyAsync(new JsonArray([.. files.Select(SecretJson.Of)]));
     }
 
-    private async Task InspectAsync(ApiCall call) => await call.ReplyAsync(FileJson.Of(await GetAsync(call["id"], call.Ct)));
+    /// <summary>The managers' lists carry no contents, but Docker's clients read those of configs from the list.</summary>
+    private async IAsyncEnumerable<JsonObject> WithContentsAsync(SecretRecord[] configs, [EnumeratorCancellation] CancellationToken ct)
+    {
+        foreach (SecretRecord listed in configs)
+        {
+            SecretRecord config;
+            try
+            {
+                config = await GetAsync(listed.Id.ToString(), ct);
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+            {
+                continue; // it was removed meanwhile
+            }
+
+            yield return SecretJson.Of(config);
+        }
+    }
+
+    private async Task InspectAsync(ApiCall call) => await call.ReplyAsync(SecretJson.Of(await GetAsync(call["id"], call.Ct)));
 
     private async Task CreateAsync(ApiCall call)
     {
@@ -65,7 +80,7 @@ internal sealed class FileRoutes(NodeConnection node, FileKind kind)
     {
         ulong version = call.ObjectVersion();
         JsonFields json = new(await call.BodyAsync());
-        FileRecord file = await GetAsync(call["id"], call.Ct);
+        SecretRecord file = await GetAsync(call["id"], call.Ct);
         if (json.Text("Name") is { Length: > 0 } name && name != file.Name)
             throw ApiException.Invalid($"only updates to Labels are allowed, and of Data: a {_noun} keeps its name");
         if (IsTemplate(json.Object("Templating")) && !file.IsTemplate)
@@ -82,7 +97,7 @@ internal sealed class FileRoutes(NodeConnection node, FileKind kind)
 
     private async Task RemoveAsync(ApiCall call)
     {
-        FileRecord file = await GetAsync(call["id"], call.Ct);
+        SecretRecord file = await GetAsync(call["id"], call.Ct);
         RemoveFileRequest request = new() { Kind = kind.ToProto(), FileId = file.Id.ToString() };
         await Users.WaitUntilGoneAsync(
             node,
@@ -94,10 +109,10 @@ internal sealed class FileRoutes(NodeConnection node, FileKind kind)
         await call.DoneAsync(204);
     }
 
-    private async Task<FileRecord> GetAsync(string file, CancellationToken ct) =>
+    private async Task<SecretRecord> GetAsync(string file, CancellationToken ct) =>
         (await node.Control.GetFileAsync(new GetFileRequest { Kind = kind.ToProto(), File = file }, node.Soon(ct))).File.ToModel();
 
-    /// <summary>Null: not given.</summary>
+    /// <summary>Returns null if the value is not given.</summary>
     private static ByteString? Content(JsonFields json)
     {
         if (!json.Has("Data")) return null;
@@ -113,7 +128,7 @@ internal sealed class FileRoutes(NodeConnection node, FileKind kind)
 
     private static bool IsTemplate(JsonFields json)
     {
-        json.Only("Name", Model.Specs.FileSpec.TemplateDriver);
+        json.Only("Name", Model.Specs.SecretSpec.TemplateDriver);
         return json.Text("Name").Length > 0;
     }
 }

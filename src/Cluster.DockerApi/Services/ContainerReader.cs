@@ -5,7 +5,7 @@ using Cluster.Model.States;
 
 namespace Cluster.DockerApi.Services;
 
-/// <summary>What runs in a task's container, from Docker's ContainerSpec.</summary>
+/// <summary>Reads a task's container from Docker's ContainerSpec.</summary>
 internal static class ContainerReader
 {
     public static ContainerSpec Read(JsonFields json)
@@ -19,7 +19,8 @@ internal static class ContainerReader
             Command = json.Texts("Command"),
             Args = json.Texts("Args"),
             Hostname = NotEmpty(json.Text("Hostname")),
-            Env = json.Texts("Env"),
+            // Clients send the name alone when their own environment lacks the variable.
+            Env = [.. json.Texts("Env").Where(static variable => variable.Contains('=', StringComparison.Ordinal))],
             WorkingDirectory = NotEmpty(json.Text("Dir")),
             User = NotEmpty(json.Text("User")),
             Groups = json.Texts("Groups"),
@@ -39,10 +40,10 @@ internal static class ContainerReader
             Ulimits = UlimitsOf(json),
             OomScoreAdj = json.Count("OomScoreAdj"),
             Privileges = PrivilegeReader.Read(json.Object("Privileges")),
-            Files =
+            Secrets =
             [
-                .. json.Objects("Secrets").Select(file => FileOf(file, FileKind.Secret)),
-                .. json.Objects("Configs").Select(file => FileOf(file, FileKind.Config)),
+                .. json.Objects("Secrets").Select(file => SecretOf(file, SecretKind.Secret)),
+                .. json.Objects("Configs").Select(file => SecretOf(file, SecretKind.Config)),
             ],
             HealthCheck = HealthCheckOf(json.ObjectOrNull("Healthcheck")),
         };
@@ -53,7 +54,7 @@ internal static class ContainerReader
 
     private static string? NotEmpty(string text) => text.Length > 0 ? text : null;
 
-    /// <summary>As in /etc/hosts: an address, then names.</summary>
+    /// <summary>Parses a line as in /etc/hosts: an address, then names.</summary>
     private static IEnumerable<string> Hosts(string line)
     {
         string[] words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
@@ -62,21 +63,21 @@ internal static class ContainerReader
             : throw ApiException.Invalid($"Hosts '{line}' is not an address and a name, such as '192.0.2.1 db'");
     }
 
-    private static FileReference FileOf(JsonFields json, FileKind kind)
+    private static SecretReference SecretOf(JsonFields json, SecretKind kind)
     {
         string id = json.Text($"{kind}ID"), name = json.Text($"{kind}Name");
         JsonFields file = json.ObjectOrNull("File") ?? throw json.Wrong("File", "where the container is to have it");
         string target = file.Text("Name");
-        return new FileReference(
-            kind, name.Length > 0 ? name : id, FileId.TryParse(id, out FileId known) ? known : default, target.Length > 0 ? target : name,
-            Owner(file, "UID"), Owner(file, "GID"), file.CountOrNull("Mode") ?? FileReference.DefaultMode);
+        return new SecretReference(
+            kind, name.Length > 0 ? name : id, SecretId.TryParse(id, out SecretId known) ? known : default, target.Length > 0 ? target : name,
+            Owner(file, "UID"), Owner(file, "GID"), file.CountOrNull("Mode") ?? SecretReference.DefaultMode);
     }
 
     private static int Owner(JsonFields file, string name) => file.Text(name) switch
     {
         "" => 0,
         var text when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) => number,
-        _ => throw file.Wrong(name, "a number as text"),
+        _ => throw file.Wrong(name, "a number as a string"),
     };
 
     public static HealthCheck? HealthCheckOf(JsonFields? json) => json is null ? null : new HealthCheck
@@ -89,6 +90,6 @@ internal static class ContainerReader
         StartInterval = Given(json.Span("StartInterval")),
     };
 
-    /// <summary>Zero is as the image says.</summary>
+    /// <summary>Zero means the image's value.</summary>
     private static TimeSpan? Given(TimeSpan? span) => span is { Ticks: not 0 } ? span : null;
 }

@@ -3,7 +3,7 @@ using Cluster.Model.States;
 
 namespace Cluster.DockerApi.Services;
 
-/// <summary>How a service is reached, from Docker's EndpointSpec.</summary>
+/// <summary>Reads a service's endpoint settings from Docker's EndpointSpec.</summary>
 internal static class EndpointReader
 {
     public static ServiceSpec Apply(ServiceSpec spec, JsonFields json) => spec with
@@ -39,5 +39,11 @@ internal static class EndpointReader
             "" => false,
             PortSyntax.LocalPolicy => true,
             _ => throw json.Wrong("Policy", PortSyntax.LocalPolicy),
+        },
+        json.Text("HostIp") switch
+        {
+            "" => false,
+            PortSyntax.Loopback => true,
+            _ => throw json.Wrong("HostIp", PortSyntax.Loopback),
         });
 }

@@ -1,3 +1,4 @@
+using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
@@ -9,7 +10,7 @@ internal static class MountReader
     {
         json.Only("Consistency", "default", "consistent", "cached", "delegated"); // they differ on other systems than Linux only
         JsonFields bind = json.Object("BindOptions"), volume = json.Object("VolumeOptions"), tmpfs = json.Object("TmpfsOptions");
-        return new Mount
+        Mount mount = new()
         {
             Type = json.Text("Type").ToLowerInvariant() switch
             {
@@ -17,7 +18,8 @@ internal static class MountReader
                 "volume" => MountType.Volume,
                 "tmpfs" => MountType.Tmpfs,
                 "image" => MountType.Image,
-                _ => throw json.Wrong("Type", "bind, volume, tmpfs or image"),
+                "cluster" => MountType.Cluster,
+                _ => throw json.Wrong("Type", "bind, volume, tmpfs, image or cluster"),
             },
             Source = json.Text("Source"),
             Target = json.Text("Target"),
@@ -32,6 +34,9 @@ internal static class MountReader
             TmpfsSizeBytes = tmpfs.Number("SizeBytes"),
             TmpfsMode = tmpfs.CountOrNull("Mode") is > 0 and var mode ? mode : null,
         };
+        foreach (IEnumerable<string> option in tmpfs.Lists("Options"))
+            mount = TmpfsSyntax.WithOption(mount, string.Join('=', option)).OrRefuse(tmpfs.PathOf("Options"));
+        return mount;
     }
 
     private static VolumeStorage? StorageOf(JsonFields driver)

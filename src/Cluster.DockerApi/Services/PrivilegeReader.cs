@@ -4,7 +4,7 @@ using Cluster.Model.SystemCalls;
 
 namespace Cluster.DockerApi.Services;
 
-/// <summary>What a container may do of what its node can, from Docker's Privileges.</summary>
+/// <summary>Reads a container's access to its node from Docker's Privileges.</summary>
 internal static class PrivilegeReader
 {
     private const string Default = "default", Unconfined = "unconfined", Custom = "custom", Disabled = "disabled";
@@ -24,7 +24,8 @@ internal static class PrivilegeReader
             IsUnconfined = Is(seccomp, Unconfined),
             SeccompProfile = ProfileOf(seccomp),
 
-            // Docker's own profile is nowhere loaded: default and disabled are the same, but for the profile that a client does not know of.
+            // Docker's default profile is never loaded, so default and disabled differ only in whether a profile
+            // unknown to the client is kept.
             AppArmorProfile = Is(appArmor, Disabled) ? "" : profile,
             HasHostProcesses = json.Text("PidMode").Length > 0,
             HasHostIpc = json.Text("IpcMode").Length > 0,
@@ -42,6 +43,6 @@ internal static class PrivilegeReader
         if (!Convert.TryFromBase64String(text, profile, out int length)) throw seccomp.Wrong("Profile", "JSON in base64");
         if (length == 0) return "";
         Result<string> compact = SeccompProfileReader.Compact(Encoding.UTF8.GetString(profile, 0, length));
-        return compact.IsOk ? compact.Value : throw ApiException.Invalid($"{seccomp.PathOf("Profile")}: {compact.Refusal!.Message}");
+        return compact.IsOk ? compact.Value : throw ApiException.Invalid($"{seccomp.PathOf("Profile")}: {compact.Error!.Message}");
     }
 }

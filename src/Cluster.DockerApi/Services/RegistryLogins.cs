@@ -4,82 +4,91 @@ using Grpc.Core;
 namespace Cluster.DockerApi.Services;
 
 /// <summary>
-/// Logins of registries. Docker's clients send one with each service; here they are the cluster's, so what is sent is told to it, and counts for all
-/// services from then on.
+/// Handles registry credentials, which Docker clients store and send with each request that needs them. Pulls, pushes
+/// and builds use them for that request only. Services run on nodes that have no credentials, so those sent with a
+/// service are stored in the cluster, and apply to all services from then on.
 /// </summary>
 internal sealed class RegistryLogins(NodeConnection node)
 {
-    /// <summary>Of requests that bring one.</summary>
+    /// <summary>The header that carries a request's credentials.</summary>
     public const string Header = "X-Registry-Auth";
 
-    /// <summary>In the place of a password.</summary>
-    private static readonly string[] TokenFields = ["identitytoken", "registrytoken"];
-
-    /// <summary><c>POST /auth</c>: refused when the registry does not take the login.</summary>
+    /// <summary>
+    /// Serves <c>POST /auth</c>, which fails if the registry rejects the login. The client stores the login until it
+    /// logs out.
+    /// </summary>
     public async Task LogInAsync(ApiCall call)
     {
-        await SetAsync(new JsonFields(await call.BodyAsync()), RegistryName.Default, isChecked: true, call.Ct);
+        Registry registry = Read(new JsonFields(await call.BodyAsync()), RegistryName.Default)
+            ?? throw ApiException.Invalid("username: a login is needed");
+        await SetAsync(new SetRegistryRequest { Registry = registry, CheckOnly = true }, call.Ct);
         await call.ReplyAsync(new JsonObject { ["Status"] = "Login Succeeded", ["IdentityToken"] = "" });
     }
 
-    /// <param name="header">JSON in base64, as Docker's clients send it; empty, and one that names no user: there is no login.</param>
-    /// <param name="image">From whose registry it is where it does not say.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <summary>Stores the login sent with a service.</summary>
+    /// <param name="header">As for <see cref="Of"/>.</param>
+    /// <param name="image">The service's image.</param>
+    /// <param name="ct">Cancels the call.</param>
     public async Task TakeAsync(string header, string image, CancellationToken ct)
     {
-        if (header.Length == 0) return;
-        string registry = ImageReference.Parse(image) is { IsOk: true, Value: var reference } ? reference.Domain : RegistryName.Default;
-        await TryAsync(() => SetAsync(new JsonFields(Decode(header)), registry, isChecked: false, ct));
-    }
-
-    /// <summary>All that a client has, whether they are needed or not. Those that are no name and password are left out.</summary>
-    /// <param name="header">JSON in base64, with the registries' names.</param>
-    /// <param name="ct">Gives up.</param>
-    public async Task TakeAllAsync(string header, CancellationToken ct)
-    {
-        if (header.Length == 0) return;
-        await TryAsync(async () =>
+        foreach (Registry registry in Of(header, image))
         {
-            foreach ((string registry, JsonNode? login) in Decode(header))
+            try
             {
-                if (login is JsonObject given && !IsOfAccount(registry, given))
-                    await SetAsync(new JsonFields(given), RegistryName.Parse(registry).OrRefuse(), isChecked: false, ct);
+                await SetAsync(new SetRegistryRequest { Registry = registry, Unchecked = true }, ct);
             }
-        });
+            catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unavailable)
+            {
+                // No manager can store the login. The image may be on the nodes or public; otherwise the registry will
+                // report that it needs a login.
+            }
+        }
     }
 
-    /// <summary>Docker's client keeps what it has of an account beside the logins, under addresses that are none.</summary>
+    /// <summary>Returns the login in a header, if there is one.</summary>
+    /// <param name="header">JSON in base64, as Docker clients send it. There is no login if it is empty or names no
+    /// user.</param>
+    /// <param name="image">Determines the registry if the header names none.</param>
+    public static IEnumerable<Registry> Of(string header, string image)
+    {
+        if (header.Length == 0) return [];
+        string registry = ImageReference.Parse(image) is { IsOk: true, Value: var reference } ? reference.Domain : RegistryName.Default;
+        return Read(new JsonFields(Decode(header)), registry) is { } login ? [login] : [];
+    }
+
+    /// <summary>
+    /// All that a client has, whether they are needed or not. Those with an access token are left out.
+    /// </summary>
+    /// <param name="header">JSON in base64, with the registries' names.</param>
+    public static IEnumerable<Registry> AllOf(string header) => header.Length == 0 ? [] : Decode(header)
+        .Where(static login => login.Value is JsonObject given && !IsOfAccount(login.Key, given))
+        .Where(static login => RegistryName.Parse(login.Key).IsOk) // docker-py sends {"auths": {}} after a logout
+        .Select(static login => Read(new JsonFields((JsonObject)login.Value!), RegistryName.Parse(login.Key).OrRefuse())).OfType<Registry>();
+
+    /// <summary>
+    /// The Docker client stores account tokens next to the logins, under addresses that are not registries.
+    /// </summary>
     private static bool IsOfAccount(string registry, JsonObject login) =>
         registry.EndsWith("/access-token", StringComparison.Ordinal) || registry.EndsWith("/refresh-token", StringComparison.Ordinal)
-            || TokenFields.Any(field => login[field] is JsonValue token && token.ToString().Length > 0);
+            || (login["registrytoken"] is JsonValue token && token.ToString().Length > 0);
 
-    /// <summary>Where no manager takes a login, the image may be here, or open to all.</summary>
-    private static async Task TryAsync(Func<Task> tell)
-    {
-        try
-        {
-            await tell();
-        }
-        catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unavailable)
-        {
-            // A registry that wants a login says so.
-        }
-    }
-
-    private async Task SetAsync(JsonFields login, string otherwise, bool isChecked, CancellationToken ct)
+    /// <summary>
+    /// Returns null if the object names no user. dockerode sends the service itself when there is no login.
+    /// </summary>
+    private static Registry? Read(JsonFields login, string otherwise)
     {
         string address = login.Text("serveraddress"), user = login.Text("username"), password = login.Text("password");
         login.Text("email"); // registries ask for it no longer
         login.Text("auth"); // user and password once more, in base64
-        if (user.Length == 0 && !isChecked) return; // dockerode sends the service itself when there is none
+        if (login.Text("identitytoken") is { Length: > 0 } token)
+            (user, password) = (Model.Objects.Registry.IdentityTokenUser, token);
+        if (user.Length == 0) return null;
         login.RefuseRest();
-        if (user.Length == 0) throw ApiException.Invalid("username: a login is needed");
-
-        string name = address.Length > 0 ? RegistryName.Parse(address).OrRefuse() : otherwise;
-        Registry registry = new() { Name = name, User = user, Password = password };
-        SetRegistryRequest request = new() { Registry = registry, Unchecked = !isChecked };
-        await node.ChangeAsync(id => node.Control.SetRegistryAsync(new SetRegistryRequest(request) { RequestId = id }, node.Soon(ct)), ct);
+        return new Registry { Name = address.Length > 0 ? RegistryName.Parse(address).OrRefuse() : otherwise, User = user, Password = password };
     }
+
+    private Task SetAsync(SetRegistryRequest request, CancellationToken ct) =>
+        node.ChangeAsync(id => node.Control.SetRegistryAsync(new SetRegistryRequest(request) { RequestId = id }, node.Soon(ct)), ct);
 
     private static JsonObject Decode(string header)
     {

@@ -1,12 +1,15 @@
+using Cluster.Model.Routes;
+using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
 namespace Cluster.DockerApi.Services;
 
-/// <summary>A service's spec from Docker's shape, which <see cref="ServiceJson"/> writes.</summary>
+/// <summary>Reads a service spec from Docker's format, which <see cref="ServiceJson"/> writes.</summary>
 internal static class ServiceReader
 {
-    public static ServiceSpec Read(JsonObject body)
+    /// <param name="present">The count of a service with a range of replicas, if the body gives none.</param>
+    public static ServiceSpec Read(JsonObject body, int present = 1)
     {
         JsonFields json = new(body);
         JsonFields template = json.Object("TaskTemplate");
@@ -22,6 +25,7 @@ internal static class ServiceReader
             Replicas = kind == ServiceMode.ReplicatedJob ? completions ?? concurrent ?? 1 : details.CountOrNull("Replicas") ?? 1,
             MaxConcurrent = kind == ServiceMode.ReplicatedJob ? concurrent ?? 1 : 0,
             Schedule = ReadSchedule(details.ObjectOrNull("Schedule")),
+            Scaling = ReadScaling(details.ObjectOrNull("Scaling")),
             Container = ContainerReader.Read(template.Object("ContainerSpec")),
             Resources = ReadResources(template.Object("Resources")),
             Restart = ReadRestart(template.ObjectOrNull("RestartPolicy")),
@@ -32,14 +36,31 @@ internal static class ServiceReader
             ForceUpdate = template.Number("ForceUpdate"),
             Update = ReadUpdate(json.ObjectOrNull("UpdateConfig")),
             Rollback = ReadUpdate(json.ObjectOrNull("RollbackConfig")),
+            Routes = [.. json.Texts("Routes").Select(static text => RouteSyntax.Parse(text).OrRefuse("Routes"))],
             DependsOn = [.. json.Map("DependsOn").Items.Select(
                 pair => new ServiceDependency(pair.Key, PolicyNames.ParseDependency(pair.Value).OrRefuse("DependsOn")))],
         };
+        if (spec.Scaling is not null && details.CountOrNull("Replicas") is null)
+            spec = ScalingPolicy.WithNearest(spec, present);
         spec = WithNetworks(spec, [.. template.Objects("Networks"), .. json.Objects("Networks")]);
         spec = EndpointReader.Apply(spec, json.Object("EndpointSpec"));
         json.RefuseRest();
         return spec;
     }
+
+    private static ScalingPolicy? ReadScaling(JsonFields? json) => json is null ? null : new()
+    {
+        Min = json.CountOrNull("Min") ?? 0,
+        Max = json.CountOrNull("Max") ?? 0,
+        Targets = json.Text("Targets") is { Length: > 0 } targets
+            ? ScalingSyntax.ParseTargets(targets).OrRefuse("Targets")
+            : default,
+        Schedule =
+            [.. json.Texts("Schedule").Select(static text => ScalingSyntax.ParseScheduled(text).OrRefuse("Schedule"))],
+        TimeZone = json.Text("TimeZone"),
+        DownDelay = json.Span("DownDelay") ?? ScalingPolicy.DefaultDownDelay,
+        IdleTime = json.Span("IdleTime") ?? ScalingPolicy.DefaultIdleTime,
+    };
 
     private static (ServiceMode Mode, JsonFields Details) ReadMode(JsonFields mode)
     {
@@ -48,7 +69,7 @@ internal static class ServiceReader
         {
             [] => (ServiceMode.Replicated, mode.Object(nameof(ServiceMode.Replicated))),
             [var one] => (one, mode.Object(one.ToString())),
-            _ => throw ApiException.Invalid($"Mode: {string.Join(" and ", given)} exclude each other"),
+            _ => throw ApiException.Invalid($"Mode: {string.Join(" and ", given)} cannot be combined"),
         };
     }
 
@@ -73,7 +94,7 @@ internal static class ServiceReader
         };
     }
 
-    /// <summary>Only nodes give names.</summary>
+    /// <summary>Reads only amounts, because only nodes have named resources.</summary>
     private static GenericResource ReadGeneric(JsonFields json)
     {
         JsonFields amount = json.Object("DiscreteResourceSpec");
@@ -98,7 +119,9 @@ internal static class ServiceReader
         Platforms = [.. json.Objects("Platforms").Select(platform => new ImagePlatform(platform.Text("OS"), platform.Text("Architecture")))],
     };
 
-    /// <summary>A policy that is given says all: without a parallelism it is that of all at once.</summary>
+    /// <summary>
+    /// A policy that is given is taken as complete, so a missing parallelism means all tasks at once.
+    /// </summary>
     private static UpdatePolicy ReadUpdate(JsonFields? json) => json is null ? new() : new UpdatePolicy
     {
         Parallelism = json.Count("Parallelism"),
@@ -110,9 +133,14 @@ internal static class ServiceReader
         MaxFailureRatio = json.Fraction("MaxFailureRatio"),
         Order = json.Text("Order") is { Length: > 0 } order ? PolicyNames.ParseOrder(order).OrRefuse() : UpdateOrder.StopFirst,
         ProgressDeadline = json.Span("ProgressDeadline"),
+        Strategy = json.Text("Strategy") is { Length: > 0 } strategy
+            ? PolicyNames.ParseStrategy(strategy).OrRefuse()
+            : UpdateStrategy.Rolling,
+        Steps = json.Text("Steps") is { Length: > 0 } steps ? PolicyNames.ParseSteps(steps).OrRefuse() : [],
+        Pause = json.Span("Pause"),
     };
 
-    /// <summary>The node's own networks have words in place of ids (<see cref="Networks.NodeNetworks"/>).</summary>
+    /// <summary>The built-in networks have names in place of ids (<see cref="Networks.NodeNetworks"/>).</summary>
     private static ServiceSpec WithNetworks(ServiceSpec spec, IReadOnlyList<JsonFields> attachments)
     {
         List<NetworkAttachment> networks = [];

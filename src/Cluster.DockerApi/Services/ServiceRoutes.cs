@@ -9,7 +9,8 @@ using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 namespace Cluster.DockerApi.Services;
 
 /// <summary>
-/// <c>/services</c>. One that is being removed is gone for Docker's clients: there, removal has happened when it is answered.
+/// Serves <c>/services</c>. A service that is being removed is hidden, because in Docker a removal is complete when it
+/// is acknowledged.
 /// </summary>
 internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
 {
@@ -54,7 +55,9 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         && filters.Allows("mode", mode => mode == PolicyNames.Of(service.Spec.Mode))
         && filters.Allows("runtime", runtime => runtime == "container");
 
-    /// <summary>With all defaults, whether <c>insertDefaults</c> asks for them or not: they are in the spec.</summary>
+    /// <summary>
+    /// Always includes the defaults, regardless of <c>insertDefaults</c>, because they are stored in the spec.
+    /// </summary>
     private async Task InspectAsync(ApiCall call) =>
         await call.ReplyAsync(Json((await FindAsync(call)).ToModel(), await NetworksAsync(call.Ct), call.Version));
 
@@ -85,7 +88,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         {
             case "" or "none":
                 FieldHistory.Keep(body, ServiceJson.Of(service.Spec.ToModel()), call.Version);
-                ServiceSpec spec = ServiceReader.Read(body);
+                ServiceSpec spec = ServiceReader.Read(body, service.Spec.Replicas);
                 await logins.TakeAsync(call.Header(RegistryLogins.Header), spec.Container.Image, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
                 UpdateServiceRequest update = new() { ServiceId = service.Id, Version = version, Spec = spec.ToProto() };
@@ -122,8 +125,8 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         (await node.ListNetworksAsync(ct)).ToDictionary(network => network.Id);
 
     /// <summary>
-    /// All tasks are to run the same: a name without a digest gets the one that it stands for now. Platforms that a client has left from another
-    /// image are learned anew, too.
+    /// Pins an image name without a digest to its current digest, so that all tasks run the same image. Platforms that
+    /// a client left over from another image are resolved again too.
     /// </summary>
     private async Task<(ServiceSpec Spec, string? Warning)> PinAsync(ServiceSpec spec, ServiceSpec? before, CancellationToken ct)
     {

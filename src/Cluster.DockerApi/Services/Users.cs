@@ -4,20 +4,21 @@ using Grpc.Core;
 namespace Cluster.DockerApi.Services;
 
 /// <summary>
-/// For Docker's clients a service is gone when its removal is answered, and what it used can go next. Here its containers may take a while to end.
-/// So a change that only such a service stands in the way of waits for its end, as long as the client does.
+/// Makes a change wait for services that are being removed. To Docker clients a service is gone once its removal is
+/// acknowledged, so they remove the objects it used next, but here its containers may take a while to exit. A change
+/// that only such services block waits until they are gone, as long as the client waits.
 /// </summary>
 internal static class Users
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
-    /// <param name="node">That knows the services.</param>
-    /// <param name="change">What is to be done.</param>
-    /// <param name="refusal">With which it is refused while a service is in the way.</param>
-    /// <param name="isInTheWay">Whether a service is.</param>
-    /// <param name="ct">The client waits no longer.</param>
+    /// <param name="node">The node that knows the services.</param>
+    /// <param name="change">The change to make.</param>
+    /// <param name="error">The error with which the change fails while a service blocks it.</param>
+    /// <param name="isInTheWay">Whether a service blocks the change.</param>
+    /// <param name="ct">Cancelled when the client stops waiting.</param>
     public static async Task<T> WaitUntilGoneAsync<T>(
-        NodeConnection node, Func<Task<T>> change, StatusCode refusal, Func<Service, bool> isInTheWay, CancellationToken ct)
+        NodeConnection node, Func<Task<T>> change, StatusCode error, Func<Service, bool> isInTheWay, CancellationToken ct)
     {
         while (true)
         {
@@ -25,7 +26,7 @@ internal static class Users
             {
                 return await change();
             }
-            catch (RpcException e) when (e.StatusCode == refusal)
+            catch (RpcException e) when (e.StatusCode == error)
             {
                 Service[] users = [.. (await node.ListServicesAsync(ct)).Select(row => row.Service).Where(isInTheWay)];
                 if (users.Length == 0 || !Array.TrueForAll(users, user => user.Removing)) throw;

@@ -4,12 +4,12 @@ using Labels = Cluster.Model.Specs.Labels;
 
 namespace Cluster.DockerApi.Streams;
 
-/// <summary>Which events a client wants to hear of.</summary>
+/// <summary>Selects the events that a client subscribed to.</summary>
 internal sealed class EventFilter(ApiCall call)
 {
     private const string Image = "image";
 
-    /// <summary>An object is meant by the filter that is called as its kind.</summary>
+    /// <summary>An object is matched by the filter named after its kind.</summary>
     private static readonly string[] Kinds = ["config", "container", "daemon", "network", "node", "plugin", "secret", "service", "volume"];
 
     private readonly ListFilters _filters = call.Filters([.. Kinds, "event", Image, "label", "scope", "type"]);
@@ -23,8 +23,10 @@ internal sealed class EventFilter(ApiCall call)
         if (one.Other is { } other)
         {
             string name = other.Attributes.GetValueOrDefault("name", other.Id);
-            return Allows(other.Type, ContainerEventJson.Scope, other.Id, name, other.Type == Image ? name : "", Labels.From(other.Attributes))
-                && _filters.Allows("event", action => action == other.Action);
+            string image = other.Type == Image ? name
+                : other.Type == ContainerEventJson.Type ? other.Attributes.GetValueOrDefault(Image, "") : "";
+            return Allows(other.Type, ContainerEventJson.Scope, other.Id, name, image, Labels.From(other.Attributes))
+                && _filters.Allows("event", action => ContainerEventJson.Is(one, action));
         }
 
         LocalContainerSpec spec = one.Container.Spec;
@@ -42,7 +44,7 @@ internal sealed class EventFilter(ApiCall call)
             || (type == Image && id.StartsWith(wanted, StringComparison.Ordinal))))
         && _filters.AllowsLabels("label", labels);
 
-    /// <summary>Without a tag: with any.</summary>
+    /// <summary>A name without a tag matches any tag.</summary>
     private static bool Means(string wanted, string image) => ImageReference.KeyOf(wanted) == ImageReference.KeyOf(image)
         || (ImageReference.Parse(image) is { IsOk: true, Value: var named } && named.FamiliarName == wanted);
 }

@@ -8,14 +8,17 @@ using Grpc.Core;
 namespace Cluster.DockerApi.Streams;
 
 /// <summary>
-/// <c>/events</c>: what changes in the cluster, of the kinds of objects that Docker has, and what happens to containers, images, volumes and networks
-/// of this machine.
+/// Serves <c>/events</c>: cluster changes for the object kinds that Docker has, and events of this machine's
+/// containers, images, volumes and networks.
 /// </summary>
 internal sealed class EventRoutes(NodeConnection node)
 {
     public void AddTo(Router router) => router.Get("/events", FollowAsync);
 
-    /// <summary>Nothing is missed from the beginning of the answer on. One ends with the other, unless both have a time for it.</summary>
+    /// <summary>
+    /// No event is missed once the response has begun. When one source ends the other ends too, unless both have an end
+    /// time.
+    /// </summary>
     private async Task FollowAsync(ApiCall call)
     {
         EventFilter filter = new(call);
@@ -60,13 +63,13 @@ internal sealed class EventRoutes(NodeConnection node)
             yield return reader.Read(watch.ResponseStream.Current).Where(filter.Allows).Select(Json);
     }
 
-    /// <summary>People with certificates hear nothing of it.</summary>
+    /// <summary>Users with certificates get none of the machine's events.</summary>
     private async IAsyncEnumerable<IEnumerable<JsonObject>> WatchMachineAsync(
         EventFilter filter, ClusterTime since, ClusterTime until, [EnumeratorCancellation] CancellationToken ct)
     {
-        WatchContainersRequest request = new() { SinceTicks = since.Ticks, UntilTicks = until.Ticks };
+        WatchContainersRequest request = new() { SinceTicks = since.Ticks, UntilTicks = until.Ticks, Tasks = true };
         using AsyncServerStreamingCall<ContainerEvent> watch = node.Containers.WatchContainers(request, cancellationToken: ct);
-        if (!await Containers.OwnContainers.IsServedAsync(() => watch.ResponseStream.MoveNext(ct))) yield break;
+        if (!await Containers.StandaloneContainerClient.IsServedAsync(() => watch.ResponseStream.MoveNext(ct))) yield break;
         yield return [];
         while (await watch.ResponseStream.MoveNext(ct))
             if (filter.Allows(watch.ResponseStream.Current)) yield return [ContainerEventJson.Of(watch.ResponseStream.Current)];

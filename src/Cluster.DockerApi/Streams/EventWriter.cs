@@ -2,13 +2,13 @@ using System.Text;
 
 namespace Cluster.DockerApi.Streams;
 
-/// <summary>Events of several sources in one answer, one a line.</summary>
+/// <summary>Merges events from several sources into one response, one per line.</summary>
 internal sealed class EventWriter(Stream body)
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <param name="source">Has moved to its first part.</param>
-    /// <param name="ct">Ends it.</param>
+    /// <param name="source">An enumerator that is already on its first batch.</param>
+    /// <param name="ct">Stops sending.</param>
     public async Task SendAsync(IAsyncEnumerator<IEnumerable<JsonObject>> source, CancellationToken ct)
     {
         await using (source)

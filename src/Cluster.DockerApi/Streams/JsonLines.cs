@@ -2,7 +2,9 @@ using System.Text;
 
 namespace Cluster.DockerApi.Streams;
 
-/// <summary>An answer that goes on, a line for each piece of news. Until the first there is still a status to say something with.</summary>
+/// <summary>
+/// A streaming response with one line of JSON per update. Until the first line, an error can still be an HTTP status.
+/// </summary>
 internal sealed class JsonLines(ApiCall call)
 {
     private Stream? _body;
@@ -16,7 +18,7 @@ internal sealed class JsonLines(ApiCall call)
         await _body.FlushAsync(call.Ct);
     }
 
-    /// <summary>What went wrong since it has begun.</summary>
+    /// <summary>Reports an error that occurred after the response began.</summary>
     public Task FailAsync(string message, int? exitCode = null)
     {
         JsonObject detail = exitCode is { } code ? new() { ["code"] = code, ["message"] = message } : new() { ["message"] = message };

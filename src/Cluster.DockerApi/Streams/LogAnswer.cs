@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Streams;
 
-/// <summary>What containers printed, as an answer: which lines of it a client asks for, and how they are sent.</summary>
+/// <summary>Serves a logs request: reads which lines the client wants, and sends them.</summary>
 internal sealed class LogAnswer
 {
     private readonly ApiCall _call;
@@ -16,12 +16,9 @@ internal sealed class LogAnswer
         (_call, _output, _errors) = (call, call.Flag("stdout"), call.Flag("stderr"));
         if (!_output && !_errors) throw ApiException.Invalid("Bad parameters: you must choose at least one stream (stdout=1, stderr=1)");
         (Since, Until) = (call.Time("since"), call.Time("until"));
-        Tail = call.Query("tail") switch
-        {
-            "" or "all" => -1,
-            var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long lines) => lines,
-            var text => throw ApiException.Invalid($"tail '{text}' is neither a number nor all"),
-        };
+        // As in Docker, all that is no number of lines means all lines.
+        Tail = long.TryParse(
+            call.Query("tail"), NumberStyles.None, CultureInfo.InvariantCulture, out long lines) ? lines : -1;
     }
 
     public bool Follow => _call.Flag("follow");
@@ -30,16 +27,16 @@ internal sealed class LogAnswer
 
     public ClusterTime Until { get; }
 
-    /// <summary>Lines from the end; negative: all.</summary>
+    /// <summary>The number of lines from the end. Negative means all.</summary>
     public long Tail { get; }
 
-    /// <summary>Older clients know one only.</summary>
+    /// <summary>Older clients know only the raw stream type.</summary>
     public static string TypeOf(bool isTty, ApiVersion version) =>
         isTty || version.Minor < 42 ? "application/vnd.docker.raw-stream" : "application/vnd.docker.multiplexed-stream";
 
-    /// <param name="logs">All that was asked for.</param>
-    /// <param name="serviceId">Whose containers they are; empty: one of this machine's own.</param>
-    /// <param name="isTty">They have terminals.</param>
+    /// <param name="logs">The requested logs.</param>
+    /// <param name="serviceId">The containers' service. Empty for a standalone container.</param>
+    /// <param name="isTty">Whether the containers have terminals.</param>
     public async Task SendAsync(AsyncServerStreamingCall<LogBatch> logs, string serviceId, bool isTty)
     {
         await logs.ResponseHeadersAsync;

@@ -6,14 +6,15 @@ using Cluster.Api.V1;
 namespace Cluster.DockerApi.Streams;
 
 /// <summary>
-/// Lines of containers as Docker sends them: each behind eight bytes with its stream and its length, but for terminals, and in it what was asked for
-/// beside the text, with spaces between. A long line comes in parts, as there; but where details are asked for, each part is a line: clients look for
-/// the service's in every frame.
+/// Frames log lines as Docker does. Except for terminals, each line follows an eight-byte header with its stream and
+/// length. Requested metadata accompanies the text, separated by spaces. As in Docker, a long line is sent in parts;
+/// but if details are requested each part is a line of its own, because clients expect the service's details in every
+/// frame.
 /// </summary>
 internal sealed class LogFrames(string serviceId, bool isTty, bool withTimes, bool withDetails)
 {
     private const int HeaderBytes = 8;
-    /// <summary>Streams.</summary>
+    /// <summary>The stream numbers.</summary>
     public const byte Output = 1, Errors = 2;
 
     private const byte Failure = 3;
@@ -42,7 +43,7 @@ internal sealed class LogFrames(string serviceId, bool isTty, bool withTimes, bo
         return FrameOrRaw(line.Stream == LogStream.Stderr ? Errors : Output, [.. before, .. line.Data.Span, .. end]);
     }
 
-    /// <summary>What is not there, and why.</summary>
+    /// <summary>Frames an error that says which logs are missing, and why.</summary>
     public byte[] OfError(string text) => FrameOrRaw(Failure, Encoding.UTF8.GetBytes(text + "\n"));
 
     public static byte[] Frame(byte stream, ReadOnlySpan<byte> content)

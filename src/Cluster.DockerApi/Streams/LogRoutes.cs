@@ -4,15 +4,18 @@ using Service = Cluster.Api.V1.Service;
 
 namespace Cluster.DockerApi.Streams;
 
-/// <summary><c>/services/{id}/logs</c>, <c>/tasks/{id}/logs</c>, and <c>/containers/{id}/logs</c> of this machine's own and of tasks.</summary>
+/// <summary>
+/// Serves <c>/services/{id}/logs</c>, <c>/tasks/{id}/logs</c>, and <c>/containers/{id}/logs</c> for standalone
+/// containers and tasks.
+/// </summary>
 internal sealed class LogRoutes(NodeConnection node)
 {
-    private readonly Containers.OwnContainers _own = new(node);
+    private readonly Containers.StandaloneContainerClient _own = new(node);
 
     public void AddTo(Router router)
     {
         router.Get("/services/{id}/logs", FollowServiceAsync);
-        router.Get("/tasks/{id}/logs", FollowTaskAsync);
+        router.Get("/tasks/{id}/logs", call => FollowTaskAsync(call, call["id"]));
         router.Get("/containers/{id}/logs", FollowContainerAsync);
     }
 
@@ -22,9 +25,9 @@ internal sealed class LogRoutes(NodeConnection node)
         await FollowAsync(call, new SubscribeLogsRequest { ServiceId = service.Id }, service.Id, service.Spec.Container.Tty);
     }
 
-    private async Task FollowTaskAsync(ApiCall call)
+    private async Task FollowTaskAsync(ApiCall call, string task)
     {
-        GetTaskResponse found = await node.Control.GetTaskAsync(new GetTaskRequest { Task = call["id"] }, node.Soon(call.Ct));
+        GetTaskResponse found = await node.Control.GetTaskAsync(new GetTaskRequest { Task = task }, node.Soon(call.Ct));
         await FollowAsync(call, new SubscribeLogsRequest { TaskId = found.Task.Id }, found.Task.ServiceId, found.Template?.Container?.Tty == true);
     }
 
@@ -32,7 +35,16 @@ internal sealed class LogRoutes(NodeConnection node)
     {
         if (await _own.FindAsync(call["id"], call.Ct) is not { } container)
         {
-            await FollowTaskAsync(call);
+            try
+            {
+                await FollowTaskAsync(call, Tasks.ClusterTaskContainers.WithoutSlot(call["id"]));
+            }
+            catch (RpcException e) when (
+                !call.Response.HasStarted && e.StatusCode is StatusCode.NotFound or StatusCode.FailedPrecondition)
+            {
+                throw ApiException.NotFound($"No such container: {call["id"]}");
+            }
+
             return;
         }
 
@@ -40,6 +52,7 @@ internal sealed class LogRoutes(NodeConnection node)
         ReadContainerLogsRequest request = new()
         {
             Container = container.Id, Follow = answer.Follow, Tail = answer.Tail, SinceTicks = answer.Since.Ticks, UntilTicks = answer.Until.Ticks,
+            OneRun = true,
         };
         using AsyncServerStreamingCall<LogBatch> logs = node.Containers.ReadContainerLogs(request, cancellationToken: call.Ct);
         await answer.SendAsync(logs, serviceId: "", container.Spec.Container.Tty);

@@ -12,19 +12,26 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace Cluster.DockerApi.Streams;
 
 /// <summary>
-/// A connection that was one request's and carries bytes both ways from now on, as Docker's clients want it for what somebody types. Whoever has said
-/// all ends their way and goes on listening: a server of HTTP takes such a client for gone, so it is not told.
+/// A hijacked HTTP connection that carries raw bytes in both directions, as Docker clients require for interactive
+/// input. A client that has sent all its input half-closes the connection and keeps reading. An HTTP server would treat
+/// that as a disconnect, so the half-close is hidden from it.
 /// </summary>
 internal sealed class RawConnection : IDisposable
 {
-    /// <summary>Between two looks for a client that says nothing more.</summary>
+    /// <summary>The interval between checks on a client that has finished sending.</summary>
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer than a client needs to close its side after reading the end.</summary>
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(2);
 
     private readonly HttpContext _http;
     private readonly TimeProvider _clock;
     private readonly PipeReader _input;
 
-    /// <summary>What is written here has left this process, where the server's own way would lose it with the connection's end.</summary>
+    /// <summary>
+    /// Data written to this socket has left the process, whereas the server's own output path would lose it when the
+    /// connection ends.
+    /// </summary>
     private readonly Socket _output;
 
     private RawConnection(HttpContext http, TimeProvider clock)
@@ -35,7 +42,7 @@ internal sealed class RawConnection : IDisposable
         _output = http.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
     }
 
-    /// <summary>For a listener whose connections can be taken.</summary>
+    /// <summary>Prepares a listener so that its connections can be hijacked.</summary>
     public static void Allow(ListenOptions listener) => listener.Use(static next => async connection =>
     {
         using CancellationTokenSource closed = new();
@@ -47,7 +54,7 @@ internal sealed class RawConnection : IDisposable
         await next(connection);
     });
 
-    /// <summary>When the request has been read, and nothing was answered.</summary>
+    /// <summary>Hijacks the connection. The request must have been read, and no response begun.</summary>
     public static async Task<RawConnection> TakeAsync(HttpContext http, string type, TimeProvider clock)
     {
         http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[typeof(RawConnection)] = true;
@@ -57,7 +64,7 @@ internal sealed class RawConnection : IDisposable
         return connection;
     }
 
-    /// <summary>Until the client has said all, or has gone.</summary>
+    /// <summary>Reads until the client has finished sending or has gone.</summary>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync([EnumeratorCancellation] CancellationToken ct)
     {
         while (true)
@@ -80,7 +87,8 @@ internal sealed class RawConnection : IDisposable
     }
 
     /// <summary>
-    /// Until nobody listens any more. A unix socket then refuses even to send nothing; over TCP that is known only when something was sent in vain.
+    /// Completes when the client has stopped reading. A Unix socket then fails even an empty send; over TCP this shows
+    /// only after a send has failed.
     /// </summary>
     public async Task WhenGoneAsync(CancellationToken ct)
     {
@@ -94,7 +102,7 @@ internal sealed class RawConnection : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // It has.
+            // The client has gone.
         }
     }
 
@@ -108,6 +116,24 @@ internal sealed class RawConnection : IDisposable
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
             throw new IOException("the client has gone", e);
+        }
+    }
+
+    /// <summary>
+    /// Signals the end of the output, and waits for the client to close. Its remaining input is read and dropped,
+    /// because closing earlier would make the kernel reset the connection, and the client would lose the last output.
+    /// </summary>
+    public async Task EndAsync()
+    {
+        using CancellationTokenSource timeout = new(EndTimeout, _clock);
+        try
+        {
+            _output.Shutdown(SocketShutdown.Send);
+            await foreach (ReadOnlyMemory<byte> _ in ReadAsync(timeout.Token)) { }
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException or InvalidOperationException)
+        {
+            // The client has gone, or does not close.
         }
     }
 

@@ -8,10 +8,10 @@ using ExternalAuthority = Cluster.Model.Specs.ExternalAuthority;
 
 namespace Cluster.DockerApi.Swarm;
 
-/// <summary>The cluster as Docker's API has it: in <c>/swarm</c> and <c>/info</c>.</summary>
+/// <summary>Formats the cluster for Docker's <c>/swarm</c> and <c>/info</c>.</summary>
 internal static class ClusterJson
 {
-    /// <summary>Clusters have no name; Docker's are all called so.</summary>
+    /// <summary>Clusters have no name. Docker uses this one for all of them.</summary>
     public const string Name = "default";
 
     public static JsonObject Of(ClusterInfo cluster)
@@ -53,7 +53,7 @@ internal static class ClusterJson
         ["EncryptionConfig"] = new JsonObject { ["AutoLockManagers"] = spec.Autolock },
     };
 
-    /// <summary>Clients compare a node's with the cluster's to see how far an exchange of the root is.</summary>
+    /// <summary>Clients compare a node's trust info with the cluster's to follow a root rotation.</summary>
     public static JsonObject TrustOf(ClusterInfo cluster, Node node)
     {
         ReadOnlySpan<byte> next = cluster.NextRootCertificateDer.Span;

@@ -5,16 +5,21 @@ using Cluster.Model.Specs;
 
 namespace Cluster.DockerApi.Swarm;
 
-/// <summary>Settings of the whole cluster from Docker's shape. What is not given is as it was, or as it is by default.</summary>
+/// <summary>
+/// Reads the cluster's settings from Docker's format. Fields that are not given keep their current or default values.
+/// </summary>
 internal static class ClusterSpecReader
 {
     private const string Authority = "CAConfig";
 
-    /// <param name="json">What a client sent.</param>
-    /// <param name="before">Of the cluster, or the defaults.</param>
+    /// <param name="json">The client's request.</param>
+    /// <param name="before">The cluster's current settings, or the defaults.</param>
     public static ClusterSpec Read(JsonFields json, ClusterSpec before) => Read(json, json.Object(Authority), before);
 
-    /// <summary>Also whether the cluster is to have another root: clients count how often they wanted that, from what they were told.</summary>
+    /// <summary>
+    /// Also returns whether a root rotation is requested. Clients request one by incrementing a counter that was
+    /// reported to them.
+    /// </summary>
     public static (ClusterSpec Spec, bool HasNewRoot) ReadChange(JsonFields json, ClusterSpec before)
     {
         JsonFields authority = json.Object(Authority);

@@ -5,7 +5,7 @@ using ClusterSpec = Cluster.Model.Specs.ClusterSpec;
 
 namespace Cluster.DockerApi.Swarm;
 
-/// <summary><c>/swarm</c>: the cluster's settings and keys, and whether this node is in one.</summary>
+/// <summary>Serves <c>/swarm</c>: the cluster's settings and keys, and this node's membership.</summary>
 internal sealed class SwarmRoutes(NodeConnection node)
 {
     private const string Present =
@@ -88,7 +88,9 @@ internal sealed class SwarmRoutes(NodeConnection node)
         await call.DoneAsync();
     }
 
-    /// <summary>What the command line's <c>swarm update</c>, <c>ca --rotate</c> and <c>join-token --rotate</c> ask for.</summary>
+    /// <summary>
+    /// Serves the Docker CLI's <c>swarm update</c>, <c>ca --rotate</c> and <c>join-token --rotate</c>.
+    /// </summary>
     private async Task UpdateAsync(ApiCall call)
     {
         ulong version = call.ObjectVersion();
@@ -134,7 +136,7 @@ internal sealed class SwarmRoutes(NodeConnection node)
         await call.DoneAsync();
     }
 
-    /// <summary>Empty while managers are not locked.</summary>
+    /// <summary>The key is empty while autolock is off.</summary>
     private async Task ShowUnlockKeyAsync(ApiCall call)
     {
         bool isLocked = (await node.Control.GetClusterAsync(new GetClusterRequest(), node.Soon(call.Ct))).Cluster.Spec.Autolock;

@@ -4,10 +4,13 @@ using Grpc.Core;
 
 namespace Cluster.DockerApi.Tasks;
 
-/// <summary>The tasks of this node as containers, to look at. Their ids are those of the tasks.</summary>
-internal sealed class TaskContainers(NodeConnection node)
+/// <summary>
+/// Tasks as containers, as the managers know them: for people with certificates, and for tasks of other nodes. Root
+/// gets the tasks of its own node from the agent.
+/// </summary>
+internal sealed class ClusterTaskContainers(NodeConnection node)
 {
-    /// <summary>Only managers know of tasks: elsewhere there are none.</summary>
+    /// <summary>Only managers know about tasks. On other nodes the list is empty.</summary>
     public async Task<IReadOnlyList<LocalContainer>> ListAsync(CancellationToken ct)
     {
         GetNodeStatusResponse status = await node.StatusAsync(ct);
@@ -19,12 +22,13 @@ internal sealed class TaskContainers(NodeConnection node)
         return list;
     }
 
-    /// <summary>Null: there is no such task, or nobody here knows.</summary>
+    /// <summary>Returns null if there is no such task, or if this node cannot find out.</summary>
     public async Task<TaskRecord?> FindAsync(string name, CancellationToken ct)
     {
         try
         {
-            return (await node.Control.GetTaskAsync(new GetTaskRequest { Task = name }, node.Soon(ct))).Task.ToModel();
+            return (await node.Control.GetTaskAsync(new GetTaskRequest { Task = WithoutSlot(name) }, node.Soon(ct)))
+                .Task.ToModel();
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
@@ -32,7 +36,10 @@ internal sealed class TaskContainers(NodeConnection node)
         }
     }
 
-    /// <summary>Null: it has gone meanwhile.</summary>
+    /// <summary>The id of a name such as <c>web.1.ID</c>; any other text stays as it is.</summary>
+    public static string WithoutSlot(string name) => name.Split('.') is [_, _, .., { Length: > 0 } id] ? id : name;
+
+    /// <summary>Returns null if the task has been deleted in the meantime.</summary>
     public async Task<LocalContainer?> ShowAsync(TaskRecord task, CancellationToken ct) =>
         await ShowAsync(task, await TaskView.ReadAsync(node, services: null, ct), ct);
 

@@ -3,24 +3,29 @@ using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
-using Labels = Cluster.Model.Specs.Labels;
-using LocalContainerSpec = Cluster.Model.Specs.LocalContainerSpec;
+using StandaloneSpec = Cluster.Model.Specs.StandaloneSpec;
 using TaskState = Cluster.Model.States.TaskState;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 using TaskTemplate = Cluster.Model.Objects.TaskTemplate;
 
 namespace Cluster.DockerApi.Tasks;
 
-/// <summary>A task of the cluster as a container of its machine, which it is, too: clients are shown both alike.</summary>
+/// <summary>
+/// Presents a task as a container on its machine, so that clients see tasks and standalone containers alike.
+/// </summary>
 internal static class TaskAsContainer
 {
     public static LocalContainer Of(TaskRecord task, TaskTemplate template, ServiceRecord service)
     {
         string name = TaskName.Of(service.Spec.Name, task);
-        LocalContainerSpec spec = new()
+        StandaloneSpec spec = new()
         {
             Name = name,
-            Container = template.Container with { Labels = LabelsOf(task, template, service, name) },
+            Container = template.Container with
+            {
+                Labels = TaskName.ContainerLabels(
+                    template.Container.Labels, task.NodeId, task.ServiceId, service.Spec.Name, task.Id, name),
+            },
             Resources = template.Resources,
             LogDriver = template.LogDriver,
             Network = template.Network,
@@ -32,6 +37,7 @@ internal static class TaskAsContainer
         return new LocalContainer
         {
             Id = task.Id.ToString(),
+            Task = true,
             Spec = spec.ToProto(),
             ImageDigest = ImageReference.Parse(template.Container.Image) is { IsOk: true, Value.Digest: { } digest } ? digest : "",
             CreatedAtTicks = task.Meta.CreatedAt.Ticks,
@@ -40,7 +46,7 @@ internal static class TaskAsContainer
         };
     }
 
-    /// <summary>Managers keep one time: that of the last change.</summary>
+    /// <summary>Managers store only one timestamp: that of the last change.</summary>
     private static LocalContainerStatus StatusOf(TaskStatus status, TaskTemplate template) => new()
     {
         State = status.State switch
@@ -57,7 +63,7 @@ internal static class TaskAsContainer
         Health = HealthOf(status, template) is { } health ? new LocalHealth { State = health } : null,
     };
 
-    /// <summary>Null: nobody checks it, as far as managers know.</summary>
+    /// <summary>Returns null if the task has no health check, as far as the managers know.</summary>
     private static LocalHealthState? HealthOf(TaskStatus status, TaskTemplate template) => status switch
     {
         { IsUnhealthy: true } => LocalHealthState.Unhealthy,
@@ -65,16 +71,4 @@ internal static class TaskAsContainer
         { State: TaskState.Starting } when template.Container.HealthCheck is not null => LocalHealthState.Starting,
         _ => null,
     };
-
-    /// <summary>By which Docker's clients find the containers of a service.</summary>
-    private static Labels LabelsOf(TaskRecord task, TaskTemplate template, ServiceRecord service, string name) =>
-        Labels.From(
-        [
-            .. template.Container.Labels.Items,
-            new("com.docker.swarm.node.id", task.NodeId.ToString()),
-            new("com.docker.swarm.service.id", task.ServiceId.ToString()),
-            new("com.docker.swarm.service.name", service.Spec.Name),
-            new("com.docker.swarm.task.id", task.Id.ToString()),
-            new("com.docker.swarm.task.name", name),
-        ]);
 }

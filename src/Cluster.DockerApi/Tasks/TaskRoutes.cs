@@ -6,10 +6,12 @@ using TaskState = Cluster.Model.States.TaskState;
 
 namespace Cluster.DockerApi.Tasks;
 
-/// <summary><c>/tasks</c>.</summary>
+/// <summary>Serves <c>/tasks</c>.</summary>
 internal sealed class TaskRoutes(NodeConnection node)
 {
-    /// <summary>Whether a task is made from what its service says now; Docker's command line waits with it.</summary>
+    /// <summary>
+    /// Selects tasks that match their service's current spec. The Docker CLI uses it to wait for convergence.
+    /// </summary>
     private const string UpToDate = "_up-to-date";
 
     public void AddTo(Router router)
@@ -35,7 +37,7 @@ internal sealed class TaskRoutes(NodeConnection node)
         await call.ReplyAsync(list);
     }
 
-    /// <summary>Those of a few services are asked for by service.</summary>
+    /// <summary>If only a few services are selected, their tasks are fetched per service.</summary>
     private async Task<IReadOnlyList<TaskRecord>> TasksAsync(ListFilters filters, TaskView view, CancellationToken ct)
     {
         if (filters.Of("service") is null) return await node.ListTasksAsync("", "", ct);

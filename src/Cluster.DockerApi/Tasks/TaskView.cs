@@ -10,7 +10,7 @@ using TaskTemplate = Cluster.Model.Objects.TaskTemplate;
 
 namespace Cluster.DockerApi.Tasks;
 
-/// <summary>What it takes to show tasks as Docker does: their services and networks, and what each is made from.</summary>
+/// <summary>Holds the data needed to show tasks as Docker does: their services, networks and templates.</summary>
 internal sealed class TaskView
 {
     private readonly NodeConnection _node;
@@ -25,12 +25,12 @@ internal sealed class TaskView
         Services = services.ToDictionary(service => service.Id);
     }
 
-    /// <summary>Also those that are being removed.</summary>
+    /// <summary>Includes services that are being removed.</summary>
     public IReadOnlyDictionary<ServiceId, ServiceRecord> Services { get; }
 
-    /// <param name="node">That is asked.</param>
-    /// <param name="services">Names or ids, or what ids begin with; null: all.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="node">The node to ask.</param>
+    /// <param name="services">Names, ids or id prefixes. Null means all services.</param>
+    /// <param name="ct">Cancels the call.</param>
     public static async Task<TaskView> ReadAsync(NodeConnection node, IReadOnlyList<string>? services, CancellationToken ct)
     {
         IEnumerable<Service> wanted = services is null
@@ -51,7 +51,7 @@ internal sealed class TaskView
         }
     }
 
-    /// <summary>Null: the task has gone meanwhile, as old ones do at any time.</summary>
+    /// <summary>Returns null if the task has been deleted in the meantime, as old tasks can be at any time.</summary>
     public async Task<JsonObject?> ShowAsync(TaskRecord task, ApiVersion version, CancellationToken ct)
     {
         if (await TemplateOfAsync(task, ct) is not { } template) return null;
@@ -70,7 +70,7 @@ internal sealed class TaskView
         return json;
     }
 
-    /// <summary>Many tasks are made from one, and most of what is told of a task is that.</summary>
+    /// <summary>Many tasks share one template, and it makes up most of a task's JSON.</summary>
     private JsonElement SpecOf(TemplateId id, TaskTemplate template, ApiVersion version)
     {
         if (_specs.TryGetValue(id, out JsonElement known)) return known;
@@ -79,7 +79,7 @@ internal sealed class TaskView
         return _specs[id] = JsonElement.Parse(JsonText.Compact(spec));
     }
 
-    /// <summary>Mostly its service's; an older one is asked for once.</summary>
+    /// <summary>The template is usually the service's. An older one is fetched once.</summary>
     public async Task<TaskTemplate?> TemplateOfAsync(TaskRecord task, CancellationToken ct)
     {
         if (_templates.TryGetValue(task.Template, out TaskTemplate? known)) return known;

@@ -10,23 +10,25 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Cluster.DockerApi.Tls;
 
 /// <summary>
-/// Who is at the other end of a TLS connection, for as long as it is open. Whatever is called for them is called with their certificate, on a channel
-/// of their own, so that the cluster judges each call as theirs; nothing is answered before it has let them look.
+/// The user at the other end of a TLS connection, for as long as it is open. Calls on the user's behalf carry their
+/// certificate on a dedicated channel, so that the cluster authorizes each call as theirs. Nothing is served until the
+/// cluster has granted them read access.
 /// </summary>
-internal sealed class Guest : IDisposable
+internal sealed class DockerTlsClient : IDisposable
 {
     private readonly NodeConnection? _node;
     private readonly Router? _router;
     private readonly (int Status, string Reason) _refusal;
     private readonly Action? _leave;
 
-    /// <param name="certificate">That the handshake has proved to be theirs, whatever it is worth; null: they have shown none.</param>
-    /// <param name="remote">Where they are.</param>
-    /// <param name="book">Knows how many connections they have.</param>
-    /// <param name="connect">To the node, with what is sent with each call.</param>
-    /// <param name="routes">All paths, on such a connection.</param>
-    public Guest(
-        X509Certificate2? certificate, IPEndPoint remote, GuestBook book, Func<Grpc.Core.Metadata, NodeConnection> connect,
+    /// <param name="certificate">The certificate whose possession the handshake proved, not yet validated. Null if the
+    /// client presented none.</param>
+    /// <param name="remote">The client's address.</param>
+    /// <param name="book">Tracks how many connections the client has.</param>
+    /// <param name="connect">Connects to the node, with the metadata to send on each call.</param>
+    /// <param name="routes">Builds all routes on such a connection.</param>
+    public DockerTlsClient(
+        X509Certificate2? certificate, IPEndPoint remote, ClientConnectionLimit book, Func<Grpc.Core.Metadata, NodeConnection> connect,
         Func<NodeConnection, Router> routes)
     {
         _refusal = (401, Check(certificate));
@@ -34,20 +36,26 @@ internal sealed class Guest : IDisposable
         string thumbprint = certificate!.Thumbprint;
         if (!book.TryEnter(thumbprint))
         {
-            _refusal = (429, $"{GuestBook.MaxEach} connections are open with this certificate: close some, or use another certificate");
+            _refusal = (429, $"{ClientConnectionLimit.MaxEach} connections are open with this certificate: close some, or use another certificate");
             return;
         }
 
         _leave = () => book.Leave(thumbprint);
-        _node = connect(VouchedPeer.ToHeaders(certificate, remote));
+        _node = connect(DelegatedIdentity.ToHeaders(certificate, remote));
         _router = routes(_node);
     }
 
-    /// <summary>Whose request it is; null: root's, by the socket. Every TLS connection has its guest before it is read.</summary>
-    public static Guest? Of(HttpContext http) =>
-        http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items.TryGetValue(typeof(Guest), out object? guest) ? (Guest)guest! : null;
+    /// <summary>
+    /// Returns the request's TLS client, or null for root on the socket. Every TLS connection has its client before it
+    /// is read.
+    /// </summary>
+    public static DockerTlsClient? Of(HttpContext http) =>
+        http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items.TryGetValue(typeof(DockerTlsClient), out object? client)
+            ? (DockerTlsClient)client! : null;
 
-    /// <summary>What answers them, when they are somebody here; whether they still are is asked with each request.</summary>
+    /// <summary>
+    /// Returns the connection and routes for an authenticated user. Each request checks that the user still has access.
+    /// </summary>
     public async Task<(NodeConnection Node, Router Router)> AdmitAsync(CancellationToken ct)
     {
         if (_node is null || _router is null) throw new ApiException(_refusal.Status, _refusal.Reason);
@@ -61,13 +69,13 @@ internal sealed class Guest : IDisposable
         _leave?.Invoke();
     }
 
-    /// <summary>Only what the certificate says; who vouches for it is the cluster's matter.</summary>
+    /// <summary>Checks only the certificate's contents. The cluster verifies its chain.</summary>
     private static string Check(X509Certificate2? certificate)
     {
-        const string Advice = "'cluster cert issue' makes a person's on a manager, for docker's --tlscert and --tlskey";
+        const string Advice = "'cluster cert issue' on a manager creates a user certificate, for docker's --tlscert and --tlskey";
         if (certificate is null) return $"no certificate was presented: {Advice}";
-        return certificate.RawDataMemory.Length > VouchedPeer.MaxCertificateBytes || UserIdentity.TryRead(certificate) is null
-            ? $"the certificate that was presented is no person's of this cluster: {Advice}"
+        return certificate.RawDataMemory.Length > DelegatedIdentity.MaxCertificateBytes || UserIdentity.TryRead(certificate) is null
+            ? $"the certificate that was presented is not a user certificate of this cluster: {Advice}"
             : "";
     }
 }

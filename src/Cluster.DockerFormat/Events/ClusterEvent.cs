@@ -3,16 +3,27 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerFormat.Events;
 
-/// <summary>One change of one object, in the shape of Docker's events; what Docker calls the actor is the object that changed.</summary>
+/// <summary>
+/// One change to one object, in the shape of Docker's events. In Docker's terms, the actor is the object that changed.
+/// </summary>
 public sealed record ClusterEvent(
     ClusterTime Time, ulong Version, string Type, string Action, string Id, IReadOnlyList<KeyValuePair<string, string>> Attributes)
 {
-    /// <summary>Who asked for the change: <c>local:NODE</c> (root on that machine), <c>user:NAME</c>, <c>node:NODE</c>, <c>kernel</c>, …</summary>
+    /// <summary>
+    /// The origin of the change: <c>local:NODE</c> (root on that machine), <c>user:NAME</c>, <c>node:NODE</c>,
+    /// <c>kernel</c>, …
+    /// </summary>
     public required string By { get; init; }
+
+    /// <summary><see cref="By"/> in human-readable form, such as <c>root on m1</c>.</summary>
+    public required string ByName { get; init; }
 
     public string Attribute(string key) => Attributes.FirstOrDefault(pair => pair.Key == key).Value ?? "";
 
-    /// <summary>Beside Docker's <c>time</c>, in seconds, there is <c>Time</c> for people: not for readers that take names in any case.</summary>
+    /// <summary>
+    /// Includes a human-readable <c>Time</c> next to Docker's <c>time</c> in seconds, so it does not suit readers with
+    /// case-insensitive field names.
+    /// </summary>
     public JsonObject ToJson()
     {
         TimeSpan sinceEpoch = Time.ToUtc() - DateTime.UnixEpoch;

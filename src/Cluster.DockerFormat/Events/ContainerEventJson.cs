@@ -4,7 +4,10 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerFormat.Events;
 
-/// <summary>What happened to a container of a machine, or to what people make for containers, in the shape of Docker's events.</summary>
+/// <summary>
+/// Formats events of a machine's containers, and of the objects that users create for them, in the shape of Docker's
+/// events.
+/// </summary>
 public static class ContainerEventJson
 {
     public const string Type = "container", Scope = "local";
@@ -14,7 +17,8 @@ public static class ContainerEventJson
         if (one.Other is { } other)
         {
             JsonObject told = Of(one, other.Type, other.Action, other.Id, other.Attributes.OrderBy(static pair => pair.Key, StringComparer.Ordinal));
-            if (other.Type == "image") (told["status"], told["id"]) = (other.Action, other.Id);
+            if (other.Type is "image" or Type) (told["status"], told["id"]) = (other.Action, other.Id);
+            if (other.Type == Type) told["from"] = other.Attributes.GetValueOrDefault("image");
             return told;
         }
 
@@ -37,15 +41,19 @@ public static class ContainerEventJson
         };
     }
 
-    /// <summary>Whether a client means it; <c>health_status</c> is both <c>health_status: healthy</c> and the other one.</summary>
+    /// <summary>
+    /// Whether the event matches a client's action. <c>health_status</c> matches both <c>health_status: healthy</c> and
+    /// its unhealthy counterpart.
+    /// </summary>
     public static bool Is(ContainerEvent one, string action) =>
         ActionOf(one) is var own && (own == action || own.StartsWith($"{action}: ", StringComparison.Ordinal));
 
-    private static string ActionOf(ContainerEvent one) => one.Action == ContainerAction.Health
+    private static string ActionOf(ContainerEvent one) => one.Other is { } other ? other.Action
+        : one.Action == ContainerAction.Health
         ? $"health_status: {LocalContainerText.Health(one.Container)}"
         : one.Action.ToString().ToLowerInvariant();
 
-    /// <summary>The container's labels among them.</summary>
+    /// <summary>Returns the event's attributes, including the container's labels.</summary>
     private static IEnumerable<KeyValuePair<string, string>> AttributesOf(ContainerEvent one)
     {
         foreach (KeyValuePair<string, string> label in one.Container.Spec.Container.Labels) yield return label;

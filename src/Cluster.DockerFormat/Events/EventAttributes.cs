@@ -2,7 +2,9 @@ using Google.Protobuf.Collections;
 
 namespace Cluster.DockerFormat.Events;
 
-/// <summary>What an event tells beside what changed: for a changed value <c>KEY.old</c> and <c>KEY.new</c>, as Docker has it.</summary>
+/// <summary>
+/// Builds an event's attributes. As in Docker, a changed value appears as <c>KEY.old</c> and <c>KEY.new</c>.
+/// </summary>
 public sealed class EventAttributes
 {
     private readonly List<KeyValuePair<string, string>> _items = [];
@@ -11,7 +13,7 @@ public sealed class EventAttributes
 
     public void Add(string key, string value) => _items.Add(new(key, value));
 
-    /// <summary>Nothing for a value that is as before, and no old one for what is new.</summary>
+    /// <summary>Adds nothing for an unchanged value, and no old value for a new one.</summary>
     public void Changed(string key, string? before, string? after)
     {
         if (before == after) return;

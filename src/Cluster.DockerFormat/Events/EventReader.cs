@@ -8,23 +8,23 @@ using Cluster.Model.Time;
 namespace Cluster.DockerFormat.Events;
 
 /// <summary>
-/// Tells changes as events: what an object is called, and the values that people look for, before and after. Keeps the
-/// names of nodes and services that it saw.
+/// Turns changes into events, with the object's name and the old and new values that users look for. It remembers the
+/// names of the nodes and services that it has seen.
 /// </summary>
 public sealed class EventReader
 {
     private readonly Dictionary<string, string> _hosts = [];
     private readonly Dictionary<string, string> _services = [];
 
-    /// <param name="nodes">As they are before the first event, so that it is known how things are called.</param>
-    /// <param name="services">The same.</param>
+    /// <param name="nodes">The nodes before the first event, which supply the names.</param>
+    /// <param name="services">The services before the first event.</param>
     public EventReader(IEnumerable<Node> nodes, IEnumerable<Service> services)
     {
         foreach (Node node in nodes) _hosts[node.Id] = node.Spec.Name;
         foreach (Service service in services) _services[service.Id] = service.Spec.Name;
     }
 
-    /// <summary>One that knows how nodes and services are called now.</summary>
+    /// <summary>Creates a reader that knows the current names of nodes and services.</summary>
     public static async Task<EventReader> OfAsync(ClusterConnection daemon, CancellationToken ct) =>
         new(await daemon.ListNodesAsync(ct), (await daemon.ListServicesAsync(ct)).Select(static row => row.Service));
 
@@ -34,10 +34,14 @@ public sealed class EventReader
         {
             EventAttributes attributes = new();
             (string type, string id) = Describe(change, attributes);
-            string action = change.Deleted ? "remove" : change.PreviousCase == WatchEvent.PreviousOneofCase.None ? "create" : "update";
+            bool isNew = change is { PreviousCase: WatchEvent.PreviousOneofCase.None, Volume: null };
+            string action = change.Deleted ? "remove" : isNew ? "create" : "update";
+            string actor = NewStepOf(change.Service, change.PreviousService) is null
+                ? batch.Actor : Model.Scaling.ScalingStep.Actor;
             yield return new ClusterEvent(new ClusterTime(batch.ClusterTimeTicks), batch.Version, type, action, id, attributes.Items)
             {
-                By = batch.Actor,
+                By = actor,
+                ByName = ActorText.Of(actor, Host),
             };
         }
     }
@@ -65,7 +69,13 @@ public sealed class EventReader
                 attributes.Add("name", change.File.Name);
                 if (change.PreviousFile is { } older) attributes.Changed("revision", Number(older.Earlier + 1), Number(change.File.Earlier + 1));
                 attributes.ChangedMap("label", change.PreviousFile?.Labels, change.File.Labels);
-                return (FileReferenceSyntax.Name(change.File.Kind.ToModel("kind")), change.File.Id);
+                return (SecretReferenceSyntax.Name(change.File.Kind.ToModel("kind")), change.File.Id);
+            case WatchEvent.ObjectOneofCase.Volume:
+                attributes.Add("name", change.Volume.Name);
+                attributes.Add("node", change.Volume.NodeName);
+                attributes.Add("state", change.Volume.Event.Action);
+                attributes.Add("message", change.Volume.Event.Message);
+                return ("volume", change.Volume.Id);
             case WatchEvent.ObjectOneofCase.Stack:
                 attributes.Add("name", change.Stack.Name);
                 if (change.PreviousStack is { } former)
@@ -98,8 +108,13 @@ public sealed class EventReader
         _services[service.Id] = service.Spec.Name;
         attributes.Add("name", service.Spec.Name);
         attributes.Changed("replicas", Replicas(before), Replicas(service));
+        if (NewStepOf(service, before) is { } step) attributes.Add("reason", step.Reason);
         attributes.Changed("image", before?.Spec.Container.Image, service.Spec.Container.Image);
         attributes.Changed("updatestate", StateOf(before?.Update), StateOf(service.Update));
+        attributes.Changed("updateshare", Number(before?.Update?.Trial?.Share), Number(service.Update?.Trial?.Share));
+        if (service.Update is { } update && update.State != before?.Update?.State
+            && ((update.Trial ?? before?.Update?.Trial) is not null || service.Spec.Routes.Count > 0))
+            attributes.Add("message", update.Message);
         attributes.Changed("run", RunOf(before), RunOf(service));
         attributes.ChangedMap("label", before?.Spec.Labels, service.Spec.Labels);
         if (service.Removing && before is { Removing: false }) attributes.Add("removing", "true");
@@ -131,9 +146,16 @@ public sealed class EventReader
         if (before is not null && !before.RootCertificateDer.Equals(cluster.RootCertificateDer)) attributes.Add("root", "replaced");
     }
 
+    /// <summary>Returns the scaler's step if it has made this change.</summary>
+    private static AutoscalingStep? NewStepOf(Service? service, Service? before) =>
+        before is not null && service?.Scaling?.Steps.LastOrDefault() is { } step
+            && !step.Equals(before.Scaling?.Steps.LastOrDefault())
+            ? step
+            : null;
+
     private static string? StateOf(UpdateStatus? update) => update is null ? null : PolicyNames.Of(update.State.ToModel("state"));
 
-    /// <summary>What became of a job's last run.</summary>
+    /// <summary>Returns the state of a job's last run.</summary>
     private static string? RunOf(Service? service) => service?.Job?.Runs.LastOrDefault()?.State.ToString();
 
     private string Host(string node) => _hosts.GetValueOrDefault(node, "") is { Length: > 0 } host ? host : node;

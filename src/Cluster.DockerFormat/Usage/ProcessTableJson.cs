@@ -1,6 +1,8 @@
 namespace Cluster.DockerFormat.Usage;
 
-/// <summary>A table as <c>ps -ef</c> prints it, in the shape of Docker's API: the last column may have blanks.</summary>
+/// <summary>
+/// A table as <c>ps -ef</c> prints it, in the shape of Docker's API. The last column may contain spaces.
+/// </summary>
 public static class ProcessTableJson
 {
     public static JsonObject Of(string table)

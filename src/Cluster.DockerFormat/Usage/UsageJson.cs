@@ -3,19 +3,20 @@ using Cluster.Model.Time;
 
 namespace Cluster.DockerFormat.Usage;
 
-/// <summary>What a container uses, in the shape of Docker's statistics.</summary>
+/// <summary>A container's resource usage, in the shape of Docker's stats.</summary>
 public static class UsageJson
 {
     private const long NanosecondsPerMicrosecond = 1000, NanosecondsPerTick = 100;
 
-    /// <param name="name">Of the container.</param>
-    /// <param name="now">What it has used until now.</param>
-    /// <param name="before">At the look before; null: there was none.</param>
-    /// <param name="machineBytes">The memory of the machine, which is the limit where there is no other.</param>
+    /// <param name="name">The container's name.</param>
+    /// <param name="now">Its usage so far.</param>
+    /// <param name="before">The previous sample, or null if there is none.</param>
+    /// <param name="machineBytes">The machine's memory, which is the limit if the container has none.</param>
     public static JsonObject Of(string name, TaskUsage now, TaskUsage? before, long machineBytes) => new()
     {
         ["id"] = now.TaskId,
         ["name"] = "/" + name,
+        ["os_type"] = "linux",
         ["read"] = JsonText.Of(new ClusterTime(now.AtTicks)),
         ["pids_stats"] = new JsonObject { ["current"] = now.Processes },
         ["cpu_stats"] = Processors(now),
@@ -33,7 +34,7 @@ public static class UsageJson
         },
     };
 
-    /// <summary>What all processors could have done is the time that has passed for each.</summary>
+    /// <summary>The system's total CPU time is the elapsed time multiplied by the number of CPUs.</summary>
     private static JsonObject Processors(TaskUsage usage) => new()
     {
         ["cpu_usage"] = new JsonObject { ["total_usage"] = usage.CpuMicroseconds * NanosecondsPerMicrosecond },

@@ -2,20 +2,22 @@ using System.Collections.Immutable;
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Certificates;
-using Cluster.Manager.Certificates;
+using Cluster.Control.CertificateAuthority;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Store;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
-/// <summary>The cluster's root, and its exchange for another one.</summary>
+/// <summary>API calls that describe and rotate the cluster's root CA.</summary>
 internal sealed partial class ControlService
 {
-    /// <summary>Keys and signatures are made here, before the change; it is refused when the root has changed in between.</summary>
+    /// <summary>
+    /// Creates keys and signatures before submitting the change, which is rejected if the root has changed in between.
+    /// </summary>
     public override Task<RotateRootResponse> RotateRoot(RotateRootRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
         RequestId requestId = ReadRequestId(request.RequestId);
@@ -73,7 +75,7 @@ internal sealed partial class ControlService
         if (request.CertificateDer.IsEmpty)
         {
             if (!request.KeyPkcs8.IsEmpty || !request.CrossSignedDer.IsEmpty)
-                return Refusal.Invalid("a key or a cross-signed certificate goes with a root's certificate, which is missing");
+                return ClusterError.Invalid("a key or a cross-signed certificate requires a root certificate, which is missing");
             return external.IsEmpty ? RootCertificates.Create(cluster.Id, now) : RootCertificates.MustBeGiven;
         }
 
@@ -88,23 +90,23 @@ internal sealed partial class ControlService
         {
             ImmutableArray<byte> given = [.. request.CrossSignedDer.Span];
             return RootCertificates.CheckCrossSignature(
-                given.AsSpan(), target.CertificateDer.AsSpan(), cluster.Root.CertificateDer.AsSpan(), now) is { } refusal ? refusal : given;
+                given.AsSpan(), target.CertificateDer.AsSpan(), cluster.Root.CertificateDer.AsSpan(), now) is { } error ? error : given;
         }
 
         return cluster.Root.HasKey
             ? RootCertificates.CrossSign(cluster.Root, target.CertificateDer.AsSpan(), now)
-            : Refusal.FailedPrecondition(
-                "the managers do not have the present root's key, so they cannot vouch for the new root with it: "
-                + "have the present authority sign the new root's subject and key as an "
-                + "authority's certificate, and give that with --ca-cross-cert");
+            : ClusterError.FailedPrecondition(
+                "the managers do not have the current root's key, so they cannot cross-sign the new "
+                + "root: have the current CA sign the new root's subject and key "
+                + "as a CA certificate, and give that with --ca-cross-cert");
     }
 
     private string ReasonOf(NodeRecord node)
     {
         if (node.Status.State is Model.States.NodeState.Ready or Model.States.NodeState.Disconnected)
-            return problems.Of(node.Id) ?? "it was told, and has not asked yet";
+            return problems.Of(node.Id) ?? "it was notified, but has not requested a certificate yet";
         return node.Manager is null
-            ? "it is not connected; it changes over when it comes back"
-            : "it is not connected, and a manager is waited for, because it may be needed for a majority: start it, or 'cluster node demote' it";
+            ? "it is not connected; it switches when it comes back"
+            : "it is not connected, and the rotation waits for managers, which the quorum may need: start it, or 'cluster node demote' it";
     }
 }

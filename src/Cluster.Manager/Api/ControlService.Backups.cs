@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Model.Time;
 using Cluster.Rpc;
 using Cluster.Store;
 using Cluster.Store.Snapshots;
@@ -6,19 +7,23 @@ using Google.Protobuf;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
     private const int BackupPartBytes = 64 << 10;
 
-    /// <summary>Everything that was acknowledged before the call; the bytes are a snapshot of the store, with its checksum at the end.</summary>
+    /// <summary>
+    /// Streams a backup with everything that was acknowledged before the call. The bytes are a store snapshot with a
+    /// trailing checksum.
+    /// </summary>
     public override async Task CreateBackup(
         CreateBackupRequest request, IServerStreamWriter<CreateBackupResponse> responseStream, ServerCallContext context)
     {
         CancellationToken ct = context.CancellationToken;
         StoreSnapshot state = await Replies.Of(() => control.ReadAsync(ct));
-        await WrittenContent.PassAsync(content => Task.Run(() => SnapshotWriter.Write(state, content, ct), CancellationToken.None), SendAsync);
+        ClusterTime taken = ClusterTime.FromUtc(timeProvider.GetUtcNow());
+        await WrittenContent.PassAsync(content => Task.Run(() => StateWriter.Write(state, content, ct, taken), CancellationToken.None), SendAsync);
 
         async Task SendAsync(Stream content)
         {

@@ -1,11 +1,11 @@
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Objects;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
@@ -25,7 +25,7 @@ internal sealed partial class ControlService
 
     public override Task<CreateNetworkResponse> CreateNetwork(CreateNetworkRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Spec is null) throw Replies.Refused(RefusalKind.Invalid, "spec: missing");
+        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.NetworkSpec spec = request.Spec.ToModel();
         NetworkRecord network = (await control.SubmitAsync(

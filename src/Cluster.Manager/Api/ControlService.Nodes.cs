@@ -1,21 +1,20 @@
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
-using Cluster.Control.Members;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Members;
-using Cluster.Manager.Security;
+using Cluster.Control.Api;
+using Cluster.Control.Membership;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
-    /// <summary>Managers on busy machines fall silent now and then.</summary>
-    private static readonly TimeSpan QuorumPatience = TimeSpan.FromSeconds(5), QuorumPause = TimeSpan.FromMilliseconds(100);
+    /// <summary>Managers on busy machines are occasionally unresponsive for a moment.</summary>
+    private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(5), QuorumPause = TimeSpan.FromMilliseconds(100);
 
     public override Task<GetNodeResponse> GetNode(GetNodeRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new GetNodeResponse { Node = ToProto(Lookup.Node(view, request.Node, self).OrThrow()) });
@@ -30,7 +29,7 @@ internal sealed partial class ControlService
 
     public override Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Spec is null) throw Replies.Refused(RefusalKind.Invalid, "spec: missing");
+        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         NodeId id = new(ReadId(request.NodeId, "node_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.NodeSpec spec = request.Spec.ToModel();
@@ -40,7 +39,7 @@ internal sealed partial class ControlService
             caller.Actor,
             requestId,
             NodeCommands.UpdateRequest,
-            tx => CheckPromotion(tx, id, spec, caller) is { } refusal ? refusal : NodeCommands.Update(tx, id, request.Version, spec),
+            tx => CheckPromotion(tx, id, spec, caller) is { } error ? error : NodeCommands.Update(tx, id, request.Version, spec),
             context.CancellationToken)).OrThrow();
         return new UpdateNodeResponse { Node = ToProto(node) };
     });
@@ -55,31 +54,33 @@ internal sealed partial class ControlService
         return new RemoveNodeResponse();
     });
 
-    /// <summary>A manager holds all keys of the cluster.</summary>
-    private static Refusal? CheckPromotion(WorkingTransaction transaction, NodeId id, Model.Specs.NodeSpec spec, Caller caller)
+    /// <summary>Promotion needs an administrator, because a manager holds all keys of the cluster.</summary>
+    private static ClusterError? CheckPromotion(WorkingTransaction transaction, NodeId id, Model.Specs.NodeSpec spec, Caller caller)
     {
         if (caller.IsAdministrator || spec.Role == Model.States.NodeRole.Worker) return null;
         return transaction.GetNode(id) is { Spec.Role: Model.States.NodeRole.Worker }
-            ? new Refusal(
-                RefusalKind.PermissionDenied,
-                $"user {caller.User} is no administrator, and a node that becomes a manager gets the cluster's keys: it takes an administrator")
+            ? new ClusterError(
+                ErrorKind.PermissionDenied,
+                $"user {caller.User} is not an administrator: only administrators can promote a node, because managers get the cluster's keys")
             : null;
     }
 
-    /// <summary>A manager that goes must leave a group that can still decide; what its members are doing only Raft knows.</summary>
+    /// <summary>
+    /// Checks that the group keeps its quorum without this manager. Only Raft knows which members are active.
+    /// </summary>
     private async System.Threading.Tasks.Task CheckQuorumWithoutAsync(NodeId id, CancellationToken ct)
     {
-        if (control.Committed.Current.GetNode(id) is not { Spec.Role: Model.States.NodeRole.Manager, Manager: { } manager }) return;
+        if (control.Committed.Current.GetNode(id) is not { Spec.Role: Model.States.NodeRole.Manager, Manager: { } manager } node) return;
         long start = timeProvider.GetTimestamp();
         while (!await MayGoAsync(manager.RaftMemberId, ct))
         {
-            // Only a leader knows who is there.
+            // Only the leader knows which members are active.
             if (!control.IsLeading) throw new LeadershipLostException(OutcomeIsUnknown: false);
-            if (timeProvider.GetElapsedTime(start) > QuorumPatience)
+            if (timeProvider.GetElapsedTime(start) > QuorumTimeout)
             {
                 throw Replies.Refused(
-                    RefusalKind.FailedPrecondition,
-                    $"without node {id} too few of the managers would be reachable for a quorum: bring one of the others back first");
+                    ErrorKind.FailedPrecondition,
+                    $"without node {node.Name} too few of the managers would be reachable for a quorum: bring one of the others back first");
             }
 
             await System.Threading.Tasks.Task.Delay(QuorumPause, timeProvider, ct);
@@ -88,9 +89,9 @@ internal sealed partial class ControlService
 
     private async Task<bool> MayGoAsync(ulong memberId, CancellationToken ct)
     {
-        IReadOnlyList<QuorumMember> members = QuorumTurn.MembersOf(await raft.DescribeAsync(ct));
+        IReadOnlyList<MembershipEntry> members = MembershipLoop.MembersOf(await raft.DescribeAsync(ct));
         bool isAlone = members.Count(member => member.IsVoter) == 1;
-        return isAlone || members.All(member => member.Id != memberId) || QuorumPlan.MayRemove(memberId, members);
+        return isAlone || members.All(member => member.Id != memberId) || MembershipPlan.MayRemove(memberId, members);
     }
 
     private Node ToProto(NodeRecord record)

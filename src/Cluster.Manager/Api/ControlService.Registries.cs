@@ -1,13 +1,13 @@
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
 using Grpc.Core;
 using Registry = Cluster.Model.Objects.Registry;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
@@ -16,12 +16,13 @@ internal sealed partial class ControlService
 
     public override Task<SetRegistryResponse> SetRegistry(SetRegistryRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Registry is null) throw Replies.Refused(RefusalKind.Invalid, "registry: missing");
+        if (request.Registry is null) throw Replies.Refused(ErrorKind.Invalid, "registry: missing");
         RequestId requestId = ReadRequestId(request.RequestId);
         Registry registry = request.Registry.ToModel() with { Name = RegistryName.Parse(request.Registry.Name).OrThrow() };
         registry = RegistryCommands.Complete(control.Committed.Current.Cluster, registry);
-        if (RegistryValidator.Validate(registry) is { } refusal) throw refusal.ToRpcException();
+        if (RegistryValidator.Validate(registry) is { } error) throw error.ToRpcException();
         if (!request.Unchecked && await checkRegistry(registry, context.CancellationToken) is { } problem) throw problem.ToRpcException();
+        if (request.CheckOnly) return new SetRegistryResponse();
         (await control.SubmitAsync(
             ActorOf(context), requestId, RegistryCommands.SetRequest, tx => RegistryCommands.Set(tx, registry), context.CancellationToken)).OrThrow();
         return new SetRegistryResponse();

@@ -1,13 +1,14 @@
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
-using Cluster.Control.Scheduling;
+using Cluster.Control.Api;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
+using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
@@ -32,7 +33,7 @@ internal sealed partial class ControlService
 
     public override Task<CreateServiceResponse> CreateService(CreateServiceRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Spec is null) throw Replies.Refused(RefusalKind.Invalid, "spec: missing");
+        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
         ServiceRecord service = (await control.SubmitAsync(
@@ -43,14 +44,76 @@ internal sealed partial class ControlService
 
     public override Task<UpdateServiceResponse> UpdateService(UpdateServiceRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Spec is null) throw Replies.Refused(RefusalKind.Invalid, "spec: missing");
+        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
         ServiceRecord service = (await control.SubmitAsync(ActorOf(context), requestId, ServiceCommands.UpdateRequest, tx => ServiceCommands.Update(
-            tx, id, request.Version, spec), context.CancellationToken)).OrThrow();
+            tx, id, request.Version, spec, request.ReleaseVolumes), context.CancellationToken)).OrThrow();
         return new UpdateServiceResponse { Service = service.ToProto() };
     });
+
+    public override Task<RebalanceResponse> Rebalance(RebalanceRequest request, ServerCallContext context) =>
+        request.DryRun
+            ? ReadAsync(context, view => new RebalanceResponse
+            {
+                Moves =
+                {
+                    RebalancePlan.Of(view, FindServices(view, request), RebalanceCommands.MostMoves, view.Time,
+                        withData: true).Select(ToProto),
+                },
+            })
+            : Replies.Of(async () =>
+            {
+                RequestId requestId = ReadRequestId(request.RequestId);
+                HashSet<ServiceId>? services = FindServices(await control.ReadAsync(context.CancellationToken), request);
+                (await control.SubmitAsync(
+                    ActorOf(context), requestId, RebalanceCommands.Request, tx => RebalanceCommands.Begin(tx, services),
+                    context.CancellationToken)).OrThrow();
+                return new RebalanceResponse();
+            });
+
+    private static HashSet<ServiceId>? FindServices(StoreView view, RebalanceRequest request) =>
+        request.Services.Count == 0 ? null : [.. request.Services.Select(name => Lookup.Service(view, name).OrThrow().Id)];
+
+    private static V1.TaskMove ToProto(Control.Scheduler.TaskMove move) => new()
+    {
+        TaskId = move.Task.Id.ToString(),
+        ServiceId = move.Task.ServiceId.ToString(),
+        Service = move.Service,
+        Slot = move.Task.Slot,
+        FromNode = move.From.Spec.Name,
+        ToNode = move.To.Spec.Name,
+        Reason = move.Reason,
+        Volumes = { move.Volumes },
+    };
+
+    public override Task<ListVolumeClaimsResponse> ListVolumeClaims(ListVolumeClaimsRequest request, ServerCallContext context) =>
+        ReadAsync(context, view =>
+        {
+            if (request.Node.Length > 0 == request.Service.Length > 0)
+                throw Replies.Refused(ErrorKind.Invalid, "node or service: give one of them");
+            IEnumerable<Model.Objects.VolumeClaim> claims = request.Node.Length > 0
+                ? view.VolumeClaimsOfNode(Lookup.Node(view, request.Node, self).OrThrow().Id)
+                : view.VolumeClaimsOfService(request.Service);
+            return new ListVolumeClaimsResponse
+            {
+                Claims =
+                {
+                    claims.Select(claim => new V1.VolumeClaim
+                    {
+                        Service = claim.Key.Service,
+                        Slot = claim.Key.Slot,
+                        Volume = claim.Key.Volume,
+                        NodeId = claim.NodeId.ToString(),
+                        Node = view.GetNode(claim.NodeId)?.Spec.Name ?? "",
+                        SinceTicks = claim.Since.Ticks,
+                        FormerNode = claim.FormerNode,
+                        IsServiceThere = view.FindServiceByName(claim.Key.Service) is not null,
+                    }),
+                },
+            };
+        });
 
     public override Task<ExplainPlacementResponse> ExplainPlacement(ExplainPlacementRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new ExplainPlacementResponse
@@ -58,7 +121,7 @@ internal sealed partial class ControlService
             Nodes = { PlacementReport.Of(view, Lookup.Service(view, request.Service).OrThrow()).Select(ToProto) },
         });
 
-    private static Api.V1.NodeFit ToProto(Control.Scheduling.NodeFit fit) => new()
+    private static V1.NodeFit ToProto(Control.Scheduler.NodeFit fit) => new()
     {
         NodeId = fit.Node.Id.ToString(),
         Name = fit.Node.Spec.Name,
@@ -66,8 +129,8 @@ internal sealed partial class ControlService
         Volume = fit.Volume,
         Obstacles =
         {
-            fit.Obstacles.Select(static obstacle =>
-                new PlacementObstacle { Filter = obstacle.Filter, Detail = obstacle.Detail, Remedy = obstacle.Remedy }),
+            fit.Reasons.Select(static reason =>
+                new PlacementObstacle { Filter = reason.Filter, Detail = reason.Detail, Remedy = reason.Remedy }),
         },
     };
 
@@ -80,6 +143,23 @@ internal sealed partial class ControlService
         return new RollbackServiceResponse { Service = service.ToProto() };
     });
 
+    public override Task<SteerUpdateResponse> SteerUpdate(SteerUpdateRequest request, ServerCallContext context) =>
+        Replies.Of(async () =>
+        {
+            ServiceId id = new(ReadId(request.ServiceId, "service_id"));
+            ServiceRecord service = (await control.SubmitAsync(
+                ActorOf(context), ReadRequestId(request.RequestId), UpdateCommands.Request,
+                tx => request.Action switch
+                {
+                    UpdateAction.Pause => UpdateCommands.Pause(tx, id),
+                    UpdateAction.Continue => UpdateCommands.Continue(tx, id),
+                    UpdateAction.Abort => UpdateCommands.Abort(tx, id),
+                    _ => Model.ClusterError.Invalid("action: you can use pause, continue and abort"),
+                },
+                context.CancellationToken)).OrThrow();
+            return new SteerUpdateResponse { Service = service.ToProto() };
+        });
+
     public override Task<RemoveServiceResponse> RemoveService(RemoveServiceRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
@@ -89,9 +169,21 @@ internal sealed partial class ControlService
         return new RemoveServiceResponse();
     });
 
-    private static Api.V1.ServiceCounts Count(StoreSnapshot view, ServiceRecord service)
+    private static V1.ServiceCounts Count(StoreSnapshot view, ServiceRecord service)
     {
-        Control.Commands.ServiceCounts counts = Control.Commands.ServiceCounts.Of(view, service);
-        return new Api.V1.ServiceCounts { Desired = counts.Desired, Running = counts.Running, Completed = counts.Completed };
+        Control.Api.ServiceCounts counts = Control.Api.ServiceCounts.Of(view, service);
+        return new V1.ServiceCounts { Desired = counts.Desired, Running = counts.Running, Completed = counts.Completed };
     }
+
+    private const int MaxResolvedImages = 1_000;
+
+    public override Task<ResolveImagesResponse> ResolveImages(ResolveImagesRequest request, ServerCallContext context) => Replies.Of(async () =>
+    {
+        if (request.References.Count > MaxResolvedImages)
+            throw Replies.Refused(ErrorKind.Invalid, $"references: {request.References.Count} are too many, at most {MaxResolvedImages} at once");
+        StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+        ResolvedImage[] images = await Task.WhenAll(request.References.Select(
+            reference => resolver.ResolveAsync(view, reference, request.PreferKnown, context.CancellationToken)));
+        return new ResolveImagesResponse { Images = { images } };
+    });
 }

@@ -1,12 +1,13 @@
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
@@ -14,7 +15,7 @@ internal sealed partial class ControlService
 
     public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Spec is null) throw Replies.Refused(RefusalKind.Invalid, "spec: missing");
+        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         Model.Specs.StackSpec spec = request.Spec.ToModel();
         if (request.DryRun) return await PlanAsync(spec, request.Prune, context.CancellationToken);
         RequestId requestId = ReadRequestId(request.RequestId);
@@ -24,7 +25,7 @@ internal sealed partial class ControlService
         return new DeployStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
     });
 
-    /// <summary>The same command on a state that nobody keeps.</summary>
+    /// <summary>Runs the deployment as a dry run on a transaction that is discarded.</summary>
     private async Task<DeployStackResponse> PlanAsync(Model.Specs.StackSpec spec, bool prune, CancellationToken ct)
     {
         StoreSnapshot view = await control.ReadAsync(ct);
@@ -37,12 +38,13 @@ internal sealed partial class ControlService
             Changes = { plan.Changes.Select(ToProto) },
             Before = before?.ToProto(),
             After = after.ToProto(),
-            Files = { FilesOf(transaction, before is null ? [after] : [before, after]) },
+            Files = { SecretsOf(transaction, before is null ? [after] : [before, after]) },
+            Warnings = { PlacementForecast.Of(transaction, spec.Name) },
         };
     }
 
-    private static IEnumerable<StoredFile> FilesOf(StoreView view, IEnumerable<Model.Objects.Revision> revisions) =>
-        revisions.SelectMany(static revision => revision.Files).Distinct().Select(view.GetFile).OfType<FileRecord>()
+    private static IEnumerable<StoredFile> SecretsOf(StoreView view, IEnumerable<Model.Objects.Revision> revisions) =>
+        revisions.SelectMany(static revision => revision.Secrets).Distinct().Select(view.GetSecret).OfType<SecretRecord>()
             .Select(static file => file.ToPublicProto());
 
     public override Task<RollbackStackResponse> RollbackStack(RollbackStackRequest request, ServerCallContext context) => Replies.Of(async () =>
@@ -60,10 +62,10 @@ internal sealed partial class ControlService
         UInt128 id = ReadId(request.ObjectId, "object_id");
         IEnumerable<Model.Objects.Revision> revisions = view.GetService(new ServiceId(id)) is { } service ? RevisionHistory.Of(view, service)
             : view.GetStack(new StackId(id)) is { } stack ? RevisionHistory.Of(view, stack)
-            : throw Replies.Refused(RefusalKind.NotFound, $"no such service or stack: {request.ObjectId}");
-        ListPage<Model.Objects.Revision, Api.V1.Revision> page = ListPage.Of(
+            : throw Replies.Refused(ErrorKind.NotFound, $"no such service or stack: {request.ObjectId}");
+        ListPage<Model.Objects.Revision, V1.Revision> page = ListPage.Of(
             revisions.Where(revision => revision.Key.Number > request.AfterNumber), request.Limit, RevisionHistory.Kept + 1, RevisionCodec.ToProto);
-        return new ListRevisionsResponse { Revisions = { page.Items }, HasMore = page.HasMore, Files = { FilesOf(view, page.Rows) } };
+        return new ListRevisionsResponse { Revisions = { page.Items }, HasMore = page.HasMore, Files = { SecretsOf(view, page.Rows) } };
     });
 
     public override Task<GetStackResponse> GetStack(GetStackRequest request, ServerCallContext context) =>
@@ -90,21 +92,22 @@ internal sealed partial class ControlService
     private static StackSummary Summarise(StoreView view, StackRecord stack) =>
         new() { Stack = stack.ToProto(), Services = StackMembers.ServicesOf(view, stack.Name).Count() };
 
-    private static Api.V1.StackChange ToProto(Control.Commands.StackChange change) => new()
+    private static V1.StackChange ToProto(Control.Api.StackChange change) => new()
     {
         Name = change.Name,
         Action = change.Action switch
         {
-            Control.Commands.StackAction.Created => Api.V1.StackAction.Created,
-            Control.Commands.StackAction.Updated => Api.V1.StackAction.Updated,
-            _ => Api.V1.StackAction.Removed,
+            Control.Api.StackAction.Created => V1.StackAction.Created,
+            Control.Api.StackAction.Updated => V1.StackAction.Updated,
+            _ => V1.StackAction.Removed,
         },
         Member = change.Member switch
         {
-            Control.Commands.StackMember.Network => Api.V1.StackMember.Network,
-            Control.Commands.StackMember.Secret => Api.V1.StackMember.Secret,
-            Control.Commands.StackMember.Config => Api.V1.StackMember.Config,
-            _ => Api.V1.StackMember.Service,
+            Control.Api.StackMember.Network => V1.StackMember.Network,
+            Control.Api.StackMember.Secret => V1.StackMember.Secret,
+            Control.Api.StackMember.Config => V1.StackMember.Config,
+            Control.Api.StackMember.Volume => V1.StackMember.Volume,
+            _ => V1.StackMember.Service,
         },
     };
 }

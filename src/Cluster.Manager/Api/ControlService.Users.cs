@@ -3,16 +3,16 @@ using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Members;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Security;
+using Cluster.Control.Membership;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 internal sealed partial class ControlService
 {
@@ -28,17 +28,17 @@ internal sealed partial class ControlService
             if (UserIdentity.CheckName(request.Name) is { } unfit) throw unfit.ToRpcException();
             Model.Certificates.UserRole role = request.Role switch
             {
-                Api.V1.UserRole.Reader => Model.Certificates.UserRole.Reader,
-                Api.V1.UserRole.Operator => Model.Certificates.UserRole.Operator,
-                Api.V1.UserRole.Administrator => Model.Certificates.UserRole.Administrator,
-                _ => throw Replies.Refused(RefusalKind.Invalid, "role: reader, operator or administrator is needed"),
+                V1.UserRole.Reader => Model.Certificates.UserRole.Reader,
+                V1.UserRole.Operator => Model.Certificates.UserRole.Operator,
+                V1.UserRole.Administrator => Model.Certificates.UserRole.Administrator,
+                _ => throw Replies.Refused(ErrorKind.Invalid, "role: reader, operator or administrator is needed"),
             };
             TimeSpan lifetime = request.LifetimeTicks == 0 ? cluster.Spec.CertificateExpiry : new TimeSpan(request.LifetimeTicks);
             if (lifetime < ShortestUserLifetime || lifetime > LongestUserLifetime)
             {
                 throw Replies.Refused(
-                    RefusalKind.Invalid,
-                    $"lifetime_ticks: {lifetime}; allowed are {ShortestUserLifetime.TotalMinutes:0} minute to "
+                    ErrorKind.Invalid,
+                    $"lifetime_ticks: {lifetime}; you can use {ShortestUserLifetime.TotalMinutes:0} minute to "
                         + $"{LongestUserLifetime.TotalDays:0} days");
             }
 
@@ -59,15 +59,17 @@ internal sealed partial class ControlService
             return response;
         });
 
-    /// <summary>Of what was issued, since an external authority may decide itself how long a certificate counts.</summary>
+    /// <summary>
+    /// Checks the expiry of the certificate as issued, since an external CA may choose the lifetime itself.
+    /// </summary>
     private static void CheckEnd(ImmutableArray<byte> issuedDer, DateTimeOffset latest)
     {
         using X509Certificate2 issued = X509CertificateLoader.LoadCertificate(issuedDer.AsSpan());
         DateTimeOffset end = issued.NotAfter.ToUniversalTime();
         if (end <= latest) return;
         throw Replies.Refused(
-            RefusalKind.PermissionDenied,
-            $"lifetime_ticks: the certificate would count until {end:u}, and nobody issues one that outlives their own, which ends at {latest:u}: "
-            + "ask for a shorter life, or issue it as root on a manager");
+            ErrorKind.PermissionDenied,
+            $"lifetime_ticks: the certificate would be valid until {end:u}, but it cannot outlive your own, which expires at {latest:u}: "
+            + "ask for a shorter lifetime, or issue it as root on a manager");
     }
 }

@@ -2,10 +2,11 @@ using System.Collections.Immutable;
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Security;
+using Cluster.Control.Api;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Tokens;
@@ -13,26 +14,29 @@ using Cluster.Store;
 using Grpc.Core;
 using Registry = Cluster.Model.Objects.Registry;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
-/// <summary>What people ask of the cluster. Reads are linearizable on every manager; changes are commands of Cluster.Control.</summary>
+/// <summary>
+/// The control API for users. Reads are linearizable on every manager; writes are commands of Cluster.Control.
+/// </summary>
 internal sealed partial class ControlService(
-    ControlThread control, RaftHost raft, Authorizer authorizer, CertificateSigner signer, RenewalProblems problems, ImageResolver resolver,
-    Func<Registry, CancellationToken, Task<Refusal?>> checkRegistry, NodeId self, string advertiseAddress, IIdSource ids, TimeProvider timeProvider)
-    : Api.V1.Control.ControlBase
+    ManagerEventLoop control, RaftHost raft, Authorizer authorizer, CertificateSigner signer, RenewalProblems problems, ImageResolver resolver,
+    Func<Registry, CancellationToken, Task<ClusterError?>> checkRegistry, NodeId self, string advertiseAddress, IIdSource ids,
+    TimeProvider timeProvider)
+    : V1.Control.ControlBase
 {
     private const int MaxListedTasks = 10_000;
     private const int MaxListedNodes = 1_000;
     private const int MaxListedServices = 1_000;
     private const int MaxListedNetworks = 1_000;
-    private const int MaxListedFiles = 1_000;
+    private const int MaxListedSecrets = 1_000;
 
     public override Task<GetClusterResponse> GetCluster(GetClusterRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new GetClusterResponse { Cluster = ClusterOf(view).ToPublicProto() });
 
     public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
-        if (request.Spec is null) throw Replies.Refused(RefusalKind.Invalid, "spec: missing");
+        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ClusterSpec spec = request.Spec.ToModel();
         ImmutableArray<byte> unlockKey = UnlockKeys.New();
@@ -76,12 +80,14 @@ internal sealed partial class ControlService(
     public override Task<ListTasksResponse> ListTasks(ListTasksRequest request, ServerCallContext context) => ReadAsync(context, view =>
     {
         TaskId after = new(ReadOptionalId(request.AfterTaskId, "after_task_id"));
-        ListPage<TaskRecord, Api.V1.Task> page = ListPage.Of(
+        ListPage<TaskRecord, V1.Task> page = ListPage.Of(
             Select(view, request).Where(task => after.IsNone || task.Id.CompareTo(after) > 0), request.Limit, MaxListedTasks, task => task.ToProto());
         return new ListTasksResponse { Tasks = { page.Items }, NextAfterTaskId = page.HasMore ? page.Items[^1].Id : "" };
     });
 
-    /// <summary>Whatever was acknowledged before the call, on whichever manager, is in what is read.</summary>
+    /// <summary>
+    /// Performs a linearizable read, which sees everything that any manager acknowledged before the call.
+    /// </summary>
     private Task<T> ReadAsync<T>(ServerCallContext context, Func<StoreSnapshot, T> read) =>
         Replies.Of(async () => read(await control.ReadAsync(context.CancellationToken)));
 
@@ -106,26 +112,26 @@ internal sealed partial class ControlService(
         ? new GetUnlockKeyResponse { UnlockKey = UnlockKeyText.Format(cluster.Lock.UnlockKey.AsSpan()) }
         : throw ClusterCommands.NotLocked.ToRpcException();
 
-    /// <summary>The id that a request must give.</summary>
-    private static UInt128 ReadId(string text, string field) =>
+    /// <summary>Parses a required id.</summary>
+    internal static UInt128 ReadId(string text, string field) =>
         Base36.TryParse(text, out UInt128 id) && id != UInt128.Zero
             ? id
-            : throw Replies.Refused(RefusalKind.Invalid, $"{field}: '{text}' is not an id (25 base-36 digits)");
+            : throw Replies.Refused(ErrorKind.Invalid, $"{field}: '{text}' is not an id (25 base-36 digits)");
 
-    /// <summary>The id that a request may give, such as where a page starts; the empty text is none.</summary>
+    /// <summary>Parses an optional id, such as the start of a page. An empty string means none.</summary>
     private static UInt128 ReadOptionalId(string text, string field) =>
         Base36.TryParse(text, out UInt128 id) || text.Length == 0
             ? id
-            : throw Replies.Refused(RefusalKind.Invalid, $"{field}: '{text}' is not an id");
+            : throw Replies.Refused(ErrorKind.Invalid, $"{field}: '{text}' is not an id");
 
     private static ClusterRecord ClusterOf(StoreSnapshot view) =>
-        view.Cluster ?? throw Replies.Refused(RefusalKind.FailedPrecondition, "the cluster is not initialised yet");
+        view.Cluster ?? throw Replies.Refused(ErrorKind.FailedPrecondition, "the cluster is not initialised yet");
 
     private string ActorOf(ServerCallContext context) => authorizer.CallerOf(context).Actor;
 
-    private static RequestId ReadRequestId(string text) =>
+    internal static RequestId ReadRequestId(string text) =>
         RequestId.TryParse(text, out RequestId id) && !id.IsNone
             ? id
             : throw Replies.Refused(
-                RefusalKind.Invalid, "request_id: 25 base-36 digits chosen at random are needed, so that a retry has no second effect");
+                ErrorKind.Invalid, "request_id: 25 base-36 digits chosen at random are needed, so that a retry has no second effect");
 }

@@ -1,16 +1,16 @@
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Rpc.Server;
 using Grpc.Core;
 using Grpc.Health.V1;
 using ServingStatus = Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 /// <summary>
-/// gRPC's standard health checks, for probes and load balancers. A manager serves while it knows the cluster's state and hears of a leader.
-/// That is one status for all its services, which has the empty name.
+/// Implements the standard gRPC health checks for probes and load balancers. A manager is serving while it knows the
+/// cluster's state and has a leader. All its services share one status, under the empty service name.
 /// </summary>
-internal sealed class HealthService(ControlThread control) : Health.HealthBase
+internal sealed class HealthService(ManagerEventLoop control) : Health.HealthBase
 {
     private bool KnowsCluster => control.Committed.Current.Cluster is not null;
 

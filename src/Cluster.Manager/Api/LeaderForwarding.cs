@@ -1,32 +1,56 @@
-using Cluster.Control.Turns;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Peers;
+using Cluster.Control.EventLoop;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Time;
 using Cluster.Raft;
+using Cluster.Rpc.Server;
 using Grpc.Core;
 
-namespace Cluster.Manager.Leading;
+namespace Cluster.Manager.Api;
 
 /// <summary>
-/// Brings a call to whichever manager leads, this one or another, and tries again while leadership moves, or that one has too much to do. It is only
-/// for calls that may be made twice with the effect of once (<c>leader_only</c> in access.proto). Thread-safe.
+/// Forwards calls of leader-only methods (<see cref="MethodRule.IsLeaderOnly"/>) to the leader from any manager.
 /// </summary>
-internal sealed class LeaderCalls(
+internal sealed class LeaderForwarding(LeaderClient leader, Authorizer authorizer) : IUnaryInterceptor
+{
+    public Task<TResponse> AnswerAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> handler)
+        where TRequest : class
+        where TResponse : class
+    {
+        if (!MethodRule.Of(method.FullName).IsLeaderOnly) return handler(request, context);
+        Caller caller = authorizer.CallerOf(context);
+        CallOptions options = new(ForwardedCaller.ToHeaders(caller), cancellationToken: context.CancellationToken);
+        return leader.CallAsync(
+            invoker => invoker.AsyncUnaryCall(method, null, options, request),
+            _ => handler(request, context),
+            mayForward: !caller.IsForwarded,
+            context.CancellationToken);
+    }
+}
+
+/// <summary>
+/// Sends a call to the leader, whether that is this manager or another, and retries while leadership moves or the
+/// leader is overloaded. It is only for idempotent calls (<c>leader_only</c> in access.proto). Thread-safe.
+/// </summary>
+internal sealed class LeaderClient(
     Observed<Leadership> leadership, Func<MemberId, string?> addressOf, ManagerChannels channels, TimeProvider timeProvider)
 {
-    /// <summary>Longer than elections take; shorter than callers wait.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    /// <summary>Longer than an election and shorter than the callers' timeout.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50), LongestDelay = FirstDelay * 8;
 
-    /// <param name="remote">The call on the manager that leads.</param>
-    /// <param name="local">The same on this one, for when it leads; a status of Unavailable says that it does not any more.</param>
-    /// <param name="mayForward">False for a call that another manager has handed on already.</param>
+    /// <param name="remote">Makes the call on a remote leader.</param>
+    /// <param name="local">Makes the call on this manager when it leads; Unavailable means that it no longer
+    /// does.</param>
+    /// <param name="mayForward">False for a call that another manager has already forwarded.</param>
     public async Task<TResponse> CallAsync<TResponse>(
         Func<CallInvoker, AsyncUnaryCall<TResponse>> remote, Func<CancellationToken, Task<TResponse>> local, bool mayForward, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(Patience, timeProvider);
-        using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(ct, patience.Token);
+        using CancellationTokenSource timeout = new(Timeout, timeProvider);
+        using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         string failure = NoLeaderException.Text;
         try
         {
@@ -37,7 +61,7 @@ internal sealed class LeaderCalls(
                 try
                 {
                     if (now.IsHere) return await local(giveUp.Token);
-                    if (!mayForward) throw new RpcException(new Status(StatusCode.Unavailable, "this manager does not lead the cluster (any more)"));
+                    if (!mayForward) throw new RpcException(new Status(StatusCode.Unavailable, "this manager is not the leader"));
                     if (!now.Leader.IsNone && addressOf(now.Leader) is { } address)
                     {
                         using AsyncUnaryCall<TResponse> call = remote(channels.To(address).CreateCallInvoker());
@@ -54,7 +78,7 @@ internal sealed class LeaderCalls(
             }
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled }
-            && patience.IsCancellationRequested && !ct.IsCancellationRequested)
+            && timeout.IsCancellationRequested && !ct.IsCancellationRequested)
         {
             throw new RpcException(new Status(StatusCode.Unavailable, failure));
         }

@@ -1,17 +1,19 @@
 using Google.Protobuf;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
-/// <summary>A part of a list that fits into one answer, as rows and as messages, and whether there is more after it.</summary>
+/// <summary>
+/// One page of a list that fits into a response, both as records and as messages, and whether more pages follow.
+/// </summary>
 internal readonly record struct ListPage<TRow, TMessage>(IReadOnlyList<TRow> Rows, IReadOnlyList<TMessage> Items, bool HasMore);
 
 internal static class ListPage
 {
-    /// <summary>Half of what a client takes in one message by default; a row is always far smaller.</summary>
+    /// <summary>Half of a client's default message size limit. A single record is always far smaller.</summary>
     private const int MaxBytes = 2 << 20;
 
-    /// <param name="rows">Those after the last page's end, in order.</param>
-    /// <param name="asked">By the caller; 0 for none.</param>
+    /// <param name="rows">The records after the end of the previous page, in order.</param>
+    /// <param name="asked">The page size that the caller requested, or 0 for none.</param>
     public static ListPage<TRow, TMessage> Of<TRow, TMessage>(IEnumerable<TRow> rows, int asked, int max, Func<TRow, TMessage> toProto)
         where TMessage : IMessage
     {

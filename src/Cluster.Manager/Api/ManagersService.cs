@@ -1,30 +1,30 @@
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
-using Cluster.Manager.Exec;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.LogRelaying;
-using Cluster.Manager.Members;
-using Cluster.Manager.Security;
-using Cluster.Manager.Supervision;
+using Cluster.Control.Api;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.Dispatcher;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Membership;
+using Cluster.Manager.NodeRelay;
+using Cluster.Manager.Raft;
 using Cluster.Raft;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
-/// <summary>What managers say to each other beside Raft's own messages.</summary>
+/// <summary>The gRPC service for calls between managers, other than Raft's own messages.</summary>
 internal sealed class ManagersService(
-    ControlThread control, RaftHost raft, NodeReports reports, ManagerDescriber describer, NodeLogs logs, NodeExec exec, Authorizer authorizer)
+    ManagerEventLoop control, RaftHost raft, NodeReports reports, ManagerDescriber describer, NodeLogs logs, NodeExec exec, Authorizer authorizer)
     : Managers.ManagersBase
 {
     public override Task<AnnounceResponse> Announce(AnnounceRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
         Caller caller = authorizer.CallerOf(context);
-        if (caller.NodeId is not { } node) throw Replies.Refused(RefusalKind.PermissionDenied, "only a manager's node announces itself");
+        if (caller.NodeId is not { } node) throw Replies.Refused(ErrorKind.PermissionDenied, "only a manager's node announces itself");
         if (raft.CommittedMembership.IsRemoved(new MemberId(request.RaftMemberId)))
         {
-            throw Replies.Refused(RefusalKind.FailedPrecondition, $"raft_member_id: {request.RaftMemberId:x} was removed from the managers' group "
-                + "and is refused for ever: the node becomes another member");
+            throw Replies.Refused(ErrorKind.FailedPrecondition, $"raft_member_id: {request.RaftMemberId:x} was removed from the managers' group "
+                + "and is refused permanently: the node becomes another member");
         }
 
         Model.Objects.ManagerInfo info = new(request.RaftMemberId, request.Address, Math.Max(request.FeatureLevel, FeatureLevels.First));
@@ -37,10 +37,16 @@ internal sealed class ManagersService(
         reports.MarkReadyAsync(request, context.CancellationToken);
 
     public override Task<TakeNodeNewsResponse> TakeNodeNews(TakeNodeNewsRequest request, ServerCallContext context) =>
-        reports.TakeNewsAsync(request, context.CancellationToken);
+        reports.UpdateNodeAsync(request, context.CancellationToken);
 
     public override Task<UpdateTaskStatusesResponse> UpdateTaskStatuses(UpdateTaskStatusesRequest request, ServerCallContext context) =>
         reports.UpdateTaskStatusesAsync(request, context.CancellationToken);
+
+    public override Task<VolumeAnswer> ReportVolumes(ReportVolumesRequest request, ServerCallContext context) =>
+        reports.ReportVolumesAsync(request, context.CancellationToken);
+
+    public override Task<ReportLoadResponse> ReportLoad(ReportLoadRequest request, ServerCallContext context) =>
+        reports.ReportLoadAsync(request, context.CancellationToken);
 
     public override Task<ReportSessionsResponse> ReportSessions(ReportSessionsRequest request, ServerCallContext context) =>
         reports.ReportAsync(request, context.CancellationToken);

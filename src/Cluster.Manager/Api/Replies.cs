@@ -1,10 +1,10 @@
 using Cluster.Api.Codec;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
-/// <summary>Turns what a command may throw on its way into the status that the caller gets.</summary>
+/// <summary>Converts exceptions from a command into the gRPC status that the caller gets.</summary>
 internal static class Replies
 {
     public static async Task<T> Of<T>(Func<Task<T>> work)
@@ -19,7 +19,7 @@ internal static class Replies
         }
         catch (System.Threading.Channels.ChannelClosedException)
         {
-            throw new RpcException(new Status(StatusCode.Unavailable, "this manager stops at the moment: ask another one, or again"));
+            throw new RpcException(new Status(StatusCode.Unavailable, "this manager is shutting down: try again, or use another manager"));
         }
         catch (Exception e) when (e is LeadershipLostException or NoLeaderException)
         {
@@ -27,5 +27,6 @@ internal static class Replies
         }
     }
 
-    public static RpcException Refused(RefusalKind kind, string message) => Api.Errors.RefusalStatus.ToRpcException(new Refusal(kind, message));
+    public static RpcException Refused(ErrorKind kind, string message) =>
+        Cluster.Api.Errors.ErrorStatus.ToRpcException(new ClusterError(kind, message));
 }

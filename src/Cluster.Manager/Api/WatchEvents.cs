@@ -4,21 +4,22 @@ using Cluster.Model.Objects;
 using Cluster.Store;
 using Cluster.Store.Replication;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
-/// <summary>What one watcher asked to see of the changes.</summary>
+/// <summary>Converts changes into the watch events that one watcher has asked for.</summary>
 internal sealed class WatchEvents
 {
     private readonly HashSet<WatchKind> _kinds;
     private readonly ServiceId _service;
-    private readonly bool _withPrevious;
+    private readonly bool _withPrevious, _withVolumes;
 
     public WatchEvents(WatchRequest request)
     {
         if (!ServiceId.TryParse(request.ServiceId, out _service))
-            throw Replies.Refused(RefusalKind.Invalid, $"service_id: '{request.ServiceId}' is not an id");
+            throw Replies.Refused(ErrorKind.Invalid, $"service_id: '{request.ServiceId}' is not an id");
         _kinds = [.. request.Kinds];
         _withPrevious = request.WithPrevious;
+        _withVolumes = request.WithVolumes;
     }
 
     public IEnumerable<WatchEvent> Of(ChangeBatch batch)
@@ -26,7 +27,7 @@ internal sealed class WatchEvents
         foreach (Change change in batch.Changes)
         {
             if (!Wants(change.Row) || (IsBookkeeping(change) && !IsNameGone(batch, change))) continue;
-            WatchEvent watchEvent = new() { Deleted = change.IsDeletion || change.Row is FileRecord { IsReplaced: true } };
+            WatchEvent watchEvent = new() { Deleted = change.IsDeletion || change.Row is SecretRecord { IsReplaced: true } };
             SetObject(watchEvent, change.Row);
             if (_withPrevious && Previous(batch, change) is { } before) SetPrevious(watchEvent, before);
             yield return watchEvent;
@@ -40,27 +41,34 @@ internal sealed class WatchEvents
         TaskRecord task => Wants(WatchKind.Task) && (_service.IsNone || task.ServiceId == _service),
         ClusterRecord => Wants(WatchKind.Cluster) && _service.IsNone,
         NetworkRecord => Wants(WatchKind.Network) && _service.IsNone,
-        FileRecord file => Wants(file.Kind == Model.States.FileKind.Secret ? WatchKind.Secret : WatchKind.Config) && _service.IsNone,
+        SecretRecord file => Wants(file.Kind == Model.States.SecretKind.Secret ? WatchKind.Secret : WatchKind.Config) && _service.IsNone,
         StackRecord => Wants(WatchKind.Stack) && _service.IsNone,
+        Model.Volumes.VolumeRecord => _withVolumes,
         _ => false,
     };
 
     /// <summary>
-    /// With each address that a network gives, its row notes from where the next one is looked for. That is nobody's news, and neither are the rows
-    /// of contents that a secret or config has had before.
+    /// Whether the change is internal bookkeeping that watchers do not see: a network's allocation cursor, which moves
+    /// with each address, a replaced revision of a secret or config, or a change of a volume without a new event.
     /// </summary>
     private static bool IsBookkeeping(Change change) =>
         (change is { Before: NetworkRecord before, After: NetworkRecord after } && before.Spec == after.Spec)
-            || change.Row is FileRecord { IsReplaced: true };
+            || change.Row is SecretRecord { IsReplaced: true }
+            || (change.Row is Model.Volumes.VolumeRecord volume
+                && (change.IsDeletion || volume.Event is null
+                || volume.Event == (change.Before as Model.Volumes.VolumeRecord)?.Event));
 
-    /// <summary>To people a secret is removed when its name stands for nothing any more, also where something uses the content for a while.</summary>
+    /// <summary>
+    /// For users, a secret is removed once its name no longer resolves, even if its content stays in use for a while.
+    /// </summary>
     private static bool IsNameGone(ChangeBatch batch, Change change) =>
-        change is { Before: FileRecord { IsReplaced: false }, After: FileRecord { IsReplaced: true } gone }
-            && !batch.Changes.Any(other => other.After is FileRecord { IsReplaced: false } next && next.Kind == gone.Kind && next.Name == gone.Name);
+        change is { Before: SecretRecord { IsReplaced: false }, After: SecretRecord { IsReplaced: true } gone }
+            && !batch.Changes.Any(
+                other => other.After is SecretRecord { IsReplaced: false } next && next.Kind == gone.Kind && next.Name == gone.Name);
 
-    /// <summary>Another content may come with a row of its own.</summary>
-    private static object? Previous(ChangeBatch batch, Change change) => change is { Before: null, After: FileRecord { Revision: > 1 } newest }
-        ? batch.Changes.Select(static other => other.Before).OfType<FileRecord>()
+    /// <summary>Returns the previous record. New content of a secret or config may come as a separate record.</summary>
+    private static object? Previous(ChangeBatch batch, Change change) => change is { Before: null, After: SecretRecord { Revision: > 1 } newest }
+        ? batch.Changes.Select(static other => other.Before).OfType<SecretRecord>()
             .FirstOrDefault(older => older.Kind == newest.Kind && older.Name == newest.Name)
         : change.Before;
 
@@ -75,8 +83,9 @@ internal sealed class WatchEvents
             case TaskRecord task: watchEvent.Task = task.ToProto(); break;
             case ClusterRecord cluster: watchEvent.Cluster = cluster.ToPublicProto(); break;
             case NetworkRecord network: watchEvent.Network = network.ToProto(); break;
-            case FileRecord file: watchEvent.File = file.ToPublicProto(); break;
+            case SecretRecord file: watchEvent.File = file.ToPublicProto(); break;
             case StackRecord stack: watchEvent.Stack = stack.ToProto(); break;
+            case Model.Volumes.VolumeRecord volume: watchEvent.Volume = volume.ToProto(); break;
         }
     }
 
@@ -89,7 +98,7 @@ internal sealed class WatchEvents
             case TaskRecord task: watchEvent.PreviousTask = task.ToProto(); break;
             case ClusterRecord cluster: watchEvent.PreviousCluster = cluster.ToPublicProto(); break;
             case NetworkRecord network: watchEvent.PreviousNetwork = network.ToProto(); break;
-            case FileRecord file: watchEvent.PreviousFile = file.ToPublicProto(); break;
+            case SecretRecord file: watchEvent.PreviousFile = file.ToPublicProto(); break;
             case StackRecord stack: watchEvent.PreviousStack = stack.ToProto(); break;
         }
     }

@@ -1,16 +1,17 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Time;
 using Cluster.Rpc.Server;
 using Cluster.Store.Replication;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.Api;
 
 /// <summary>
-/// Sends each committed change once and in order, from the replica's bounded history. A reader that is slower than the history is told to list again.
+/// Streams each committed change once and in order, from the replica's bounded history. A reader that falls behind the
+/// history is told to list again.
 /// </summary>
-internal sealed class WatchService(ControlThread control, TimeProvider timeProvider) : Watch.WatchBase
+internal sealed class WatchService(ManagerEventLoop control, TimeProvider timeProvider) : Watch.WatchBase
 {
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);
 
@@ -33,7 +34,7 @@ internal sealed class WatchService(ControlThread control, TimeProvider timeProvi
             {
                 throw new RpcException(new Status(
                     StatusCode.OutOfRange,
-                    $"compacted: changes after version {version} are not kept any more; list again and watch from the list's version"));
+                    $"compacted: changes after version {version} are no longer kept; list again and watch from the list's version"));
             }
 
             foreach (ChangeBatch batch in window.Batches)
@@ -57,11 +58,12 @@ internal sealed class WatchService(ControlThread control, TimeProvider timeProvi
         ClusterTime since = ReadTime(request.SinceTicks, "since_ticks");
         if (request.AfterVersion != 0)
         {
-            if (!since.IsNone) throw Replies.Refused(RefusalKind.Invalid, "since_ticks: allowed without after_version only");
+            if (!since.IsNone) throw Replies.Refused(ErrorKind.Invalid, "since_ticks: allowed without after_version only");
             return new WatchBatch { Version = await ReachedAsync(request.AfterVersion, ct) };
         }
 
-        // What was acknowledged before the call is not news; what is asked for since a time must be here first.
+        // Changes acknowledged before the call are not new events, and a watch since a given time needs them applied
+        // here first.
         ulong now = (await Replies.Of(() => control.ReadAsync(ct))).Version;
         if (since.IsNone) return new WatchBatch { Version = now };
         ulong start = control.Core.Replica.VersionBefore(since, out bool isComplete);
@@ -69,7 +71,8 @@ internal sealed class WatchService(ControlThread control, TimeProvider timeProvi
     }
 
     /// <summary>
-    /// A cluster that was restored from a backup is at a version of before: who waits for one that was given up would miss all until then.
+    /// Checks that the cluster has reached the version. A restore from a backup moves the version back, and a watcher
+    /// waiting for a lost version would miss all changes until then.
     /// </summary>
     private async Task<ulong> ReachedAsync(ulong version, CancellationToken ct)
     {
@@ -92,5 +95,5 @@ internal sealed class WatchService(ControlThread control, TimeProvider timeProvi
     private static ClusterTime ReadTime(long ticks, string field) =>
         ticks is >= 0 && ticks <= DateTime.MaxValue.Ticks
             ? new ClusterTime(ticks)
-            : throw Replies.Refused(RefusalKind.Invalid, $"{field}: {ticks} is no time");
+            : throw Replies.Refused(ErrorKind.Invalid, $"{field}: {ticks} is no time");
 }

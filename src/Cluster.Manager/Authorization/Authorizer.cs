@@ -2,8 +2,8 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Control.Commands;
-using Cluster.Manager.Certificates;
+using Cluster.Control.Api;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -13,25 +13,30 @@ using Cluster.Store;
 using Grpc.Core;
 using Access = Cluster.Api.V1.Access;
 
-namespace Cluster.Manager.Security;
+namespace Cluster.Manager.Authorization;
 
 /// <summary>
-/// Decides on every call by the certificate of the connection and by what is committed of its node: a node that was removed is refused at
-/// once, and one that is to be a worker is a worker at once, whatever its certificate says. Any thread.
+/// Authorizes every call using the connection's certificate and the committed node record. A removed node is rejected
+/// at once, and a demoted one is treated as a worker at once, whatever its certificate says. Safe on any thread.
 /// </summary>
-/// <param name="trust">The roots that are believed.</param>
+/// <param name="trust">The trusted roots.</param>
 /// <param name="self">This manager's node.</param>
-/// <param name="committed">The rows.</param>
-/// <param name="isCurrent">Whether this manager knows what is committed: before that it refuses nobody for good.</param>
-/// <param name="isLeading">Whether it knows all that is.</param>
+/// <param name="committed">Returns the committed state.</param>
+/// <param name="isCurrent">Whether this manager has caught up with the committed state. Until then, it rejects no
+/// caller permanently.</param>
+/// <param name="isLeading">Whether this manager leads, and so knows everything that is committed.</param>
 internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnapshot> committed, Func<bool> isCurrent, Func<bool> isLeading)
 {
     private const string RenewMethod = "/cluster.v1.CertificateAuthority/IssueNodeCertificate";
 
-    /// <summary>Between the moment that a certificate names and the commit of its node's row; others may be committed meanwhile.</summary>
+    /// <summary>
+    /// The longest time between a certificate's issue time and the commit of its node record. Other changes may be
+    /// committed meanwhile.
+    /// </summary>
     private static readonly TimeSpan LongestIssue = TimeSpan.FromSeconds(30);
 
-    // A connection keeps its certificate, so its chain is verified and its key hashed once for each set of roots; rows are looked at with every call.
+    // A connection keeps its certificate, so its chain is verified and its key hashed once per set of roots. Records
+    // are checked on every call.
     private readonly ConditionalWeakTable<RpcPeer, Proof> _proofs = [];
 
     public Status Authorize(string method, RpcPeer peer)
@@ -43,13 +48,16 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
         if (peer.IsLocal) return new Status(StatusCode.Unimplemented, $"{method} is not served on the local socket");
 
         Proof proof = ProofOf(peer);
-        Status verdict = Judge(access, method, peer, proof);
-        return verdict.StatusCode != StatusCode.OK && access != Access.Peer && (!isCurrent() || !isLeading() && MayBeOnItsWay(peer, proof))
-            ? new Status(StatusCode.Unavailable, $"{verdict.Detail}; but this manager may be behind the others: try again, or another one")
-            : verdict;
+        Status result = Authorize(access, method, peer, proof);
+        return result.StatusCode != StatusCode.OK && access != Access.Peer && (!isCurrent() || !isLeading() && MayBeOnItsWay(peer, proof))
+            ? new Status(StatusCode.Unavailable,
+                "this manager may be behind the others, and cannot authorize the caller yet: try again, or use another manager")
+            : result;
     }
 
-    /// <summary>Who calls; for methods that are open to anyone, a certificate that proves nothing counts as none.</summary>
+    /// <summary>
+    /// Identifies the caller. For methods that are open to anyone, an invalid certificate counts as none.
+    /// </summary>
     public Caller CallerOf(ServerCallContext context)
     {
         RpcPeer peer = context.GetRpcPeer();
@@ -59,14 +67,14 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
         Proof proof = ProofOf(peer);
         if (proof.User is { } user)
         {
-            return proof.Standing == CertificateStanding.Direct
+            return proof.Validation == CertificateValidation.Direct
                 ? new Caller { User = user.Name, Role = user.Role, CertificateEnd = proof.NotAfterUtc, Address = address }
                 : new Caller { Address = address };
         }
 
         if (proof.Identity is not { } identity || CheckMember(identity, proof) is not null) return new Caller { Address = address };
         if (!IsUpToDate(identity, proof))
-            return context.Method == RenewMethod && (!HasEnded(proof) || proof.Standing == CertificateStanding.Ended)
+            return context.Method == RenewMethod && (!HasEnded(proof) || proof.Validation == CertificateValidation.Ended)
                 ? new Caller { NodeId = identity.NodeId, IsOutdated = true, Address = address }
                 : new Caller { Address = address };
         return CheckManager(identity, context.Method) is null && ForwardedCaller.Read(context.RequestHeaders) is { } forwarded
@@ -74,13 +82,18 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
             : new Caller { NodeId = identity.NodeId, Address = address };
     }
 
-    /// <summary>Whom the certificate names, whatever is committed of that node; null when it proves nothing.</summary>
+    /// <summary>
+    /// Returns the identity in the certificate, regardless of the node's record, or null if the certificate is invalid.
+    /// </summary>
     public CertificateIdentity? IdentityOf(RpcPeer peer) => peer.IsLocal ? null : ProofOf(peer).Identity;
 
-    /// <summary>Whether the certificate is one of this cluster; what it is still worth is asked with each call.</summary>
+    /// <summary>Whether the certificate belongs to this cluster. Its current rights are checked on each call.</summary>
     public bool IsKnown(RpcPeer peer) => peer.IsLocal || ProofOf(peer) is { Identity: not null } or { User: not null };
 
-    /// <summary>On whose account a call goes. Root, and managers, which hand on the calls of others, are not limited.</summary>
+    /// <summary>
+    /// Returns the identity whose quota a call counts against. Local root and managers, which forward the calls of
+    /// others, are not limited.
+    /// </summary>
     public string? AccountOf(RpcPeer peer)
     {
         if (peer.IsLocal) return null;
@@ -93,91 +106,94 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     private Proof ProofOf(RpcPeer peer)
     {
         if (_proofs.TryGetValue(peer, out Proof? known) && ReferenceEquals(known.Roots, trust.Roots)
-            && (known.Standing == CertificateStanding.None || trust.UtcNow <= EndOf(known)))
+            && (known.Validation == CertificateValidation.None || trust.UtcNow <= EndOf(known)))
             return known;
         Proof proof = Prove(peer, known);
         _proofs.AddOrUpdate(peer, proof);
         return proof;
     }
 
-    /// <summary>Until then it proves the same.</summary>
+    /// <summary>Returns the time until which the validation result stays the same.</summary>
     private static DateTime EndOf(Proof proof) =>
-        proof.Standing == CertificateStanding.Ended ? proof.NotAfterUtc + ClusterTrust.RenewalGrace : proof.NotAfterUtc;
+        proof.Validation == CertificateValidation.Ended ? proof.NotAfterUtc + ClusterTrust.RenewalGrace : proof.NotAfterUtc;
 
     private Proof Prove(RpcPeer peer, Proof? before)
     {
         TrustedRoots roots = trust.Roots;
-        CertificateStanding standing = trust.Judge(peer.Certificate, peer.Intermediates, roots, out string refusal);
-        bool wasGood = before?.WasGood == true || standing >= CertificateStanding.Indirect;
-        if (standing == CertificateStanding.None)
-            return before is { WasGood: true } ? before with { Roots = roots, Standing = standing, Refusal = refusal } : Nobody(refusal);
+        CertificateValidation standing = trust.Validate(peer.Certificate, peer.Intermediates, roots, out string error);
+        bool wasGood = before?.WasGood == true || standing >= CertificateValidation.Indirect;
+        if (standing == CertificateValidation.None)
+            return before is { WasGood: true } ? before with { Roots = roots, Validation = standing, Error = error } : Nobody(error);
         CertificateIdentity? node = trust.NodeOf(peer.Certificate!, out string misfit);
         UserIdentity? user = node is null ? trust.UserOf(peer.Certificate!, out _) : null;
         if (node is null && user is null) return Nobody(misfit);
         return new Proof(
-            roots, standing, wasGood, node, user, refusal, SHA256.HashData(peer.Certificate!.PublicKey.ExportSubjectPublicKeyInfo()),
+            roots, standing, wasGood, node, user, error, SHA256.HashData(peer.Certificate!.PublicKey.ExportSubjectPublicKeyInfo()),
             peer.Certificate.NotAfter.ToUniversalTime());
 
         Proof Nobody(string why) => new(roots, standing, wasGood, null, null, why, [], default);
     }
 
-    /// <summary>A connection outlives the certificate that it began with.</summary>
+    /// <summary>
+    /// Whether the certificate has expired. A connection can outlive the certificate with which it was opened.
+    /// </summary>
     private bool HasEnded(Proof proof) => trust.UtcNow > proof.NotAfterUtc;
 
-    private Status Judge(Access access, string method, RpcPeer peer, Proof proof)
+    private Status Authorize(Access access, string method, RpcPeer peer, Proof proof)
     {
-        if (proof.User is { } user) return JudgeUser(user, proof, access, method);
+        if (proof.User is { } user) return AuthorizeUser(user, proof, access, method);
         if (proof.Identity is not { } identity)
-            return new Status(StatusCode.Unauthenticated, $"{method} needs a certificate of this cluster: {proof.Refusal}");
-        string? refusal = access switch
+            return new Status(StatusCode.Unauthenticated, $"{method} needs a certificate of this cluster: {proof.Error}");
+        string? error = access switch
         {
             Access.Peer => CheckPeer(identity, proof, peer),
             Access.Node => CheckMember(identity, proof),
             _ => CheckMember(identity, proof) ?? CheckManager(identity, method),
         };
-        if (refusal is not null) return new Status(StatusCode.PermissionDenied, refusal);
+        if (error is not null) return new Status(StatusCode.PermissionDenied, error);
         if (IsUpToDate(identity, proof)) return Status.DefaultSuccess;
-        return HasEnded(proof) && proof.Standing != CertificateStanding.Ended
+        return HasEnded(proof) && proof.Validation != CertificateValidation.Ended
             ? new Status(
                 StatusCode.Unauthenticated,
-                $"{proof.Refusal}: node {identity.NodeId} has not renewed it in time ('cluster node leave' there, then join again)")
+                $"{proof.Error}: node {identity.NodeId} has not renewed it in time ('cluster node leave' there, then join again)")
             : new Status(
                 StatusCode.FailedPrecondition,
-                $"{proof.Refusal}: node {identity.NodeId} has to renew it before anything else (it does so by itself)");
+                $"{proof.Error}: node {identity.NodeId} has to renew it before anything else (it does so by itself)");
     }
 
-    private Status JudgeUser(UserIdentity user, Proof proof, Access access, string method)
+    private Status AuthorizeUser(UserIdentity user, Proof proof, Access access, string method)
     {
-        if (proof.Standing != CertificateStanding.Direct)
+        if (proof.Validation != CertificateValidation.Direct)
         {
-            string reason = proof.Standing == CertificateStanding.Former || HasEnded(proof)
-                ? proof.Refusal
+            string reason = proof.Validation == CertificateValidation.Former || HasEnded(proof)
+                ? proof.Error
                 : "the certificate was not issued by this cluster's root";
             return new Status(
                 StatusCode.Unauthenticated,
-                $"{reason}, and counts no longer for user {user.Name}: get a new one, which 'cluster cert issue' makes on a manager");
+                $"{reason}, and is no longer valid for user {user.Name}: get a new one, with 'cluster cert issue' on a manager");
         }
 
-        string? refusal = access switch
+        string? error = access switch
         {
             Access.Reader => null,
             Access.Operator when user.Role >= UserRole.Operator => null,
-            Access.Operator => $"user {user.Name} may look, and {method} changes something: an operator's certificate is needed",
+            Access.Operator => $"user {user.Name} has read-only access, and {method} changes something: an operator's certificate is needed",
             Access.Administrator when user.Role >= UserRole.Administrator => null,
             Access.Administrator =>
-                $"user {user.Name} is no administrator, and {method} is about rights, keys or the whole cluster: it takes an administrator",
-            _ => $"user {user.Name} is a person, and {method} is for nodes",
+                $"user {user.Name} is not an administrator, and {method} affects access, keys or the whole "
+                    + "cluster: an administrator's certificate is needed",
+            _ => $"user {user.Name} is not a node, and {method} is for nodes",
         };
-        return refusal is null ? Status.DefaultSuccess : new Status(StatusCode.PermissionDenied, refusal);
+        return error is null ? Status.DefaultSuccess : new Status(StatusCode.PermissionDenied, error);
     }
 
     /// <summary>
-    /// A connection that began with a certificate of what was the root then, or with one that has ended since, goes on when its node has got one
-    /// meanwhile that counts: the row names the same key, so nothing would be proved by beginning anew.
+    /// A connection whose certificate has since expired, or whose root was rotated, stays valid if its node has
+    /// obtained a valid certificate meanwhile. The record has the same key, so reconnecting would prove nothing new.
     /// </summary>
     private bool IsUpToDate(CertificateIdentity identity, Proof proof)
     {
-        if (proof.Standing >= CertificateStanding.Indirect) return true;
+        if (proof.Validation >= CertificateValidation.Indirect) return true;
         return proof.WasGood && committed().GetNode(identity.NodeId) is { } node && HasKeyOf(node, proof)
             && proof.Roots.TrustedDer.Any(root => RootAuthority.DigestOf(root).AsSpan().SequenceEqual(node.Certificate.IssuerDigest.AsSpan()))
             && (!HasEnded(proof) || IsValid(node.Certificate));
@@ -192,7 +208,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     private string? CheckMember(CertificateIdentity identity, Proof proof)
     {
         NodeRecord? node = committed().GetNode(identity.NodeId);
-        if (node is null) return $"node {identity.NodeId} is not (any more) part of this cluster: 'cluster node leave' there, then join again";
+        if (node is null) return $"node {identity.NodeId} is not part of this cluster: run 'cluster node leave' there, then join again";
         return HasKeyOf(node, proof) ? null : $"node {identity.NodeId} has another key now";
     }
 
@@ -202,21 +218,23 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
             : $"node {identity.NodeId} is a worker, and {method} is for managers";
 
     /// <summary>
-    /// For what members of the Raft group say to each other: by then this one may be far behind, or know nothing yet. A certificate that
-    /// is newer than all it knows is taken on the word of the authority that issued it; the Raft group itself refuses who was removed.
+    /// Authorizes calls between Raft members, when this member may be far behind or have no state yet. A certificate
+    /// newer than its whole state is trusted on the strength of the issuing CA; the Raft group itself rejects removed
+    /// members.
     /// </summary>
     private string? CheckPeer(CertificateIdentity identity, Proof proof, RpcPeer peer)
     {
-        if (identity.Role != NodeRole.Manager) return $"node {identity.NodeId} is a worker, and the managers' group is for managers";
+        if (identity.Role != NodeRole.Manager) return $"node {identity.NodeId} is a worker, and the Raft group is for managers";
         StoreSnapshot known = committed();
         if (known.Cluster is null || IssueOf(peer) > known.Time) return null;
         return known.GetNode(identity.NodeId) is { } node && HasKeyOf(node, proof) && ManagerCommands.RoleOf(node) == NodeRole.Manager
             ? null
-            : $"node {identity.NodeId} is not (any more) a manager of this cluster";
+            : $"node {identity.NodeId} is not a manager of this cluster";
     }
 
     /// <summary>
-    /// A node that has just joined, or renewed its certificate, through another manager: its row may come in the next moment.
+    /// Whether the node may just have joined or renewed its certificate through another manager, so that its record may
+    /// arrive at any moment.
     /// </summary>
     private bool MayBeOnItsWay(RpcPeer peer, Proof proof) =>
         proof.Identity is { } identity && CheckMember(identity, proof) is not null && IssueOf(peer) + LongestIssue > committed().Time;
@@ -226,11 +244,11 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
 
     private static bool HasKeyOf(NodeRecord node, Proof proof) => proof.KeyDigest.AsSpan().SequenceEqual(node.Certificate.PublicKeyDigest.AsSpan());
 
-    /// <param name="Roots">Against which it was judged.</param>
-    /// <param name="WasGood">By roots of before, on this connection.</param>
-    /// <param name="KeyDigest">Of a node's key, by which its row knows it.</param>
-    /// <param name="NotAfterUtc">When the certificate ends.</param>
+    /// <param name="Roots">The roots against which the certificate was validated.</param>
+    /// <param name="WasGood">Whether it was valid under earlier roots on this connection.</param>
+    /// <param name="KeyDigest">The digest of a node's key, as stored in its record.</param>
+    /// <param name="NotAfterUtc">The certificate's expiry time.</param>
     private sealed record Proof(
-        TrustedRoots Roots, CertificateStanding Standing, bool WasGood, CertificateIdentity? Identity, UserIdentity? User, string Refusal,
+        TrustedRoots Roots, CertificateValidation Validation, bool WasGood, CertificateIdentity? Identity, UserIdentity? User, string Error,
         byte[] KeyDigest, DateTime NotAfterUtc);
 }

@@ -1,9 +1,11 @@
 using System.Net;
 using Cluster.Model.Certificates;
 
-namespace Cluster.Manager.Security;
+namespace Cluster.Manager.Authorization;
 
-/// <summary>Who calls: root on a manager's machine, a node or a person with a certificate, or nobody in particular.</summary>
+/// <summary>
+/// The identity of a caller: root on a manager's machine, a node or user with a certificate, or an anonymous client.
+/// </summary>
 internal sealed record Caller
 {
     public const string NodePrefix = "node:";
@@ -15,28 +17,32 @@ internal sealed record Caller
 
     public NodeId? NodeId { get; init; }
 
-    /// <summary>The node's certificate has ended or is of a former root: it may renew it, and nothing else.</summary>
+    /// <summary>
+    /// Whether the node's certificate has expired or is from a former root. The node may then only renew it.
+    /// </summary>
     public bool IsOutdated { get; init; }
 
-    /// <summary>A person, by the name in the certificate.</summary>
+    /// <summary>The user name in the certificate.</summary>
     public string? User { get; init; }
 
-    /// <summary>Of that person.</summary>
+    /// <summary>The user's role.</summary>
     public UserRole Role { get; init; }
 
-    /// <summary>When that person's certificate ends; long ago for a call that was handed on, with which this does not travel.</summary>
+    /// <summary>
+    /// The expiry of the user's certificate. It is not forwarded, so for a forwarded call it is far in the past.
+    /// </summary>
     public DateTimeOffset CertificateEnd { get; init; }
 
-    /// <summary>Of those who may change anything: whether they may also give rights.</summary>
+    /// <summary>Whether a caller with write access may also grant rights.</summary>
     public bool IsAdministrator => User is null ? LocalNode is not null || NodeId is not null : Role == UserRole.Administrator;
 
-    /// <summary>Where the call came from, as the manager that took it saw it.</summary>
+    /// <summary>The call's source address, as seen by the manager that received it.</summary>
     public IPAddress? Address { get; init; }
 
-    /// <summary>Another manager took the call and handed it on.</summary>
+    /// <summary>Whether another manager received the call and forwarded it.</summary>
     public bool IsForwarded { get; init; }
 
-    /// <summary>What the log says about who asked for a change.</summary>
+    /// <summary>The name under which the log records the requester of a change.</summary>
     public string Actor => LocalNode is { } machine ? $"{LocalPrefix}{machine}"
         : NodeId is { } node ? $"{NodePrefix}{node}"
         : User is { } user ? $"{UserPrefix}{user}"

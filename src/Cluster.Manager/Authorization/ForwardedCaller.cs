@@ -2,9 +2,11 @@ using System.Net;
 using Cluster.Model.Certificates;
 using Grpc.Core;
 
-namespace Cluster.Manager.Security;
+namespace Cluster.Manager.Authorization;
 
-/// <summary>How a manager that hands a call on says who made it. Believed from managers only.</summary>
+/// <summary>
+/// The headers with which a forwarding manager identifies the original caller. They are trusted only from managers.
+/// </summary>
 internal static class ForwardedCaller
 {
     private const string CallerHeader = "cluster-caller";
@@ -21,7 +23,7 @@ internal static class ForwardedCaller
         return headers;
     }
 
-    /// <summary>Null: the call was not handed on.</summary>
+    /// <summary>Returns null if the call was not forwarded.</summary>
     public static Caller? Read(Metadata headers)
     {
         if (headers.GetValue(CallerHeader) is not { } actor) return null;

@@ -1,19 +1,19 @@
 using System.Threading.Channels;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Store;
 
-namespace Cluster.Manager.Security;
+namespace Cluster.Manager.Authorization;
 
 /// <summary>
-/// Lets this manager's beliefs follow the committed rows: which roots vouch for whom, and that what goes on is judged again when a node was removed,
-/// got another role or another key, or the roots have changed, and now and then because certificates end. Told on the
-/// control thread; judges on a loop of its own.
+/// Keeps the trusted CAs in sync with the store and re-authorizes open calls. It re-authorizes when a node is removed
+/// or its role or key changes, when the roots change, and periodically because certificates expire. It is notified on
+/// the event loop and re-authorizes on its own loop.
 /// </summary>
-internal sealed class StandingKeeper(ControlThread control, ClusterTrust trust, TimeProvider timeProvider)
+internal sealed class TrustRefresher(ManagerEventLoop control, ClusterTrust trust, TimeProvider timeProvider)
 {
-    /// <summary>So much longer than its certificate a stream may go on.</summary>
+    /// <summary>A stream can outlive its certificate by this long.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(
@@ -21,29 +21,31 @@ internal sealed class StandingKeeper(ControlThread control, ClusterTrust trust, 
     private TrustedRoots? _followed;
     private ClusterRecord? _followedOf;
 
-    /// <summary>Judges again whenever that may have another outcome.</summary>
+    /// <summary>Re-authorizes whenever the outcome may have changed.</summary>
     public async Task RunAsync(Action judgeAgain, CancellationToken ct)
     {
         await using ITimer timer = timeProvider.CreateTimer(_ => _changed.Writer.TryWrite(true), null, Period, Period);
         await foreach (bool _ in _changed.Reader.ReadAllAsync(ct)) judgeAgain();
     }
 
-    /// <summary>There are no rows to follow any more.</summary>
+    /// <summary>Stops following the store.</summary>
     public void Stop() => trust.Follow(null, isNewest: false);
 
     public void Committed(StoreSnapshot state, IReadOnlyList<Change> changes)
     {
-        if (changes.Any(ChangesStanding)) Changed(state);
+        if (changes.Any(ChangesTrust)) Changed(state);
     }
 
-    /// <summary>Any row may be another, or who leads: a leader's rows are the newest.</summary>
+    /// <summary>
+    /// Called when any record may have changed, or the leadership has: a leader's records are the newest.
+    /// </summary>
     public void Changed(StoreSnapshot state)
     {
         FollowRoots(state);
         _changed.Writer.TryWrite(true);
     }
 
-    private static bool ChangesStanding(Change change) => change switch
+    private static bool ChangesTrust(Change change) => change switch
     {
         { Before: NodeRecord, IsDeletion: true } => true,
         { Before: NodeRecord before, After: NodeRecord after } =>

@@ -9,31 +9,32 @@ using Cluster.Model.Validation;
 using Cluster.Rpc;
 using Cluster.Store;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// This manager's certificate once more, for the same key, with the names and addresses by which people reach the machine: their programs compare
-/// these, where members of the cluster go by the subject. Made when it is first wanted, and again when half of its life is over, when the node's own
-/// is another, when another root issues, and for an address that it lacks. Thread-safe.
+/// A second certificate for this manager's key, with the names and addresses by which users reach the machine. Their
+/// clients check those, whereas cluster members check the subject. It is issued on first use, and again at half its
+/// lifetime, when the node's own certificate changes, when another root issues, or when an address is missing.
+/// Thread-safe.
 /// </summary>
-/// <param name="node">This manager's.</param>
-/// <param name="advertised">host:port, by which others reach it.</param>
-/// <param name="own">The certificate that it shows to members.</param>
-/// <param name="signer">Signs.</param>
-/// <param name="committed">The rows.</param>
-/// <param name="time">The time.</param>
+/// <param name="node">This manager's node id.</param>
+/// <param name="advertised">The host:port at which others reach it.</param>
+/// <param name="own">Returns the certificate that it presents to members.</param>
+/// <param name="signer">Signs the certificate.</param>
+/// <param name="committed">Returns the committed state.</param>
+/// <param name="time">The clock.</param>
 internal sealed class AddressedCertificate(
     NodeId node, string advertised, Func<SslStreamCertificateContext> own, CertificateSigner signer, Func<StoreSnapshot> committed, TimeProvider time)
     : IDisposable
 {
-    /// <summary>Above that, those that nobody has asked for lately go.</summary>
+    /// <summary>Above this number, addresses that were not requested recently are dropped.</summary>
     private const int MaxAddresses = 64;
 
     private readonly SemaphoreSlim _turn = new(1);
     private volatile Made? _made;
 
-    /// <param name="addresses">That it must have; others may be in it, too.</param>
-    /// <param name="ct">Gives up.</param>
+    /// <param name="addresses">The addresses that the certificate must contain; it may contain others.</param>
+    /// <param name="ct">Cancels the operation.</param>
     public async Task<Result<SslStreamCertificateContext>> GetAsync(IReadOnlyCollection<string> addresses, CancellationToken ct)
     {
         if (Find(addresses) is { } known) return known;
@@ -55,7 +56,9 @@ internal sealed class AddressedCertificate(
     private SslStreamCertificateContext? Find(IReadOnlyCollection<string> addresses) =>
         _made is { } made && ReferenceEquals(made.Own, own()) && Now < made.RenewUtc ? FindGood(addresses) : null;
 
-    /// <summary>Also one that is to be renewed, where that is not possible now: an authority elsewhere may be down.</summary>
+    /// <summary>
+    /// Returns a valid certificate even if it is due for renewal, which may be impossible while an external CA is down.
+    /// </summary>
     private SslStreamCertificateContext? FindGood(IReadOnlyCollection<string> addresses) =>
         _made is { } made && Now < made.EndUtc && committed().Cluster is { } cluster
             && made.IssuerDer.AsSpan().SequenceEqual(RootChain.Issuing(cluster).CertificateDer.AsSpan()) && addresses.All(made.Addresses.Contains)
@@ -66,7 +69,7 @@ internal sealed class AddressedCertificate(
     {
         SslStreamCertificateContext shown = own();
         if (committed() is not { Cluster: { } cluster } view || view.GetNode(node) is not { } row)
-            return Refusal.FailedPrecondition("this manager does not know its cluster yet: try again");
+            return ClusterError.FailedPrecondition("this manager does not know its cluster yet: try again");
         using ECDsa key = shown.TargetCertificate.GetECDsaPrivateKey()!;
         SigningRequest request = SigningRequest.Of(key);
         ImmutableSortedSet<string> addresses =
@@ -74,7 +77,7 @@ internal sealed class AddressedCertificate(
         if (_made is { } before && before.Addresses.Count + addresses.Count <= MaxAddresses) addresses = addresses.Union(before.Addresses);
         Result<ImmutableArray<byte>> signed = await signer.SignAsync(
             cluster, request, new CertificateIdentity(cluster.Id, node, NodeRole.Manager), [.. addresses.Where(IsAddress)], ct);
-        if (signed.Refusal is { } refusal) return FindGood(wanted) is { } good ? good : refusal;
+        if (signed.Error is { } error) return FindGood(wanted) is { } good ? good : error;
 
         using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(signed.Value.AsSpan());
         X509Certificate2Collection between =
@@ -85,15 +88,15 @@ internal sealed class AddressedCertificate(
         return context;
     }
 
-    /// <summary>A node may be called what no certificate can say.</summary>
+    /// <summary>A node's name may be invalid in a certificate.</summary>
     private static bool IsAddress(string text) => TextRules.IsHostname(text) || System.Net.IPAddress.TryParse(text, out _);
 
-    /// <param name="Own">Beside which it was made.</param>
+    /// <param name="Own">The node's own certificate when this one was issued.</param>
     /// <param name="IssuerDer">The root that issued it.</param>
-    /// <param name="Addresses">Those in it, and those that cannot be.</param>
-    /// <param name="RenewUtc">When the next one is due.</param>
-    /// <param name="EndUtc">When it is good for nothing any more.</param>
-    /// <param name="Context">To show.</param>
+    /// <param name="Addresses">The addresses in it, plus those that a certificate cannot hold.</param>
+    /// <param name="RenewUtc">The time at which renewal is due.</param>
+    /// <param name="EndUtc">The expiry time.</param>
+    /// <param name="Context">The TLS context to present.</param>
     private sealed record Made(
         SslStreamCertificateContext Own, ImmutableArray<byte> IssuerDer, ImmutableSortedSet<string> Addresses, DateTime RenewUtc, DateTime EndUtc,
         SslStreamCertificateContext Context);

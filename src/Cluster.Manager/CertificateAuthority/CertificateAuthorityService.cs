@@ -1,25 +1,26 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Certificates;
-using Cluster.Control.Members;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Security;
+using Cluster.Control.CertificateAuthority;
+using Cluster.Control.Membership;
+using Cluster.Manager.Api;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
 using Cluster.Model.Tokens;
 using Cluster.Store;
 using Grpc.Core;
 
-namespace Cluster.Manager.Services;
+namespace Cluster.Manager.CertificateAuthority;
 
-/// <summary>Lets nodes in by token, and renews the certificates of those that are in.</summary>
+/// <summary>Admits nodes by join token and renews the certificates of existing nodes.</summary>
 internal sealed class CertificateAuthorityService(
-    ControlThread control, Authorizer authorizer, CertificateSigner signer, RenewalProblems problems, IIdSource ids)
-    : CertificateAuthority.CertificateAuthorityBase
+    ManagerEventLoop control, Authorizer authorizer, CertificateSigner signer, RenewalProblems problems, IIdSource ids)
+    : V1.CertificateAuthority.CertificateAuthorityBase
 {
-    /// <summary>What is signed for may change while it is signed; not again and again.</summary>
+    /// <summary>The data to be signed may change during signing, but not repeatedly.</summary>
     private const int MaxAttempts = 5;
 
     public override Task<GetRootCertificateResponse> GetRootCertificate(GetRootCertificateRequest request, ServerCallContext context)
@@ -43,7 +44,7 @@ internal sealed class CertificateAuthorityService(
     private async Task<NodeRecord> AdmitAsync(IssueNodeCertificateRequest request, SigningRequest signing, ServerCallContext context)
     {
         if (!JoinToken.TryParse(request.Token, out JoinToken? token))
-            throw Replies.Refused(RefusalKind.Invalid, "token: this is not a join token (SWMTKN-1-…)");
+            throw Replies.Refused(ErrorKind.Invalid, "token: this is not a join token (SWMTKN-1-…)");
         AdmissionRequest admission = new()
         {
             SubjectPublicKeyInfoDer = signing.PublicKey.ExportSubjectPublicKeyInfo(),
@@ -62,9 +63,9 @@ internal sealed class CertificateAuthorityService(
     private static Result<NodeRecord>? CheckRoot(StoreView view, JoinToken token)
     {
         if (view.Cluster is not { } cluster || token.MatchesRoot(cluster.Root.CertificateDer.AsSpan())) return null;
-        return new Refusal(RefusalKind.PermissionDenied, cluster.FormerRoots.Any(root => token.MatchesRoot(root.CertificateDer.AsSpan()))
+        return new ClusterError(ErrorKind.PermissionDenied, cluster.FormerRoots.Any(root => token.MatchesRoot(root.CertificateDer.AsSpan()))
             ? JoinToken.OfFormerRoot
-            : "the join token is of another cluster");
+            : "the join token belongs to another cluster");
     }
 
     private async Task<NodeRecord> RenewAsync(SigningRequest signing, ServerCallContext context)
@@ -73,18 +74,20 @@ internal sealed class CertificateAuthorityService(
         if (by.NodeId is not { } caller)
         {
             throw new RpcException(
-                new Status(StatusCode.Unauthenticated, "without a join token, only a node of this cluster gets a certificate: its own, renewed"));
+                new Status(StatusCode.Unauthenticated,
+                    "without a join token, only a node of this cluster can get a certificate, by renewing its own"));
         }
 
         byte[] key = signing.PublicKey.ExportSubjectPublicKeyInfo();
         Result<NodeRecord> renewed = await IssueAsync(
             $"node:{caller}", signing, (tx, issuer, _) => NodeAdmission.Renew(tx, caller, key, issuer, by.IsOutdated), context.CancellationToken);
-        problems.Note(caller, renewed.Refusal?.Message);
+        problems.Note(caller, renewed.Error?.Message);
         return renewed.OrThrow();
     }
 
     /// <summary>
-    /// The change is tried out, to see what has to be signed; then it is signed, outside of any change; then the change is made with it.
+    /// Runs the change as a dry run to see what must be signed, signs that outside any transaction, and then submits
+    /// the change with the certificate.
     /// </summary>
     private async Task<Result<NodeRecord>> IssueAsync(
         string actor, SigningRequest signing, Func<WorkingTransaction, ICertificateIssuer, IIdSource, Result<NodeRecord>> change,
@@ -101,12 +104,12 @@ internal sealed class CertificateAuthorityService(
             if (!outcome.IsOk || order.Identity is not { } identity) return outcome;
 
             Result<ImmutableArray<byte>> certificate = await signer.SignAsync(cluster, signing, identity, ct);
-            if (certificate.Refusal is { } refusal) return refusal;
+            if (certificate.Error is { } error) return error;
             outcome = await control.SubmitAsync(
                 actor,
                 tx => change(tx, CertificateOrder.Fulfilled(identity, RootChain.Issuing(cluster), tx.Cluster ?? cluster, certificate.Value), id),
                 ct);
-            if (outcome.Refusal is not { Kind: RefusalKind.OutOfSequence }) return outcome;
+            if (outcome.Error is not { Kind: ErrorKind.OutOfSequence }) return outcome;
         }
 
         return outcome;
@@ -134,11 +137,31 @@ internal sealed class CertificateAuthorityService(
     }
 
     private ClusterRecord Cluster() =>
-        control.Committed.Current.Cluster ?? throw Replies.Refused(RefusalKind.FailedPrecondition, "the cluster is not initialised yet: try again");
+        control.Committed.Current.Cluster ?? throw Replies.Refused(ErrorKind.FailedPrecondition, "the cluster is not initialised yet: try again");
 
-    /// <summary>The id of a new node, the same when its row is tried out and when it is written.</summary>
+    /// <summary>Supplies a new node's id, which must be the same in the dry run and in the real change.</summary>
     private sealed class FixedId(UInt128 id) : IIdSource
     {
         public UInt128 Next() => id;
     }
+}
+
+/// <summary>
+/// Remembers why nodes' recent certificate requests to this manager failed, to show to users. Thread-safe.
+/// </summary>
+internal sealed class RenewalProblems
+{
+    private const int MaxNodes = 10_000;
+
+    private readonly ConcurrentDictionary<NodeId, string> _problems = new();
+
+    /// <param name="node">The node that made the request.</param>
+    /// <param name="problem">Null if the node got a certificate.</param>
+    public void Note(NodeId node, string? problem)
+    {
+        if (problem is null) _problems.TryRemove(node, out _);
+        else if (_problems.Count < MaxNodes || _problems.ContainsKey(node)) _problems[node] = problem;
+    }
+
+    public string? Of(NodeId node) => _problems.GetValueOrDefault(node);
 }

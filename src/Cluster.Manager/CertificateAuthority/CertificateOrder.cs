@@ -1,14 +1,15 @@
 using System.Collections.Immutable;
-using Cluster.Control.Certificates;
+using Cluster.Control.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// Signing may take long, so it is not done within a change: the change is tried on a transaction that is thrown away, which records here what is
-/// to be signed; then it is made with what was signed. Where it turns out to be another certificate by then, there is none for it.
+/// Keeps signing, which may be slow, out of transactions. The change first runs on a discarded transaction, which
+/// records here what must be signed, and then runs again with the signed certificate. If it needs a different
+/// certificate by then, it gets none.
 /// </summary>
 internal sealed class CertificateOrder : ICertificateIssuer
 {
@@ -22,7 +23,10 @@ internal sealed class CertificateOrder : ICertificateIssuer
         return Placeholder;
     }
 
-    /// <summary>Gives the certificate to the one whom it is for, while the root that issued it still issues.</summary>
+    /// <summary>
+    /// Returns an issuer that hands out the certificate only for its identity, and only while the root that signed it
+    /// is still the issuing root.
+    /// </summary>
     public static ICertificateIssuer Fulfilled(
         CertificateIdentity identity, RootAuthority issuedBy, ClusterRecord present, ImmutableArray<byte> certificateDer) =>
         new Signed(identity, RootChain.Issuing(present) == issuedBy ? certificateDer : []);

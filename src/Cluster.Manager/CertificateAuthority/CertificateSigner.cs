@@ -3,20 +3,20 @@ using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// Signs certificates as the cluster's row wants it: by external authorities where it names any, else with the root's key, and never by one in
-/// place of the other. Any thread.
+/// Signs certificates as the cluster record specifies: through external CAs if it names any, and otherwise with the
+/// root key. It never falls back from one to the other. Safe on any thread.
 /// </summary>
 internal sealed class CertificateSigner(ExternalSigner external, TimeProvider timeProvider)
 {
-    /// <summary>A node's.</summary>
+    /// <summary>Signs a node's certificate.</summary>
     public Task<Result<ImmutableArray<byte>>> SignAsync(
         ClusterRecord cluster, SigningRequest request, CertificateIdentity identity, CancellationToken ct) =>
         SignAsync(cluster, request, identity, [], ct);
 
-    /// <summary>A node's, with names and addresses by which it is called.</summary>
+    /// <summary>Signs a node's certificate with the names and addresses by which clients reach it.</summary>
     public Task<Result<ImmutableArray<byte>>> SignAsync(
         ClusterRecord cluster, SigningRequest request, CertificateIdentity identity, ImmutableArray<string> addresses, CancellationToken ct) =>
         SignAsync(
@@ -26,7 +26,7 @@ internal sealed class CertificateSigner(ExternalSigner external, TimeProvider ti
                 root, request.PublicKey, identity, timeProvider.GetUtcNow(), cluster.Spec.CertificateExpiry, addresses),
             ct);
 
-    /// <summary>A person's. An external authority may decide itself when it ends.</summary>
+    /// <summary>Signs a user's certificate. An external CA may choose the expiry itself.</summary>
     public Task<Result<ImmutableArray<byte>>> SignAsync(
         ClusterRecord cluster, SigningRequest request, UserIdentity identity, DateTimeOffset end, CancellationToken ct) => SignAsync(
         cluster,
@@ -46,7 +46,7 @@ internal sealed class CertificateSigner(ExternalSigner external, TimeProvider ti
         return root.HasKey ? issue(root) : NoKey;
     }
 
-    private static Refusal NoKey => Refusal.FailedPrecondition(
+    private static ClusterError NoKey => ClusterError.FailedPrecondition(
         "the managers do not have the root's key, and no external authority signs for it: name one with 'cluster node ca --rotate --external-ca …'");
 
     private static List<ExternalAuthority> External(ClusterRecord cluster, RootAuthority root) =>

@@ -4,24 +4,28 @@ using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Tokens;
 using Cluster.Model.Validation;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
-/// <summary>Makes the first two rows of a new cluster: itself with a new root and secrets, and its first manager.</summary>
-public static class ClusterFounder
+/// <summary>
+/// Creates the first two records of a new cluster: the cluster with a new root CA and secrets, and its first manager.
+/// </summary>
+public static class ClusterBootstrap
 {
-    /// <param name="csrDer">The first node's own request.</param>
-    /// <param name="advertiseAddress">Where others reach it.</param>
-    /// <param name="raftMemberId">Which member of the group it is.</param>
+    /// <param name="csrDer">The first node's certificate signing request.</param>
+    /// <param name="advertiseAddress">The address at which others reach the node.</param>
+    /// <param name="raftMemberId">Its Raft member id.</param>
     /// <param name="spec">The cluster's settings.</param>
-    /// <param name="givenRoot">Null: one is made. It may be without its key: then an external authority of the spec signs.</param>
-    /// <param name="availability">Of the first node.</param>
-    /// <param name="name">Of the first node.</param>
-    /// <param name="ids">Where ids come from.</param>
-    /// <param name="timeProvider">The time.</param>
-    /// <param name="ct">Gives up.</param>
-    public static async Task<Result<(ClusterRecord Cluster, NodeRecord Node)>> FoundAsync(
+    /// <param name="givenRoot">The root CA, or null to create one. If it has no key, an external CA from the spec
+    /// signs.</param>
+    /// <param name="availability">The first node's availability.</param>
+    /// <param name="name">The first node's name.</param>
+    /// <param name="ids">The source of ids.</param>
+    /// <param name="timeProvider">The clock.</param>
+    /// <param name="ct">Cancels the operation.</param>
+    public static async Task<Result<(ClusterRecord Cluster, NodeRecord Node)>> BootstrapAsync(
         ReadOnlyMemory<byte> csrDer,
         string advertiseAddress,
         ulong raftMemberId,
@@ -40,14 +44,14 @@ public static class ClusterFounder
         Result<RootAuthority> root = givenRoot is null
             ? default(Result<RootAuthority>)
             : RootCertificates.Import(givenRoot.CertificateDer.AsSpan(), givenRoot.KeyPkcs8.AsSpan(), [], now);
-        if (givenRoot is not null && root.Refusal is { } refusal) return refusal;
+        if (givenRoot is not null && root.Error is { } error) return error;
         if (givenRoot is null && !spec.ExternalAuthorities.IsEmpty) return RootCertificates.MustBeGiven;
         SigningRequest request = ReadOwn(csrDer.Span);
         ClusterRecord cluster = NewCluster(spec, givenRoot is null ? null : root.Value, ids, now);
         CertificateIdentity identity = new(cluster.Id, new NodeId(ids.Next()), NodeRole.Manager);
         using ExternalSigner external = new(static () => null, timeProvider);
         Result<ImmutableArray<byte>> certificate = await new CertificateSigner(external, timeProvider).SignAsync(cluster, request, identity, ct);
-        if (certificate.Refusal is { } failure) return failure;
+        if (certificate.Error is { } failure) return failure;
         ManagerInfo manager = new(raftMemberId, advertiseAddress, FeatureLevels.Supported);
         return (cluster, new NodeRecord
         {
@@ -82,4 +86,9 @@ public static class ClusterFounder
         RandomNumberGenerator.Fill(bytes);
         return System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(bytes);
     }
+}
+
+internal static class UnlockKeys
+{
+    public static ImmutableArray<byte> New() => [.. RandomNumberGenerator.GetBytes(UnlockKeyText.Bytes)];
 }

@@ -6,9 +6,12 @@ using System.Text.Json.Nodes;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
-/// <summary>What an external authority is asked for, as CFSSL's signing endpoint takes it, and whether what it gives is that.</summary>
+/// <summary>
+/// A request to an external CA in the format of CFSSL's signing endpoint. It also verifies that the returned
+/// certificate matches the request.
+/// </summary>
 internal sealed class ExternalOrder
 {
     private const string CertificateLabel = "CERTIFICATE";
@@ -24,20 +27,21 @@ internal sealed class ExternalOrder
     private readonly string _unit;
     private readonly string _name;
 
-    /// <param name="cluster">Whose certificate it is.</param>
-    /// <param name="request">With the key.</param>
-    /// <param name="node">Whom it is for.</param>
-    /// <param name="addresses">By which others call it, beside what all nodes' certificates say.</param>
+    /// <param name="cluster">The cluster to which the certificate belongs.</param>
+    /// <param name="request">The signing request with the key.</param>
+    /// <param name="node">The node's identity.</param>
+    /// <param name="addresses">The addresses by which clients reach the node, in addition to the names in every node
+    /// certificate.</param>
     public ExternalOrder(ClusterRecord cluster, SigningRequest request, CertificateIdentity node, ImmutableArray<string> addresses)
     {
         (_cluster, _request, _node, _addresses) = (cluster, request, node, addresses);
         (_unit, _name) = (CertificateIdentity.UnitOf(node.Role), node.NodeId.ToString());
     }
 
-    /// <param name="cluster">Whose certificate it is.</param>
-    /// <param name="request">With the key.</param>
-    /// <param name="user">Whom it is for.</param>
-    /// <param name="end">When it ends. CFSSL's newer versions go by it, older ones by their own settings.</param>
+    /// <param name="cluster">The cluster to which the certificate belongs.</param>
+    /// <param name="request">The signing request with the key.</param>
+    /// <param name="user">The user's identity.</param>
+    /// <param name="end">The expiry time. Newer CFSSL versions honor it; older ones use their own settings.</param>
     public ExternalOrder(ClusterRecord cluster, SigningRequest request, UserIdentity user, DateTimeOffset end)
     {
         (_cluster, _request, _user, _end) = (cluster, request, user, end);
@@ -46,7 +50,7 @@ internal sealed class ExternalOrder
 
     public ClusterRecord Cluster => _cluster;
 
-    /// <summary>The request's own subject is not the one that counts, so the server is told which does.</summary>
+    /// <summary>Passes the subject explicitly, because the one in the signing request must not be used.</summary>
     public JsonObject ToJson()
     {
         JsonObject order = new()
@@ -60,7 +64,7 @@ internal sealed class ExternalOrder
         return order;
     }
 
-    /// <summary>The certificate, or what is wrong with the answer.</summary>
+    /// <summary>Returns the certificate, or a description of the problem with the response.</summary>
     public (ImmutableArray<byte> CertificateDer, string Problem) Take(string pem, TimeProvider timeProvider)
     {
         if (!PemEncoding.TryFind(pem, out PemFields fields) || pem[fields.Label] != CertificateLabel) return ([], "its answer holds no certificate");
@@ -78,7 +82,7 @@ internal sealed class ExternalOrder
 
     private string Check(X509Certificate2 certificate, TimeProvider timeProvider)
     {
-        if (!PublicKeys.AreSame(certificate.PublicKey, _request.PublicKey)) return "it signed another key than it was asked to";
+        if (!PublicKeys.AreSame(certificate.PublicKey, _request.PublicKey)) return "it signed a different key than requested";
         bool isNamed = _node is not null ? CertificateIdentity.TryRead(certificate) == _node : UserIdentity.TryRead(certificate) == _user;
         if (!isNamed) return $"it issued a certificate for '{certificate.Subject}' and was asked for '{_name}' ({_unit}) of cluster {_cluster.Id}";
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(constraints => constraints.CertificateAuthority))
@@ -86,12 +90,12 @@ internal sealed class ExternalOrder
         if (certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault() is { } usage && !MayBeUsed(usage))
             return "its certificate is not for clients and servers of TLS";
         DateTime end = certificate.NotAfter.ToUniversalTime();
-        if (_node is not null && end < (timeProvider.GetUtcNow() + MinLeft).UtcDateTime) return $"its certificate ends at {end:u}";
+        if (_node is not null && end < (timeProvider.GetUtcNow() + MinLeft).UtcDateTime) return $"its certificate expires at {end:u}";
         using X509Certificate2 root = X509CertificateLoader.LoadCertificate(RootChain.Issuing(_cluster).CertificateDer.AsSpan());
         TrustedRoots roots = new(root);
-        return new ClusterTrust(roots, _cluster.Id, timeProvider).Judge(certificate, [], roots, out string refusal) == CertificateStanding.Direct
+        return new ClusterTrust(roots, _cluster.Id, timeProvider).Validate(certificate, [], roots, out string error) == CertificateValidation.Direct
             ? ""
-            : refusal;
+            : error;
     }
 
     private bool MayBeUsed(X509EnhancedKeyUsageExtension usage)

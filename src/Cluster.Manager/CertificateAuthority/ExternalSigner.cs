@@ -11,14 +11,15 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Rpc;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// Asks external authorities by CFSSL's protocol, over mutual TLS, a few at a time, and checks what they give. After a failure nobody is asked for
-/// a while, which grows: whoever wants a certificate meanwhile hears why there is none, and tries again by itself. Thread-safe.
+/// Requests certificates from external CAs with CFSSL's protocol over mutual TLS, with limited concurrency, and
+/// verifies the results. After a failure it backs off for a growing time; callers meanwhile get the last error and
+/// retry on their own. Thread-safe.
 /// </summary>
-/// <param name="certificate">That this manager shows; null before it has one.</param>
-/// <param name="timeProvider">The time.</param>
+/// <param name="certificate">Returns the certificate that this manager presents, or null before it has one.</param>
+/// <param name="timeProvider">The clock.</param>
 internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certificate, TimeProvider timeProvider) : IDisposable
 {
     private const int MaxAtATime = 8;
@@ -35,13 +36,13 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
     private long _failedAt;
     private string _problem = "";
 
-    /// <summary>The first authority that gives the right certificate counts.</summary>
+    /// <summary>Tries the CAs in order and returns the first correct certificate.</summary>
     public async Task<Result<ImmutableArray<byte>>> SignAsync(IReadOnlyList<ExternalAuthority> authorities, ExternalOrder order, CancellationToken ct)
     {
         await _turns.WaitAsync(ct);
         try
         {
-            if (StillPausing() is { } refusal) return refusal;
+            if (StillPausing() is { } error) return error;
             List<string> problems = [];
             foreach (ExternalAuthority authority in authorities)
             {
@@ -65,12 +66,12 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
 
     public void Dispose() => _turns.Dispose();
 
-    private Refusal? StillPausing()
+    private ClusterError? StillPausing()
     {
         lock (_lock) return _failures > 0 && timeProvider.GetElapsedTime(_failedAt) < Pause ? Refused(_problem) : null;
     }
 
-    private Refusal Failed(string problem)
+    private ClusterError Failed(string problem)
     {
         lock (_lock)
         {
@@ -88,8 +89,8 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
         }
     }
 
-    private static Refusal Refused(string problem) =>
-        Refusal.FailedPrecondition($"the external authority has issued no certificate, and it alone issues them: {problem}");
+    private static ClusterError Refused(string problem) =>
+        ClusterError.FailedPrecondition($"the external authority has issued no certificate, and it alone issues them: {problem}");
 
     private async Task<(ImmutableArray<byte> Issued, string Problem)> AskAsync(ExternalAuthority authority, ExternalOrder order, CancellationToken ct)
     {
@@ -115,7 +116,7 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
         }
     }
 
-    /// <summary>CFSSL's form: success, result, errors.</summary>
+    /// <summary>Parses CFSSL's response format: success, result, errors.</summary>
     private static (string Pem, string Problem) Read(HttpStatusCode status, string answer)
     {
         try
@@ -132,13 +133,15 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // Said below.
+            // Reported below.
         }
 
         return ("", $"it answered {(int)status}, and not as CFSSL's signing endpoint does");
     }
 
-    /// <summary>The server is believed by its own root where one is named, by the cluster's, or by the machine's.</summary>
+    /// <summary>
+    /// The server is trusted through its own configured root, the cluster's roots, or the system's roots.
+    /// </summary>
     private SslClientAuthenticationOptions TlsTo(ExternalAuthority authority, ClusterRecord cluster) => new()
     {
         ClientCertificateContext = certificate(),

@@ -2,45 +2,46 @@ using System.Collections.Immutable;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Store;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// A short certificate for this manager itself, for when its own has ended while it was switched off: nobody believes a manager that shows such a
-/// one, not even itself, so where all of them slept nobody could renew any. It lets in nobody who does not belong: it takes the root's key, which
-/// whoever holds the log has in any case; it is for the node, key and role that the row has; and the others judge it by their rows, which are newer.
+/// Issues a short-lived certificate to this manager itself if its own expired while it was off. No manager trusts an
+/// expired certificate, not even its owner, so if all had been off, none could renew. This admits no outsider: it needs
+/// the root key, which any holder of the log has anyway; it is for the node, key and role in the record; and other
+/// managers check it against their newer records.
 /// </summary>
-/// <param name="node">This manager's.</param>
-/// <param name="own">The certificate that it shows.</param>
-/// <param name="signer">Signs.</param>
-/// <param name="committed">The rows.</param>
+/// <param name="node">This manager's node id.</param>
+/// <param name="own">Returns the certificate that it presents.</param>
+/// <param name="signer">Signs the certificate.</param>
+/// <param name="committed">Returns the committed state.</param>
 internal sealed class OwnCertificate(NodeId node, Func<SslStreamCertificateContext> own, CertificateSigner signer, Func<StoreSnapshot> committed)
 {
-    /// <summary>Until the managers have a majority again, and renew it.</summary>
+    /// <summary>The certificate only has to last until the managers have a quorum again and renew it.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(1);
 
-    /// <summary>The certificate, and what leads from it to roots of before; DER.</summary>
+    /// <summary>Returns the certificate and the cross-signatures that chain it to former roots, in DER.</summary>
     public async Task<Result<ImmutableArray<ImmutableArray<byte>>>> IssueAsync(CancellationToken ct)
     {
-        if (committed() is not { Cluster: { } cluster } view) return Refusal.FailedPrecondition("this manager does not know its cluster yet");
+        if (committed() is not { Cluster: { } cluster } view) return ClusterError.FailedPrecondition("this manager does not know its cluster yet");
         using ECDsa key = own().TargetCertificate.GetECDsaPrivateKey()!;
         SigningRequest request = SigningRequest.Of(key);
         if (view.GetNode(node) is not { } row || ManagerCommands.RoleOf(row) != NodeRole.Manager
             || !row.Certificate.PublicKeyDigest.AsSpan().SequenceEqual(request.PublicKeyDigest.AsSpan()))
         {
-            return Refusal.FailedPrecondition($"node {node} is no manager with this key, as far as its own log says");
+            return ClusterError.FailedPrecondition($"node {node} is no manager with this key, as far as its own log says");
         }
 
         Result<ImmutableArray<byte>> signed = await signer.SignAsync(
             cluster with { Spec = cluster.Spec with { CertificateExpiry = Lifetime } }, request,
             new CertificateIdentity(cluster.Id, node, NodeRole.Manager), ct);
-        return signed.Refusal is { } refusal
-            ? refusal
+        return signed.Error is { } error
+            ? error
             : ImmutableArray.Create<ImmutableArray<byte>>([signed.Value, .. RootChain.CrossSignatures(cluster)]);
     }
 }

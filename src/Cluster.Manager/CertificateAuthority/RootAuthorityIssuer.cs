@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>Signs certificates with the cluster's root key.</summary>
 internal static class RootAuthorityIssuer
@@ -17,13 +17,14 @@ internal static class RootAuthorityIssuer
 
     private const int SerialBytes = 16;
 
-    /// <summary>A node's: it serves and calls.</summary>
-    /// <param name="root">That signs.</param>
-    /// <param name="publicKey">The node's.</param>
-    /// <param name="identity">Who it is.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="lifetime">From now on.</param>
-    /// <param name="addresses">Names and IP addresses, for programs of others that go by them; members of the cluster do not.</param>
+    /// <summary>Issues a node's certificate, for use as both server and client.</summary>
+    /// <param name="root">The signing root.</param>
+    /// <param name="publicKey">The node's public key.</param>
+    /// <param name="identity">The node's identity.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="lifetime">The validity period from now.</param>
+    /// <param name="addresses">Names and IP addresses for third-party clients that check them; cluster members do
+    /// not.</param>
     public static ImmutableArray<byte> Issue(
         RootAuthority root, PublicKey publicKey, CertificateIdentity identity, DateTimeOffset now, TimeSpan lifetime,
         IEnumerable<string>? addresses = null)
@@ -31,7 +32,7 @@ internal static class RootAuthorityIssuer
         CertificateRequest request = new(identity.ToSubject(), publicKey, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUsage), new Oid(ClientUsage)], critical: false));
 
-        // For TLS stacks that insist on a name: the role and the node id stand for addresses, which change.
+        // For TLS stacks that require a name: the role and the node id are used instead of addresses, which change.
         SubjectAlternativeNameBuilder names = new();
         names.AddDnsName(CertificateIdentity.UnitOf(identity.Role));
         names.AddDnsName(identity.NodeId.ToString());
@@ -45,7 +46,7 @@ internal static class RootAuthorityIssuer
         return Sign(root, request, now, lifetime);
     }
 
-    /// <summary>A person's: it only calls.</summary>
+    /// <summary>Issues a user's certificate, for client use only.</summary>
     public static ImmutableArray<byte> Issue(RootAuthority root, PublicKey publicKey, UserIdentity identity, DateTimeOffset now, TimeSpan lifetime)
     {
         CertificateRequest request = new(identity.ToSubject(), publicKey, HashAlgorithmName.SHA256);
@@ -53,7 +54,7 @@ internal static class RootAuthorityIssuer
         return Sign(root, request, now, lifetime);
     }
 
-    /// <summary>Signs what the request says; the certificate ends with the root at the latest.</summary>
+    /// <summary>Signs the request as it is. The certificate expires no later than the root.</summary>
     public static ImmutableArray<byte> Sign(RootAuthority root, CertificateRequest request, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
         using RootKey key = RootKey.Load(root.KeyPkcs8.AsSpan());

@@ -5,22 +5,23 @@ using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.Validation;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// Makes and takes in a cluster's roots. Made ones: ECDSA P-256, 20 years, backdated by an hour for clocks that differ (Swarm's values).
+/// Creates and imports a cluster's root CAs. A created root uses ECDSA P-256, lasts 20 years, and is backdated by an
+/// hour for clock skew (Swarm's values).
 /// </summary>
 internal static class RootCertificates
 {
     private const int Years = 20;
     private const int MinRsaBits = 2048;
 
-    /// <summary>Of one that is taken in (Swarm's value).</summary>
+    /// <summary>The minimum remaining validity of an imported root (Swarm's value).</summary>
     private static readonly TimeSpan MinLeft = TimeSpan.FromDays(365);
 
-    /// <summary>No root is made here for an external authority.</summary>
-    public static Refusal MustBeGiven =>
-        Refusal.Invalid("an external authority signs for a root that it has: give that root's certificate (--ca-cert)");
+    /// <summary>The error for an external CA without a root certificate; no root is created for it.</summary>
+    public static ClusterError MustBeGiven =>
+        ClusterError.Invalid("an external authority signs for a root that it has: give that root's certificate (--ca-cert)");
 
     public static RootAuthority Create(ClusterId clusterId, DateTimeOffset now)
     {
@@ -35,7 +36,10 @@ internal static class RootCertificates
         return new RootAuthority([.. root.RawData], [.. key.ExportPkcs8PrivateKey()]);
     }
 
-    /// <summary>The new root's subject and key, signed by the old one: who believes the old one believes the new one by it.</summary>
+    /// <summary>
+    /// Signs the new root's subject and key with the old root, so that clients that trust the old root also trust the
+    /// new one.
+    /// </summary>
     public static ImmutableArray<byte> CrossSign(RootAuthority old, ReadOnlySpan<byte> newRootDer, DateTimeOffset now)
     {
         using X509Certificate2 newRoot = X509CertificateLoader.LoadCertificate(newRootDer);
@@ -46,47 +50,49 @@ internal static class RootCertificates
             old, request, now - RootAuthorityIssuer.Backdating, new DateTimeOffset(newRoot.NotAfter.ToUniversalTime(), TimeSpan.Zero));
     }
 
-    /// <summary>A root that somebody else has made.</summary>
+    /// <summary>Imports a root that was created elsewhere.</summary>
     /// <param name="certificateDer">The certificate.</param>
-    /// <param name="keyPkcs8">Its key; empty: somebody else signs with it.</param>
-    /// <param name="known">Roots whose keys it must not have: it would be none of them, and yet the same.</param>
-    /// <param name="now">The wall clock.</param>
+    /// <param name="keyPkcs8">Its key, or empty if an external CA signs with it.</param>
+    /// <param name="known">Roots whose keys it must not reuse, since it would be a different certificate for the same
+    /// CA.</param>
+    /// <param name="now">The wall clock time.</param>
     public static Result<RootAuthority> Import(
         ReadOnlySpan<byte> certificateDer, ReadOnlySpan<byte> keyPkcs8, IEnumerable<ImmutableArray<byte>> known, DateTimeOffset now)
     {
         if (certificateDer.Length > ClusterSpecValidator.MaxRootBytes || keyPkcs8.Length > ClusterSpecValidator.MaxRootBytes)
-            return Refusal.Invalid($"the root's certificate or key is too large: up to {ClusterSpecValidator.MaxRootBytes} bytes are allowed");
+            return ClusterError.Invalid($"the root's certificate or key is too large: up to {ClusterSpecValidator.MaxRootBytes} bytes are allowed");
         try
         {
             using X509Certificate2 root = X509CertificateLoader.LoadCertificate(certificateDer);
-            if (Check(root, now) is { } refusal) return refusal;
+            if (Check(root, now) is { } error) return error;
             foreach (ImmutableArray<byte> other in known)
             {
                 using X509Certificate2 before = X509CertificateLoader.LoadCertificate(other.AsSpan());
                 if (PublicKeys.AreSame(before.PublicKey, root.PublicKey))
-                    return Refusal.Invalid("the new root has the key of one that the cluster has or had: it must have a new key");
+                    return ClusterError.Invalid("the new root has the key of a current or former root: it must have a new key");
             }
 
             if (keyPkcs8.Length > 0)
             {
                 using RootKey key = RootKey.Load(keyPkcs8);
-                if (!PublicKeys.AreSame(key.PublicKey, root.PublicKey)) return Refusal.Invalid("the root's key is not the one of its certificate");
+                if (!PublicKeys.AreSame(key.PublicKey, root.PublicKey))
+                    return ClusterError.Invalid("the root's key does not match its certificate");
             }
 
             return new RootAuthority([.. root.RawData], [.. keyPkcs8]);
         }
         catch (CryptographicException e)
         {
-            return Refusal.Invalid($"the root's certificate or key cannot be read ({e.Message})");
+            return ClusterError.Invalid($"the root's certificate or key cannot be read ({e.Message})");
         }
     }
 
-    /// <summary>Of a cross-signature that was made elsewhere: whether it leads from the new root to the old one.</summary>
-    public static Refusal? CheckCrossSignature(
+    /// <summary>Checks that a cross-signature created elsewhere chains the new root to the old one.</summary>
+    public static ClusterError? CheckCrossSignature(
         ReadOnlySpan<byte> crossSignedDer, ReadOnlySpan<byte> newRootDer, ReadOnlySpan<byte> oldRootDer, DateTimeOffset now)
     {
         if (crossSignedDer.Length > ClusterSpecValidator.MaxRootBytes)
-            return Refusal.Invalid($"the cross-signed certificate is too large: up to {ClusterSpecValidator.MaxRootBytes} bytes are allowed");
+            return ClusterError.Invalid($"the cross-signed certificate is too large: up to {ClusterSpecValidator.MaxRootBytes} bytes are allowed");
         try
         {
             using X509Certificate2 cross = X509CertificateLoader.LoadCertificate(crossSignedDer);
@@ -96,30 +102,30 @@ internal static class RootCertificates
                 && PublicKeys.AreSame(cross.PublicKey, newRoot.PublicKey);
             return isOfNew && IsSignedBy(cross, oldRoot, now)
                 ? null
-                : Refusal.Invalid("the cross-signed certificate is not of the new root's subject and key, signed by the present root");
+                : ClusterError.Invalid("the cross-signed certificate is not of the new root's subject and key, signed by the present root");
         }
         catch (CryptographicException e)
         {
-            return Refusal.Invalid($"the cross-signed certificate cannot be read ({e.Message})");
+            return ClusterError.Invalid($"the cross-signed certificate cannot be read ({e.Message})");
         }
     }
 
-    private static Refusal? Check(X509Certificate2 root, DateTimeOffset now)
+    private static ClusterError? Check(X509Certificate2 root, DateTimeOffset now)
     {
         if (!root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData) || !IsSignedBy(root, root, now))
-            return Refusal.Invalid("the root's certificate is not signed by itself, or not valid now");
-        if (!IsAuthority(root)) return Refusal.Invalid("the root's certificate is not one of an authority (basic constraints, key usage)");
+            return ClusterError.Invalid("the root's certificate is not self-signed, or not valid now");
+        if (!IsAuthority(root)) return ClusterError.Invalid("the root's certificate is not a CA certificate (basic constraints, key usage)");
         if (root.Extensions.OfType<X509BasicConstraintsExtension>().First().HasPathLengthConstraint)
-            return Refusal.Invalid("the root's certificate limits the length of chains: then it could not be exchanged for another one");
+            return ClusterError.Invalid("the root's certificate limits the length of chains: then it could not be exchanged for another one");
         if (!root.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Any())
-            return Refusal.Invalid("the root's certificate has no subject key identifier");
+            return ClusterError.Invalid("the root's certificate has no subject key identifier");
         if (root.NotAfter.ToUniversalTime() < (now + MinLeft).UtcDateTime)
-            return Refusal.Invalid($"the root's certificate ends at {root.NotAfter.ToUniversalTime():u}: at least a year must be left");
+            return ClusterError.Invalid($"the root's certificate expires at {root.NotAfter.ToUniversalTime():u}: at least a year must be left");
         using RSA? rsa = root.GetRSAPublicKey();
         using ECDsa? ecdsa = root.GetECDsaPublicKey();
         return ecdsa is not null || rsa?.KeySize >= MinRsaBits
             ? null
-            : Refusal.Invalid($"the root's key must be ECDSA, or RSA of at least {MinRsaBits} bits");
+            : ClusterError.Invalid($"the root's key must be ECDSA, or RSA of at least {MinRsaBits} bits");
     }
 
     private static bool IsAuthority(X509Certificate2 certificate) =>
@@ -135,4 +141,9 @@ internal static class RootCertificates
             new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
     }
+}
+
+internal static class PublicKeys
+{
+    public static bool AreSame(PublicKey a, PublicKey b) => a.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(b.ExportSubjectPublicKeyInfo());
 }

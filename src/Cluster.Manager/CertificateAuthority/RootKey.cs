@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Cluster.Manager.Certificates;
+namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>A root's private key, ECDSA or RSA, ready to sign.</summary>
 internal sealed class RootKey : IDisposable
@@ -17,7 +17,7 @@ internal sealed class RootKey : IDisposable
 
     public PublicKey PublicKey => Generator.PublicKey;
 
-    /// <exception cref="CryptographicException">It is no such key.</exception>
+    /// <exception cref="CryptographicException">The data is not such a key.</exception>
     public static RootKey Load(ReadOnlySpan<byte> pkcs8)
     {
         if (IsRsa(pkcs8))

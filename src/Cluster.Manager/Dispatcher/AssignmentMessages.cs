@@ -1,28 +1,28 @@
 using System.Runtime.CompilerServices;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Objects;
-using AssignmentItem = Cluster.Control.Assignments.AssignmentItem;
+using AssignmentItem = Cluster.Control.Dispatcher.Assignments.AssignmentItem;
 
-namespace Cluster.Manager.Sessions;
+namespace Cluster.Manager.Dispatcher;
 
 /// <summary>
-/// Differences as they travel: large ones in several messages, which the agent takes as one. What is sent to many agents
-/// is written once. Thread-safe.
+/// Encodes assignment deltas as messages. A large delta is split into several messages, which the agent applies as one.
+/// Items that go to many agents are encoded once. Thread-safe.
 /// </summary>
 internal sealed class AssignmentMessages
 {
     private const int MaxItems = 1_000;
 
-    /// <summary>Well below what an agent takes, with the largest config on top.</summary>
+    /// <summary>Well below an agent's message size limit, even with the largest config added.</summary>
     private const int MaxBytes = 1 << 20;
 
-    private readonly ConditionalWeakTable<object, Api.V1.AssignmentItem> _written = [];
+    private readonly ConditionalWeakTable<object, V1.AssignmentItem> _written = [];
     private long _itemsSent;
     private long _bytesSent;
 
-    /// <summary>Over all sessions so far.</summary>
+    /// <summary>The totals sent over all sessions so far.</summary>
     public (long Items, long Bytes) Sent => (Interlocked.Read(ref _itemsSent), Interlocked.Read(ref _bytesSent));
 
     public void CountSent(Assignments message)
@@ -31,7 +31,7 @@ internal sealed class AssignmentMessages
         Interlocked.Add(ref _bytesSent, message.CalculateSize());
     }
 
-    /// <summary>Always at least one message, so that the agent learns the version.</summary>
+    /// <summary>Returns at least one message, so that the agent always learns the version.</summary>
     public IEnumerable<ManagerMessage> Of(AssignmentDelta delta)
     {
         Assignments part = Begin(delta, delta.IsComplete);
@@ -49,7 +49,7 @@ internal sealed class AssignmentMessages
 
         foreach (AssignmentItem item in delta.Put)
         {
-            Api.V1.AssignmentItem written = Write(item);
+            V1.AssignmentItem written = Write(item);
             if (part.Put.Count == MaxItems || (bytes > 0 && bytes + written.Content.Length > MaxBytes))
             {
                 yield return Continued(part);
@@ -75,10 +75,10 @@ internal sealed class AssignmentMessages
         return new ManagerMessage { Assignments = part };
     }
 
-    /// <summary>A task's assignment is for one node, and made anew each time.</summary>
-    private Api.V1.AssignmentItem Write(AssignmentItem item) => item.Content is Model.Objects.TaskAssignment
+    /// <summary>A task's assignment is not cached, because it is for one node and is rebuilt each time.</summary>
+    private V1.AssignmentItem Write(AssignmentItem item) => item.Content is Model.Objects.TaskAssignment
         ? Pack(item)
         : _written.GetValue(item.Content, _ => Pack(item));
 
-    private static Api.V1.AssignmentItem Pack(AssignmentItem item) => AssignmentCodec.Pack(item.Key, item.Digest, item.Content).ToProto();
+    private static V1.AssignmentItem Pack(AssignmentItem item) => AssignmentCodec.Pack(item.Key, item.Digest, item.Content).ToProto();
 }

@@ -1,40 +1,44 @@
+using System.Collections.Immutable;
+using System.Threading.Channels;
 using Cluster.Api.Codec;
 using Cluster.Api.Sealing;
 using Cluster.Api.V1;
-using Cluster.Control.Assignments;
-using Cluster.Control.Dispatch;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Security;
-using Cluster.Manager.Services;
-using Cluster.Manager.Supervision;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Dispatcher.Assignments;
+using Cluster.Manager.Api;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
+using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Rpc.Server;
 using Grpc.Core;
 using AssignmentItem = Cluster.Api.V1.AssignmentItem;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Sessions;
+namespace Cluster.Manager.Dispatcher;
 
 /// <summary>
-/// One agent's session: hello, welcome, then assignments whenever the node's tasks change, and the agent's heartbeats and reports. The
-/// node is the certificate's, whatever the messages say. Only committed state is sent.
+/// Serves an agent's session: hello, welcome, then assignments whenever the node's tasks change, while the agent sends
+/// heartbeats and status updates. The node's identity comes from the certificate, not from the messages. Only committed
+/// state is sent.
 /// </summary>
 internal sealed class DispatcherService(
-    ControlThread control, AgentSessions sessions, NodeReportsClient leader, AssignmentMessages assignments, Authorizer authorizer,
-    TimeProvider timeProvider)
-    : Dispatcher.DispatcherBase
+    ManagerEventLoop control, AgentSessions sessions, NodeReportsClient leader, AssignmentMessages assignments, Authorizer authorizer,
+    LoadRelay load, TimeProvider timeProvider)
+    : V1.Dispatcher.DispatcherBase
 {
     public override async Task Session(
         IAsyncStreamReader<AgentMessage> requestStream, IServerStreamWriter<ManagerMessage> responseStream, ServerCallContext context)
     {
         Caller caller = authorizer.CallerOf(context);
-        if (caller.NodeId is not { } nodeId) throw Refused(RefusalKind.PermissionDenied, "only a node of this cluster has a session");
+        if (caller.NodeId is not { } nodeId) throw Refused(ErrorKind.PermissionDenied, "only a node of this cluster has a session");
         if (!await requestStream.MoveNext(context.CancellationToken) || requestStream.Current.Hello is not { } hello)
-            throw Refused(RefusalKind.Invalid, "a session begins with hello");
+            throw Refused(ErrorKind.Invalid, "a session begins with hello");
 
         using AgentStream stream = new();
         SessionAnswer answer = await control.AskAsync(() => Open(nodeId, hello, stream), context.CancellationToken);
         if (answer.Session is not { } session) throw new RpcException(new Status(StatusCode.Unavailable, answer.Message));
+        session.EndsWithLevel = hello.Description?.CopiesVolumes == true;
 
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, context.GetStopToken(), stream.Ended);
@@ -59,7 +63,7 @@ internal sealed class DispatcherService(
         }
         catch (CodecException e)
         {
-            throw Refused(RefusalKind.Invalid, e.Message);
+            throw Refused(ErrorKind.Invalid, e.Message);
         }
         finally
         {
@@ -78,8 +82,9 @@ internal sealed class DispatcherService(
     private async Task WriteAsync(
         IServerStreamWriter<ManagerMessage> responses, AgentStream stream, AssignmentFeed feed, Hello hello, CancellationToken ct)
     {
-        using FileSeal seal = new();
+        using SecretSeal seal = new();
         await responses.WriteAsync(await stream.Outgoing.ReadAsync(ct), ct); // the welcome
+        if (load.Watch is { } watch) await responses.WriteAsync(watch, ct);
         if (feed.Begin(sessions.Assignments, AssignmentCodec.DigestToModel(hello.Digest)) is { } first) await SendAsync(first);
         else await responses.WriteAsync(new ManagerMessage { InventoryRequest = new InventoryRequest() }, ct);
 
@@ -91,6 +96,7 @@ internal sealed class DispatcherService(
             }
 
             bool haveChanged = stream.TakeAssignmentsChanged();
+            if (haveChanged) await LowPriority.WaitAsync(ct); // one change may wake every session
             if (stream.TakeInventory() is { } inventory) await SendAsync(feed.Answer(inventory, sessions.Assignments));
             else if (haveChanged && feed.Next(sessions.Assignments) is { } next) await SendAsync(next);
         }
@@ -110,7 +116,8 @@ internal sealed class DispatcherService(
     private async Task ReadAsync(
         IAsyncStreamReader<AgentMessage> requests, AgentSession session, AgentStream stream, Caller caller, CancellationToken ct)
     {
-        NewsPace pace = new(timeProvider);
+        NodeUpdateRateLimit pace = new(timeProvider);
+        LoadRateLimit loadPace = new(timeProvider);
         while (await requests.MoveNext(ct))
         {
             AgentMessage message = requests.Current;
@@ -122,22 +129,32 @@ internal sealed class DispatcherService(
                     stream.TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck() });
                     break;
                 case AgentMessage.MessageOneofCase.Statuses:
-                    // Acknowledged when committed, and not before.
+                    await LowPriority.WaitAsync(ct);
+
+                    // Updates are acknowledged only after they are committed.
                     await leader.UpdateTaskStatusesAsync(
                         new UpdateTaskStatusesRequest { NodeId = session.NodeId.ToString(), Updates = { message.Statuses.Updates } }, ct);
                     stream.TrySend(new ManagerMessage { StatusAck = new StatusAck { Sequence = message.Statuses.Sequence } });
+                    break;
+                case AgentMessage.MessageOneofCase.Volumes:
+                    ReportVolumesRequest report =
+                        new() { NodeId = session.NodeId.ToString(), Report = message.Volumes };
+                    stream.TrySend(new ManagerMessage { Volumes = await leader.ReportVolumesAsync(report, ct) });
+                    break;
+                case AgentMessage.MessageOneofCase.Load:
+                    if (loadPace.TryPass()) load.Take(session.NodeId, message.Load);
                     break;
                 case AgentMessage.MessageOneofCase.Inventory:
                     stream.GiveInventory([.. message.Inventory.Items.Select(ReadItem)]);
                     break;
                 case AgentMessage.MessageOneofCase.News:
                     await pace.KeepAsync(ct);
-                    await leader.TakeNewsAsync(
+                    await leader.UpdateNodeAsync(
                         new TakeNodeNewsRequest { News = message.News, Address = AddressOf(caller), Session = await DescribeAsync(session, ct) }, ct);
                     if (message.News.Departure == NodeDeparture.Left) return;
                     break;
                 default:
-                    throw Refused(RefusalKind.Invalid, $"{message.MessageCase} has no place in a session that has begun");
+                    throw Refused(ErrorKind.Invalid, $"{message.MessageCase} has no place in a session that has begun");
             }
         }
     }
@@ -150,5 +167,130 @@ internal sealed class DispatcherService(
         return (held.Key, held.Digest);
     }
 
-    private static RpcException Refused(RefusalKind kind, string message) => Replies.Refused(kind, message);
+    private static RpcException Refused(ErrorKind kind, string message) => Replies.Refused(kind, message);
+}
+
+/// <summary>
+/// One agent's open stream, as the rest of the manager sees it: a queue of messages to send, a signal that its
+/// assignments changed, and a way to end it. Thread-safe.
+/// </summary>
+internal sealed class AgentStream : IAgentStream, IDisposable
+{
+    private const int MaxQueuedMessages = 256;
+
+    /// <summary>A marker that only wakes the writer and is never sent.</summary>
+    public static readonly ManagerMessage Wake = new();
+
+    private readonly CancellationTokenSource _ended = new();
+    private readonly Channel<ManagerMessage> _outgoing = Channel.CreateBounded<ManagerMessage>(
+        new BoundedChannelOptions(MaxQueuedMessages) { SingleReader = true });
+    private int _assignmentsChanged;
+    private Held? _inventory;
+
+    public AgentStream() => Ended = _ended.Token;
+
+    /// <summary>Cancelled when another session of the node replaced this one, the manager stopped serving it, or the agent has gone.</summary>
+    public CancellationToken Ended { get; }
+
+    public ChannelReader<ManagerMessage> Outgoing => _outgoing.Reader;
+
+    /// <summary>
+    /// Queues a message, or ends the stream if its queue is full. The agent then reconnects and resumes.
+    /// </summary>
+    public bool TrySend(ManagerMessage message)
+    {
+        if (_outgoing.Writer.TryWrite(message)) return true;
+        End();
+        return false;
+    }
+
+    public void Welcome(AgentSession session, IEnumerable<string> managers, DesiredIdentity identity) => TrySend(new ManagerMessage
+    {
+        Welcome = new Welcome
+        {
+            SessionId = session.Id,
+            HeartbeatPeriodTicks = session.HeartbeatPeriod.Ticks,
+            Incarnation = identity.Incarnation,
+            Managers = { managers },
+            Role = identity.Role.ToProto(),
+            RaftMemberId = identity.RaftMemberId ?? 0,
+            RootsDigest = identity.RootsDigest.ToProto(),
+        },
+    });
+
+    public void ChangePeriod(TimeSpan heartbeatPeriod) =>
+        TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck { HeartbeatPeriodTicks = heartbeatPeriod.Ticks } });
+
+    public void ChangeManagers(IEnumerable<string> addresses) =>
+        TrySend(new ManagerMessage { Managers = new ManagerList { Addresses = { addresses } } });
+
+    public void ChangeIdentity(DesiredIdentity identity) => TrySend(new ManagerMessage
+    {
+        RoleChange = new RoleChange
+        {
+            Role = identity.Role.ToProto(),
+            RootsDigest = identity.RootsDigest.ToProto(),
+            RaftMemberId = identity.RaftMemberId ?? 0,
+            Incarnation = identity.Incarnation,
+        },
+    });
+
+    /// <summary>Signals changed assignments. Repeated signals cost nothing.</summary>
+    public void ChangeAssignments()
+    {
+        // The wake-up carries no data: the writer reads the newest committed state when it runs.
+        if (Interlocked.Exchange(ref _assignmentsChanged, 1) == 0) _outgoing.Writer.TryWrite(Wake);
+    }
+
+    public bool TakeAssignmentsChanged() => Interlocked.Exchange(ref _assignmentsChanged, 0) == 1;
+
+    /// <summary>Stores the agent's inventory and wakes the writer.</summary>
+    public void GiveInventory(ImmutableArray<(AssignmentKey Key, UInt128 Digest)> items)
+    {
+        Volatile.Write(ref _inventory, new Held(items));
+        _outgoing.Writer.TryWrite(Wake);
+    }
+
+    public ImmutableArray<(AssignmentKey Key, UInt128 Digest)>? TakeInventory() => Interlocked.Exchange(ref _inventory, null)?.Items;
+
+    public void End()
+    {
+        try
+        {
+            _ended.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The stream ended on its own at the same moment.
+        }
+    }
+
+    public void Dispose()
+    {
+        End();
+        _ended.Dispose();
+    }
+
+    private sealed record Held(ImmutableArray<(AssignmentKey Key, UInt128 Digest)> Items);
+}
+
+/// <summary>
+/// Rate-limits a node's status updates, since each is a change that all managers write and many nodes receive. A node
+/// that sends them constantly is limited to one per second.
+/// </summary>
+internal sealed class NodeUpdateRateLimit(TimeProvider timeProvider)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1), AtOnce = Period * 20;
+
+    private TimeSpan _ahead;
+    private long _last = timeProvider.GetTimestamp();
+
+    /// <summary>Completes when the next update may be processed.</summary>
+    public Task KeepAsync(CancellationToken ct)
+    {
+        long now = timeProvider.GetTimestamp();
+        TimeSpan left = _ahead - timeProvider.GetElapsedTime(_last, now);
+        (_ahead, _last) = ((left > TimeSpan.Zero ? left : TimeSpan.Zero) + Period, now);
+        return _ahead > AtOnce ? Task.Delay(_ahead - AtOnce, timeProvider, ct) : Task.CompletedTask;
+    }
 }

@@ -1,10 +1,10 @@
 using Cluster.Api.V1;
-using Cluster.Control.Dispatch;
-using Cluster.Manager.Services;
+using Cluster.Control.Dispatcher;
+using Cluster.Manager.Api;
 
-namespace Cluster.Manager.Supervision;
+namespace Cluster.Manager.Dispatcher;
 
-/// <summary>Sessions as managers tell the leader of them.</summary>
+/// <summary>Encodes the session reports that managers send to the leader.</summary>
 internal static class SessionReportCodec
 {
     public static SessionState ToProto(this SessionReport report)
@@ -20,10 +20,10 @@ internal static class SessionReportCodec
         return state;
     }
 
-    /// <param name="state">As it came.</param>
-    /// <param name="sendersSkew">How far the clock of the manager that says so is ahead of this one's.</param>
+    /// <param name="state">The received message.</param>
+    /// <param name="sendersSkew">How far the sending manager's clock is ahead of this manager's.</param>
     public static SessionReport ToModel(this SessionState? state, TimeSpan sendersSkew = default) => state is null
-        ? throw Replies.Refused(RefusalKind.Invalid, "session: missing")
+        ? throw Replies.Refused(ErrorKind.Invalid, "session: missing")
         : new SessionReport(
             ReadNode(state.NodeId),
             state.Epoch,
@@ -32,5 +32,5 @@ internal static class SessionReportCodec
             state.HasClockSkewTicks ? WallClocks.CheckedSkew(state.ClockSkewTicks) + sendersSkew : null);
 
     public static NodeId ReadNode(string text) =>
-        NodeId.TryParse(text, out NodeId id) && !id.IsNone ? id : throw Replies.Refused(RefusalKind.Invalid, $"node_id: '{text}' is not an id");
+        NodeId.TryParse(text, out NodeId id) && !id.IsNone ? id : throw Replies.Refused(ErrorKind.Invalid, $"node_id: '{text}' is not an id");
 }

@@ -1,50 +1,57 @@
 using Cluster.Api.V1;
-using Cluster.Control.Dispatch;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Supervision;
+using Cluster.Control.Dispatcher;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Sessions;
+namespace Cluster.Manager.Dispatcher;
 
-/// <summary>Lets time into the sessions of this manager, on the control thread, and tells the leader once a second who was heard of.</summary>
+/// <summary>
+/// Drives the timeouts of this manager's sessions on the event loop. Once a second it reports to the leader which
+/// agents have sent heartbeats, and whether this manager's disk is full.
+/// </summary>
 internal sealed partial class SessionReporter(
-    ControlThread control, AgentSessions sessions, NodeReportsClient leader, TimeProvider timeProvider, ILogger<SessionReporter> logger)
+    ManagerEventLoop control, RaftHost raft, AgentSessions sessions, NodeReportsClient leader, TimeProvider timeProvider,
+    ILogger<SessionReporter> logger)
 {
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(1);
 
-    /// <summary>On the control thread, several times in the shortest heartbeat.</summary>
+    /// <summary>Runs on the event loop, several times per shortest heartbeat period.</summary>
     public void Tick()
     {
         int leaderless = sessions.Tick(control.Committed.Current, !control.Leadership.Current.Leader.IsNone, control.Core.Elapsed).Leaderless;
         if (leaderless > 0) LogNoLeader(logger, leaderless);
     }
 
-    /// <summary>Tells the leader of the sessions here until cancelled.</summary>
+    /// <summary>Reports this manager's sessions to the leader until cancelled.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
         using PeriodicTimer timer = new(ReportPeriod, timeProvider);
+        bool wasFull = false;
         while (await timer.WaitForNextTickAsync(ct))
         {
             IReadOnlyList<SessionReport> reports = await control.AskAsync(() => sessions.Report(control.Core.Elapsed), ct);
-            if (reports.Count == 0) continue;
+            DiskSpace room = raft.Room.Current;
+            if (reports.Count == 0 && room.Obstacle is null && !wasFull) continue;
             try
             {
-                IReadOnlyList<NodeId> over = await leader.ReportAsync(reports, timeProvider.GetUtcNow(), ct);
+                IReadOnlyList<NodeId> over = await leader.ReportAsync(reports, raft.Self, room, timeProvider.GetUtcNow(), ct);
+                wasFull = room.Obstacle is not null;
                 await control.PostAsync(() => sessions.End(reports, over), ct);
             }
             catch (RpcException e) when (!ct.IsCancellationRequested)
             {
-                // The next report says the same and more; without a leader the sessions end.
+                // The next report supersedes this one; without a leader the sessions end.
                 LogReportFailed(logger, e.Status.Detail);
             }
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No leader for too long: {Count} agent sessions end, their agents go to other managers")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This manager has had no leader for too long: {Count} agents must connect to other managers")]
     private static partial void LogNoLeader(ILogger logger, int count);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The leader did not take the report of sessions: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "This manager could not report its agent sessions to the leader: {Reason}")]
     private static partial void LogReportFailed(ILogger logger, string reason);
 }

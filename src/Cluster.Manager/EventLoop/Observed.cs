@@ -1,6 +1,9 @@
-namespace Cluster.Manager.Hosting;
+namespace Cluster.Manager.EventLoop;
 
-/// <summary>The newest value of something that changes, and a way to wait for the next. One writer; read by anyone.</summary>
+/// <summary>
+/// Holds the newest value of something that changes, and lets readers wait for the next one. It has one writer and any
+/// number of readers.
+/// </summary>
 internal sealed class Observed<T>(T initial)
     where T : class
 {
@@ -10,15 +13,18 @@ internal sealed class Observed<T>(T initial)
     public T Current => _current;
 
     /// <summary>
-    /// Completes when there is a value newer than <see cref="Current"/> at the call. Ask before reading, then nothing is missed. Who need not wait in
-    /// the end asks this one: it is the same for all, and keeps nothing of who does not come back to it.
+    /// Completes when there is a value newer than <see cref="Current"/> was at the call. Get it before reading, so that
+    /// no change is missed. Use it if you may not wait after all: the task is shared, and retains nothing for callers
+    /// that abandon it.
     /// </summary>
     public Task Next => Volatile.Read(ref _next).Task;
 
-    /// <summary>The same for who does wait.</summary>
+    /// <summary>A cancellable form of <see cref="Next"/>, for callers that do wait.</summary>
     public Task NextAsync(CancellationToken ct) => Next.WaitAsync(ct);
 
-    /// <summary>Completes when this holds of a value; one that is replaced at once may be missed.</summary>
+    /// <summary>
+    /// Completes when the predicate holds for a value. A value that is replaced at once may be missed.
+    /// </summary>
     public async Task WhenAsync(Func<T, bool> holds, CancellationToken ct)
     {
         while (true)

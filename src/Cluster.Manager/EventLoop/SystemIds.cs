@@ -1,9 +1,11 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace Cluster.Manager.Hosting;
+namespace Cluster.Manager.EventLoop;
 
-/// <summary>Ids from the system's random source: 128 bits, so that nobody needs to look whether one is taken.</summary>
+/// <summary>
+/// Generates ids from the system's random source. They have 128 bits, so no collision check is needed.
+/// </summary>
 public sealed class SystemIds : IIdSource
 {
     public UInt128 Next()

@@ -1,12 +1,13 @@
-namespace Cluster.Manager.Hosting;
+namespace Cluster.Manager.EventLoop;
 
 /// <summary>
-/// Calls something again and again. The runtime's timers wake their own thread two or three times for that, and then one of the pool's: with twenty
-/// ticks a second this was a third of what a manager at rest took. So real time has a thread of its own.
+/// Calls an action periodically, on a dedicated thread when using real time. The runtime's timers wake their own thread
+/// two or three times per tick and then a pool thread; at twenty ticks a second, that was a third of an idle manager's
+/// load.
 /// </summary>
 internal sealed class Ticker : IAsyncDisposable
 {
-    /// <summary>One that was held up catches up with so many, and forgets the others.</summary>
+    /// <summary>A delayed ticker catches up at most this many ticks and drops the rest.</summary>
     private const int MostAtOnce = 5;
 
     private readonly ManualResetEvent _stopping = new(false);
@@ -15,7 +16,7 @@ internal sealed class Ticker : IAsyncDisposable
     private Ticker(TimeSpan period, Action tick) => _ticking = Task.Factory.StartNew(
         () => Run(period, tick), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>Until the result is disposed. What is called must not fail.</summary>
+    /// <summary>Ticks until the result is disposed. The action must not throw.</summary>
     public static IAsyncDisposable Start(TimeProvider timeProvider, TimeSpan period, Action tick) =>
         timeProvider == TimeProvider.System ? new Ticker(period, tick) : timeProvider.CreateTimer(_ => tick(), null, period, period);
 

@@ -1,12 +1,13 @@
 using Cluster.Model.Objects;
 using Cluster.Store;
 
-namespace Cluster.Manager.Members;
+namespace Cluster.Manager.Membership;
 
 /// <summary>
-/// Tells this manager's daemon how the cluster wants its managers' keys sealed, whenever the committed row says something new. On the control thread.
+/// Notifies this manager's daemon whenever the committed autolock setting, which decides how managers' keys are
+/// encrypted, changes. Runs on the event loop.
 /// </summary>
-internal sealed class LockTeller(Action<ClusterLock> tell)
+internal sealed class AutolockNotifier(Action<ClusterLock> tell)
 {
     private ClusterLock? _told;
 

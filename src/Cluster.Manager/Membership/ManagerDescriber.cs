@@ -1,15 +1,17 @@
 using Cluster.Api.V1;
-using Cluster.Control.Dispatch;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Sessions;
+using Cluster.Control.Dispatcher;
+using Cluster.Manager.Dispatcher;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
 using Cluster.Raft;
+using Cluster.Store;
 using Cluster.Store.Replication;
 
-namespace Cluster.Manager.Members;
+namespace Cluster.Manager.Membership;
 
-/// <summary>Says how this manager's member of the Raft group is doing, for people who look.</summary>
-internal sealed class ManagerDescriber(RaftHost raft, ControlThread control, AgentSessions sessions, AssignmentMessages assignments)
+/// <summary>Reports the status of this manager's Raft member to users.</summary>
+internal sealed class ManagerDescriber(RaftHost raft, ManagerEventLoop control, AgentSessions sessions, AssignmentMessages assignments)
 {
     public async Task<DescribeManagerResponse> DescribeAsync(CancellationToken ct)
     {
@@ -56,7 +58,7 @@ internal sealed class ManagerDescriber(RaftHost raft, ControlThread control, Age
 
     private RaftMember Describe(MemberId id, RaftStatus status)
     {
-        NodeRecord? node = control.Committed.Current.Nodes.FirstOrDefault(n => n.Manager?.RaftMemberId == id.Value);
+        NodeRecord? node = control.Committed.Current.FindManager(id.Value);
         MemberStatus? seen = status.Members.FirstOrDefault(member => member.Id == id);
         return new RaftMember
         {
@@ -69,4 +71,11 @@ internal sealed class ManagerDescriber(RaftHost raft, ControlThread control, Age
             InFlight = (uint)(seen?.InFlight ?? 0),
         };
     }
+}
+
+internal static class MemberNames
+{
+    /// <summary>Returns the name of the manager's node, or the member id while no record has that member.</summary>
+    public static string NameOf(this StoreView view, MemberId id) =>
+        view.FindManager(id.Value)?.Spec.Name is { Length: > 0 } name ? name : id.ToString();
 }

@@ -1,8 +1,9 @@
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Leading;
-using Cluster.Manager.Peers;
-using Cluster.Manager.Security;
+using Cluster.Manager.Api;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Time;
 using Cluster.Rpc;
 using Grpc.Core;
@@ -11,11 +12,13 @@ using ManagerInfo = Cluster.Model.Objects.ManagerInfo;
 using NodeRecord = Cluster.Model.Objects.NodeRecord;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Members;
+namespace Cluster.Manager.Membership;
 
-/// <summary>Tells the cluster which member of the Raft group this manager is and where it is reached, until its row says so.</summary>
-internal sealed partial class Announcer(
-    ManagerRoleOptions options, PeerOptions peers, ControlThread control, LeaderCalls leader, ILogger<Announcer> logger)
+/// <summary>
+/// Registers this manager's Raft member id and address with the cluster, retrying until its record has them.
+/// </summary>
+internal sealed partial class ManagerRegistration(
+    ManagerRoleOptions options, PeerOptions peers, ManagerEventLoop control, LeaderClient leader, ILogger<ManagerRegistration> logger)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1), LongestRetryDelay = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
@@ -29,7 +32,9 @@ internal sealed partial class Announcer(
         Incarnation = options.Incarnation,
     };
 
-    /// <summary>A new manager knows nothing yet, so it asks the managers that it was told of, in turn. A refusal is thrown.</summary>
+    /// <summary>
+    /// Registers a new manager, which has no state yet, through the given managers in turn. Throws if it is rejected.
+    /// </summary>
     public async Task JoinAsync(IReadOnlyList<string> managers, CancellationToken ct)
     {
         for (int i = 0; ; i++)
@@ -50,7 +55,9 @@ internal sealed partial class Announcer(
         }
     }
 
-    /// <summary>Also after a refusal: whether the cluster still wants this manager is not decided here.</summary>
+    /// <summary>
+    /// Retries even after a rejection, since it is not decided here whether the cluster still wants this manager.
+    /// </summary>
     public async Task JoinAgainAsync(IReadOnlyList<string> managers, CancellationToken ct)
     {
         for (TimeSpan delay = RetryDelay; managers.Count > 0; delay = delay.DoubledUpTo(LongestRetryDelay))
@@ -69,7 +76,7 @@ internal sealed partial class Announcer(
         }
     }
 
-    /// <summary>A manager that was started again: its address or its build may be another one than the cluster knows.</summary>
+    /// <summary>Updates the registration of a restarted manager, whose address or build may have changed.</summary>
     public async Task RefreshAsync(CancellationToken ct)
     {
         while (true)
@@ -104,10 +111,10 @@ internal sealed partial class Announcer(
     {
         NodeId self = options.NodeId;
         await control.SubmitAsync<NodeRecord>(
-            $"node:{self}", tx => Control.Commands.ManagerCommands.Announce(tx, self, options.Incarnation, _self), ct);
+            $"node:{self}", tx => Control.Api.ManagerCommands.Announce(tx, self, options.Incarnation, _self), ct);
         return new AnnounceResponse();
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "This manager could not announce itself to {Manager} yet: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "This manager could not register with {Manager} yet: {Reason}")]
     private static partial void LogNotTaken(ILogger logger, string manager, string reason);
 }

@@ -1,16 +1,18 @@
-using Cluster.Control.Commands;
-using Cluster.Control.Members;
-using Cluster.Manager.Hosting;
+using Cluster.Control.Api;
+using Cluster.Control.Membership;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.Manager.Members;
+namespace Cluster.Manager.Membership;
 
-/// <summary>Runs the <see cref="QuorumTurn"/>s of a manager that leads.</summary>
-internal sealed partial class QuorumKeeper(RaftHost raft, ControlThread control, TimeProvider timeProvider, ILogger<QuorumKeeper> logger)
+/// <summary>Runs the <see cref="MembershipLoop"/> periodically while this manager leads.</summary>
+internal sealed partial class MembershipReconciler(
+    RaftHost raft, ManagerEventLoop control, TimeProvider timeProvider, ILogger<MembershipReconciler> logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(200);
 
-    private QuorumStep? _lastStep;
+    private MembershipStep? _lastStep;
 
     public async Task RunAsync(CancellationToken ct)
     {
@@ -18,15 +20,15 @@ internal sealed partial class QuorumKeeper(RaftHost raft, ControlThread control,
         while (await timer.WaitForNextTickAsync(ct))
         {
             if (!control.IsLeading) continue;
-            QuorumStep? step = await raft.AskAsync(core => QuorumTurn.Run(core, control.Leadership.Current, control.Committed.Current), ct);
+            MembershipStep? step = await raft.AskAsync(core => MembershipLoop.Run(core, control.Leadership.Current, control.Committed.Current), ct);
             if (step is null) continue;
             if (step != _lastStep) LogStep(logger, step);
             _lastStep = step;
-            if (step is QuorumStep.Release release)
+            if (step is MembershipStep.Release release)
                 await control.PostAsync(() => control.Core.Submit("members", tx => ManagerCommands.Release(tx, release.Node, release.Member)), ct);
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The managers' group changes: {Step}")]
-    private static partial void LogStep(ILogger logger, QuorumStep step);
+    [LoggerMessage(Level = LogLevel.Information, Message = "The Raft group changes: {Step}")]
+    private static partial void LogStep(ILogger logger, MembershipStep step);
 }

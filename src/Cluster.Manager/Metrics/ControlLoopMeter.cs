@@ -1,9 +1,9 @@
-using Cluster.Control.Turns;
+using Cluster.Control.EventLoop;
 
 namespace Cluster.Manager.Metrics;
 
-/// <summary>Counts the kernel's passes and takes their time, of which the kernel itself knows nothing. Written on the control thread.</summary>
-internal sealed class KernelMeter
+/// <summary>Counts and times the passes of the control loops, which have no clock. Written on the event loop.</summary>
+internal sealed class ControlLoopMeter
 {
     private readonly TimeProvider _timeProvider;
     private long _passes;
@@ -11,19 +11,19 @@ internal sealed class KernelMeter
     private long _rows;
     private long _startedAt;
 
-    public KernelMeter(ControlCore core, TimeProvider timeProvider)
+    public ControlLoopMeter(EventLoopCore core, TimeProvider timeProvider)
     {
         _timeProvider = timeProvider;
-        core.KernelStarting += () => _startedAt = timeProvider.GetTimestamp();
-        core.KernelEnded += Ended;
+        core.PassStarting += () => _startedAt = timeProvider.GetTimestamp();
+        core.PassEnded += Ended;
     }
 
-    /// <summary>Since this manager runs, as all of these.</summary>
+    /// <summary>The number of passes since this manager started; the other counters cover the same period.</summary>
     public long Passes => Interlocked.Read(ref _passes);
 
     public TimeSpan Time => new(Interlocked.Read(ref _ticks));
 
-    /// <summary>That the passes have put or deleted.</summary>
+    /// <summary>The number of records that the passes have put or deleted.</summary>
     public long Rows => Interlocked.Read(ref _rows);
 
     private void Ended(int rows)

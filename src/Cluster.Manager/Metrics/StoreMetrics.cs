@@ -3,7 +3,7 @@ using Cluster.Store;
 
 namespace Cluster.Manager.Metrics;
 
-/// <summary>How much this manager keeps of the cluster's state, in memory and on its disk.</summary>
+/// <summary>Metrics on the size of this manager's copy of the cluster state, in memory and on disk.</summary>
 internal static class StoreMetrics
 {
     public static void Write(MetricsText text, StoreSnapshot committed, int maxRequests)
@@ -12,19 +12,19 @@ internal static class StoreMetrics
         text.Gauge(
             "cluster_store_rows", "Rows of the state, by table.",
             StoreView.Tables.Select(table => new Sample(committed.CountOf(table), ("table", NameOf(table)))));
-        text.Gauge("cluster_store_requests_limit", "How many rows the table 'requests' keeps at most, for callers who ask again.", maxRequests);
+        text.Gauge("cluster_store_requests_limit", "Maximum number of rows in the table 'requests', which makes retries safe.", maxRequests);
     }
 
-    /// <param name="text">Takes them.</param>
-    /// <param name="directory">Of log and snapshots.</param>
-    /// <param name="entries">In the log.</param>
+    /// <param name="text">Receives the metrics.</param>
+    /// <param name="directory">The directory of the log and snapshots.</param>
+    /// <param name="entries">The number of entries in the log.</param>
     public static void WriteDisk(MetricsText text, string directory, ulong entries)
     {
         text.Gauge("cluster_raft_log_entries", "Entries of the log that no snapshot has replaced yet.", entries);
         text.Gauge(
-            "cluster_raft_disk_bytes", "What log and snapshots take of the disk, with room that is taken ahead.",
+            "cluster_raft_disk_bytes", "Disk space used by the log and snapshots, including preallocated space.",
             new DirectoryInfo(directory).EnumerateFiles().Sum(SizeOf));
-        text.Gauge("cluster_raft_disk_free_bytes", "What is left of that disk.", new DriveInfo(directory).AvailableFreeSpace);
+        text.Gauge("cluster_raft_disk_free_bytes", "Free space on the disk that holds the log.", new DriveInfo(directory).AvailableFreeSpace);
     }
 
     private static long SizeOf(FileInfo file)
@@ -39,7 +39,9 @@ internal static class StoreMetrics
         }
     }
 
-    /// <summary>Of two words: <c>port_claims</c>.</summary>
-    private static string NameOf(Table table) =>
-        string.Concat(table.ToString().Select(static (c, i) => (char.IsAsciiLetterUpper(c) && i > 0 ? "_" : "") + char.ToLowerInvariant(c)));
+    /// <summary>The label of a table is public, so it does not follow the name in the source.</summary>
+    private static string NameOf(Table table) => table == Table.Secrets
+        ? "files"
+        : string.Concat(table.ToString().Select(
+            static (c, i) => (char.IsAsciiLetterUpper(c) && i > 0 ? "_" : "") + char.ToLowerInvariant(c)));
 }

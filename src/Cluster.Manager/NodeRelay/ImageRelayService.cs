@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Manager.Exec;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Security;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Store;
@@ -13,11 +12,11 @@ using NodeState = Cluster.Model.States.NodeState;
 using Registry = Cluster.Model.Objects.Registry;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Images;
+namespace Cluster.Manager.NodeRelay;
 
 /// <summary>
-/// For nodes that lack an image. Parts of it come from nodes that have it, the same way as what commands in containers print; where none has it, the
-/// node asks its registry, and is told here what opens that.
+/// Serves nodes that lack an image. Its parts are relayed from nodes that have it, over the same path as exec output.
+/// If no node has it, the node pulls from the registry and gets the credentials here.
 /// </summary>
 internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer) : ImageRelay.ImageRelayBase
 {
@@ -39,21 +38,22 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
         string key = ImageReference.KeyOf(request.Reference);
         if (IsClosedTo(committed.Current, asker, request.Reference))
         {
-            // Not found: the node asks the registry itself then.
+            // NotFound makes the node ask the registry itself.
             throw new RpcException(new Status(
                 StatusCode.NotFound,
-                "its registry wants a login, so only managers and nodes that are to run a task with an image from there get it"));
+                "its registry requires a login, so only managers and nodes that are assigned a task with an image from there get it"));
         }
 
-        // What comes by its digest is compared with that. What a name means is for managers to say: one bad worker would else choose for all nodes.
+        // Content fetched by digest is verified against it. Only managers resolve names; otherwise one malicious worker
+        // could choose the image for all nodes.
         bool isNamed = ImageReference.Parse(request.Reference) is { IsOk: true, Value.Digest: null };
         NodeRecord[] having = [.. committed.Current.Nodes.Where(node => node.Id != asker && node.Description.Images.Contains(key))];
         NodeRecord[] all = [.. having.Where(node => !isNamed || node.Spec.Role == NodeRole.Manager)];
         NodeRecord[] holders = [.. all.Where(node => node.Status.State == NodeState.Ready)];
         RandomNumberGenerator.Shuffle<NodeRecord>(holders); // all that lack it come at once
-        string reason = all.Length > 0 ? $"node {all[0].Spec.Name} has it, and is not there"
-            : having.Length > 0 ? $"only {having[0].Spec.Name} has it, a worker, and what a name means is for managers to say: load it on a manager"
-            : "no other node has it";
+        string reason = all.Length > 0 ? $"node {all[0].Spec.Name} has it, but is not connected"
+            : having.Length > 0 ? $"only worker {having[0].Spec.Name} has it, and image names are resolved only by managers: load it on a manager"
+            : ImageErrors.NoHolder;
         foreach (NodeRecord holder in holders)
         {
             bool hasBegun = false;
@@ -68,7 +68,7 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
             reason = error;
         }
 
-        // Another image of this name, from a registry, is not what is meant while a node has this one.
+        // While a node has this image, a registry's image of the same name must not be used instead.
         throw new RpcException(new Status(all.Length == 0 ? StatusCode.NotFound : StatusCode.Unavailable, reason));
     }
 
@@ -76,15 +76,15 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
         authorizer.CallerOf(context).NodeId ?? throw new RpcException(new Status(StatusCode.Unauthenticated, "only a node lacks images"));
 
     /// <summary>
-    /// What a registry gives by login only is not for those who do not get the login. Docker's stands for all images that have no registry in their
-    /// names, too, such as those that were made here: these are for all nodes.
+    /// Whether the image needs a registry login that the node does not get. Docker's registry is exempt: it also covers
+    /// all names without a registry, such as locally built images, and those are for all nodes.
     /// </summary>
     private static bool IsClosedTo(StoreSnapshot view, NodeId node, string reference) =>
         ImageReference.Parse(reference) is { IsOk: true, Value: { IsDockers: false } image }
             && view.Cluster?.Registries.Any(registry => registry.Name == image.Domain && registry.User.Length > 0) == true
             && !NeedsLogin(view, node, image.Domain);
 
-    /// <summary>A manager also asks for everybody which image a name stands for.</summary>
+    /// <summary>A manager always needs the login, because it resolves image names for all nodes.</summary>
     private static bool NeedsLogin(StoreSnapshot view, NodeId node, string registry)
     {
         if (view.GetNode(node)?.Spec.Role == NodeRole.Manager) return true;

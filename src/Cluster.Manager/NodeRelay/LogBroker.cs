@@ -1,17 +1,17 @@
 using System.Collections.Concurrent;
 using Cluster.Api.V1;
-using Cluster.Control.Dispatch;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Sessions;
+using Cluster.Control.Dispatcher;
+using Cluster.Manager.Dispatcher;
+using Cluster.Manager.EventLoop;
 
-namespace Cluster.Manager.LogRelaying;
+namespace Cluster.Manager.NodeRelay;
 
-/// <summary>Brings readers of logs and the agents that have them together. Thread-safe.</summary>
-internal sealed class LogBroker(ControlThread control, AgentSessions sessions, IIdSource ids)
+/// <summary>Connects log readers with the agents that have the logs. Thread-safe.</summary>
+internal sealed class LogBroker(ManagerEventLoop control, AgentSessions sessions, IIdSource ids)
 {
     private readonly ConcurrentDictionary<string, LogSubscription> _subscriptions = new(StringComparer.Ordinal);
 
-    /// <summary>Asks the node's agent for the logs; null when the node has no session here.</summary>
+    /// <summary>Asks the node's agent for the logs. Returns null if the node has no session on this manager.</summary>
     public async Task<LogSubscription?> OpenAsync(
         NodeId nodeId, IReadOnlyList<TaskId> tasks, bool follow, long tail, long sinceTicks, CancellationToken ct)
     {
@@ -29,7 +29,7 @@ internal sealed class LogBroker(ControlThread control, AgentSessions sessions, I
         }
         catch
         {
-            // The agent may be asked all the same, and publishes for nobody until it is told.
+            // The request may still reach the agent, which would publish with no reader until it is told to stop.
             Close(subscription);
             throw;
         }
@@ -42,19 +42,20 @@ internal sealed class LogBroker(ControlThread control, AgentSessions sessions, I
     {
         if (!_subscriptions.TryRemove(subscription.Id, out _)) return;
         subscription.Session.Dispose();
-        subscription.End(null);
+        subscription.End();
         control.TryPost(() => TrySend(subscription.NodeId, new LogRequest { SubscriptionId = subscription.Id, Close = true }));
     }
 
     /// <summary>
-    /// Null when nobody waits for it (any more), it is another node's, or a call has claimed it: what a subscription queues is bounded for one.
+    /// Returns null if no reader waits for the subscription, it belongs to another node, or it is already claimed. A
+    /// subscription's queue is bounded for one publisher.
     /// </summary>
     public LogSubscription? Claim(string id, NodeId publisher) =>
         _subscriptions.TryGetValue(id, out LogSubscription? subscription) && subscription.NodeId == publisher && subscription.TryClaim()
             ? subscription
             : null;
 
-    /// <summary>The session that takes it; null: none does.</summary>
+    /// <summary>Returns the session stream that accepted the request, or null if there is none.</summary>
     private AgentStream? TrySend(NodeId nodeId, LogRequest request) =>
         sessions.Find(nodeId)?.Stream is AgentStream stream && stream.TrySend(new ManagerMessage { LogRequest = request }) ? stream : null;
 }

@@ -2,10 +2,11 @@ using System.Threading.Channels;
 using Cluster.Api.V1;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.LogRelaying;
+namespace Cluster.Manager.NodeRelay;
 
 /// <summary>
-/// One reader's wish to see the logs of some tasks of one node, and what arrives for it. The agent is held back when the reader is slow.
+/// One reader's subscription to the logs of some tasks on one node, with the queue of lines received. A slow reader
+/// applies back-pressure to the agent.
 /// </summary>
 internal sealed class LogSubscription(string id, NodeId nodeId, IEnumerable<TaskId> tasks)
 {
@@ -21,13 +22,13 @@ internal sealed class LogSubscription(string id, NodeId nodeId, IEnumerable<Task
 
     public Channel<LogPublication> Publications { get; } = Channel.CreateBounded<LogPublication>(new BoundedChannelOptions(MaxQueuedPublications));
 
-    /// <summary>Ends it with the node's session.</summary>
+    /// <summary>The registration that ends the subscription with the node's session.</summary>
     public CancellationTokenRegistration Session { get; set; }
 
-    /// <summary>True once. Thread-safe.</summary>
+    /// <summary>Returns true only once. Thread-safe.</summary>
     public bool TryClaim() => Interlocked.Exchange(ref _isClaimed, 1) == 0;
 
-    /// <summary>Only lines of tasks that were asked for, under the sender's own name.</summary>
+    /// <summary>Queues only the lines of requested tasks, and stamps them with the sender's node id.</summary>
     public async Task PublishAsync(LogPublication publication, CancellationToken ct)
     {
         for (int i = publication.Lines.Count - 1; i >= 0; i--)
@@ -39,18 +40,21 @@ internal sealed class LogSubscription(string id, NodeId nodeId, IEnumerable<Task
 
         if (publication.Lines.Count > 0 || publication.Error.Length > 0) await Publications.Writer.WriteAsync(publication, ct);
         if (publication.EndOfTask.Length > 0 && TaskId.TryParse(publication.EndOfTask, out TaskId ended)) _open.Remove(ended);
-        if (_open.Count == 0) End(null);
+        if (_open.Count == 0) End();
     }
 
-    public void BreakOff() => End($"node {nodeId} broke off in the middle of its logs");
+    public void BreakOff() => End(isBroken: true);
 
-    /// <summary>Why it has ended before its end; for who has read all publications. They may be too many for one more.</summary>
-    public string? Note { get; private set; }
+    /// <summary>
+    /// Whether the node disconnected midway. The reader checks it after draining the queue, which may have had no room
+    /// for another message.
+    /// </summary>
+    public bool IsBroken { get; private set; }
 
-    public void End(string? note)
+    public void End(bool isBroken = false)
     {
         if (Interlocked.Exchange(ref _isEnded, 1) != 0) return;
-        Note = note;
+        IsBroken = isBroken;
         Publications.Writer.TryComplete();
     }
 }

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Store;
@@ -8,11 +8,11 @@ using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Manager.LogRelaying;
+namespace Cluster.Manager.NodeRelay;
 
 /// <summary>
-/// The logs of a service or a task. What cannot be had (a node that is down) is noted in the answer, which goes on with the rest.
-/// With follow, tasks that come later are followed too, and what has broken off goes on when it can.
+/// Serves the logs of a service or a task. Unavailable logs (of a node that is down) are noted in the response, which
+/// continues with the rest. With follow, later tasks are followed too, and interrupted streams resume when they can.
 /// </summary>
 internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committed, TimeProvider timeProvider) : Logs.LogsBase
 {
@@ -51,7 +51,7 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
         return v => v.TasksOfService(serviceId);
     }
 
-    /// <summary>Never throws; ends when there is nothing more to come.</summary>
+    /// <summary>Completes when no more logs will come. Never throws.</summary>
     private async Task CollectAsync(
         SubscribeLogsRequest request, Func<StoreView, IEnumerable<TaskRecord>> select, ChannelWriter<LogBatch> batches, CancellationToken ct)
     {
@@ -59,7 +59,7 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
         List<Task> pumps = [];
         try
         {
-            // May have printed something by now, though nobody here has heard that they run.
+            // These tasks may already have printed something, although this manager has not yet heard that they run.
             HashSet<TaskId> present = [.. select(committed.Current).Where(static task => !task.NodeId.IsNone).Select(static task => task.Id)];
             while (true)
             {
@@ -69,7 +69,7 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
                 foreach (var node in fresh)
                 {
                     long tail = node.Key.IsLater ? -1 : request.Tail; // else the first lines of who fails at once would be missing
-                    NodeLogPump pump = new(logs, committed, timeProvider, request, tail, node.Key.NodeId, batches);
+                    NodeLogRunner pump = new(logs, committed, timeProvider, request, tail, node.Key.NodeId, batches);
                     pumps.Add(pump.RunAsync([.. node.Select(task => task.Id)], ct));
                 }
 
@@ -81,7 +81,7 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
         }
         catch (OperationCanceledException)
         {
-            // The reader has gone; the pumps see the same token.
+            // The reader has gone; the runners see the same token.
         }
 
         await Task.WhenAll(pumps);

@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Peers;
-using Cluster.Manager.Services;
+using Cluster.Manager.Api;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Google.Protobuf;
@@ -9,23 +9,26 @@ using Grpc.Core;
 using NodeState = Cluster.Model.States.NodeState;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Exec;
+namespace Cluster.Manager.NodeRelay;
 
-/// <summary>Commands in containers of any node, by its agent: over its session here, or through the manager that has it. Any thread.</summary>
+/// <summary>
+/// Runs commands in containers on any node through its agent, over a session on this manager or through the manager
+/// that has the session. Safe on any thread.
+/// </summary>
 internal sealed class NodeExec(
     ExecBroker broker, Observed<StoreSnapshot> committed, ManagerChannels channels, NodeId self, TimeProvider timeProvider)
 {
     /// <summary>
-    /// What managers and nodes look for that know commands only, and so take what a manager wants to read for one: no task has this id, and they
-    /// say so.
+    /// The task id sent with read requests. Managers and nodes that know only exec treat such a request as a command,
+    /// find no task with this id, and report that.
     /// </summary>
-    private static readonly string NoTask = new TaskId(1).ToString();
+    public static readonly string NoTask = new TaskId(1).ToString();
 
-    /// <summary>A node that is ready, and has no session, is opening its next one.</summary>
-    private static readonly TimeSpan SessionPatience = TimeSpan.FromSeconds(15), SessionPause = TimeSpan.FromMilliseconds(250);
+    /// <summary>A node that is ready but has no session is opening its next one.</summary>
+    private static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(15), SessionPause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Has a node send something that it knows.</summary>
-    /// <returns>Why not all of it came; null: it did.</returns>
+    /// <summary>Reads data from a node.</summary>
+    /// <returns>The reason why the data is incomplete, or null on success.</returns>
     public async Task<string?> ReadAsync(ExecStart start, Func<ByteString, CancellationToken, Task> take, CancellationToken ct)
     {
         start.TaskId = NoTask;
@@ -40,20 +43,20 @@ internal sealed class NodeExec(
         }
     }
 
-    /// <summary>Completes when the command has ended and whoever wanted it knows.</summary>
+    /// <summary>Completes when the command has exited and the caller has received the result.</summary>
     public async Task RunAsync(ExecStart start, IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
     {
         long since = timeProvider.GetTimestamp();
         while (!await TryRunAsync(start, input, output, ct))
         {
             bool isReady = committed.Current.GetNode(NodeOf(start))?.Status.State == NodeState.Ready;
-            if (!isReady || timeProvider.GetElapsedTime(since) > SessionPatience)
-                throw Replies.Refused(RefusalKind.FailedPrecondition, NotConnected(start));
+            if (!isReady || timeProvider.GetElapsedTime(since) > SessionTimeout)
+                throw Replies.Refused(ErrorKind.FailedPrecondition, NotConnected(start));
             await Task.Delay(SessionPause, timeProvider, ct);
         }
     }
 
-    /// <summary>False: no manager has a session with the node.</summary>
+    /// <summary>Returns false if no manager has a session with the node.</summary>
     private async Task<bool> TryRunAsync(
         ExecStart start, IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
     {
@@ -78,12 +81,15 @@ internal sealed class NodeExec(
     private string NotConnected(ExecStart start) =>
         $"node {committed.Current.GetNode(NodeOf(start))?.Spec.Name ?? "(removed)"} ({start.NodeId}) is not connected";
 
-    /// <summary>For another manager: only over a session here. The first answer, empty, says that there is one.</summary>
+    /// <summary>
+    /// Serves another manager, using only a session on this manager. An empty first response confirms that the session
+    /// exists.
+    /// </summary>
     public async Task ServeAsync(IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
     {
         if (!await input.MoveNext(ct) || input.Current.Start is not { } start)
-            throw Replies.Refused(RefusalKind.Invalid, "start: the first message says what to run");
-        ExecMeeting here = await broker.OpenAsync(NodeOf(start), start, ct)
+            throw Replies.Refused(ErrorKind.Invalid, "start: the first message says what to run");
+        ExecRendezvous here = await broker.OpenAsync(NodeOf(start), start, ct)
             ?? throw new RpcException(new Status(StatusCode.NotFound, "the node has no session here"));
         await output.WriteAsync(new ExecOutput(), ct);
         await CarryAsync(here, input, output, ct);
@@ -91,9 +97,10 @@ internal sealed class NodeExec(
 
     private static NodeId NodeOf(ExecStart start) => NodeId.TryParse(start.NodeId, out NodeId node)
         ? node
-        : throw Replies.Refused(RefusalKind.Invalid, $"node_id: '{start.NodeId}' is not an id");
+        : throw Replies.Refused(ErrorKind.Invalid, $"node_id: '{start.NodeId}' is not an id");
 
-    private async Task CarryAsync(ExecMeeting here, IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
+    private async Task CarryAsync(
+        ExecRendezvous here, IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
     {
         try
         {
@@ -105,7 +112,7 @@ internal sealed class NodeExec(
         }
     }
 
-    /// <summary>What is typed goes one way, what is printed the other, until the last answer.</summary>
+    /// <summary>Relays input in one direction and output in the other, until the final response.</summary>
     private static async Task CarryAsync(
         ExecStreams streams, IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
     {
@@ -119,7 +126,8 @@ internal sealed class NodeExec(
                 if (next.HasExitCode || next.Error.Length > 0) return;
             }
 
-            throw new RpcException(new Status(StatusCode.Unavailable, "the node broke off in the middle of the command: it may still run"));
+            throw new RpcException(new Status(StatusCode.Unavailable,
+                "the connection to the node was lost during the command: it may still be running"));
         }
         finally
         {
@@ -136,11 +144,11 @@ internal sealed class NodeExec(
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or IOException or InvalidOperationException)
         {
-            // One of the two has gone; the other way says so.
+            // One side has gone; the output direction reports that.
         }
     }
 
-    /// <summary>Null: the node has gone.</summary>
+    /// <summary>Returns null if the node has gone.</summary>
     private static async Task<ExecOutput?> NextAsync(IAsyncStreamReader<ExecOutput> output, CancellationToken ct)
     {
         try
@@ -164,5 +172,26 @@ internal sealed class NodeExec(
         {
             return false;
         }
+    }
+}
+
+/// <summary>Receives data other than command output from a node, and sends no input.</summary>
+internal sealed class NodeReader(Func<ByteString, CancellationToken, Task> take) : IAsyncStreamWriter<ExecOutput>, IAsyncStreamReader<ExecInput>
+{
+    /// <summary>The reason why the node did not send all the data.</summary>
+    public string? Error { get; private set; }
+
+    public WriteOptions? WriteOptions { get; set; }
+
+    public ExecInput Current => throw new InvalidOperationException();
+
+    public Task<bool> MoveNext(CancellationToken cancellationToken) => Task.FromResult(false);
+
+    public Task WriteAsync(ExecOutput message) => WriteAsync(message, CancellationToken.None);
+
+    public async Task WriteAsync(ExecOutput message, CancellationToken cancellationToken)
+    {
+        if (message.Error.Length > 0) Error = message.Error;
+        if (!message.Stdout.IsEmpty) await take(message.Stdout, cancellationToken);
     }
 }

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Cluster.Api.Calls;
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
@@ -9,13 +9,13 @@ using Cluster.Store;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.LogRelaying;
+namespace Cluster.Manager.NodeRelay;
 
 /// <summary>
-/// The logs of tasks of one node, for one reader. Whoever follows them goes on where he was when the node's session has ended, or the manager that
-/// had it is gone: he misses no line, and sees none twice.
+/// Streams the logs of one node's tasks to one reader. With follow, it resumes at its position after the node's session
+/// ends or the manager with that session is gone, so no line is lost or duplicated.
 /// </summary>
-internal sealed class NodeLogPump(
+internal sealed class NodeLogRunner(
     NodeLogs logs, Observed<StoreSnapshot> committed, TimeProvider timeProvider, SubscribeLogsRequest request, long tail, NodeId nodeId,
     ChannelWriter<LogBatch> batches)
 {
@@ -24,7 +24,7 @@ internal sealed class NodeLogPump(
     private readonly LogPositions _positions = LogPositions.From(request.Positions);
     private bool _isNews;
 
-    /// <summary>Ends when there is nothing more to come, or with the reader.</summary>
+    /// <summary>Completes when no more logs will come or the reader has gone.</summary>
     public async Task RunAsync(IReadOnlyList<TaskId> tasks, CancellationToken ct)
     {
         try
@@ -32,7 +32,7 @@ internal sealed class NodeLogPump(
             TimeSpan pause = FirstPause;
             while (tasks.Count > 0)
             {
-                // Of those that had ended before, all has come with this.
+                // For tasks that have already terminated, this read gets all their logs.
                 TaskId[] unfinished = request.Follow ? [.. tasks.Where(IsLive)] : [];
                 _isNews = false;
                 await Task.WhenAll(tasks.GroupBy(task => _positions.LastOf(task.ToString()) is not null).Select(group => ReadAsync([.. group], ct)));
@@ -51,7 +51,7 @@ internal sealed class NodeLogPump(
 
     private bool IsLive(TaskId id) => committed.Current.GetTask(id) is { } task && !task.Status.State.IsTerminal();
 
-    /// <param name="tasks">All of them, or none, have had lines already.</param>
+    /// <param name="tasks">The tasks to read. Either all or none of them have already delivered lines.</param>
     private async Task ReadAsync(IReadOnlyList<TaskId> tasks, CancellationToken ct)
     {
         ReadNodeLogsRequest read =
@@ -64,7 +64,8 @@ internal sealed class NodeLogPump(
         }
         catch (RpcException e) when (!ct.IsCancellationRequested)
         {
-            await GiveAsync(new LogBatch { Notes = { $"the logs of node {nodeId} broke off: {e.Status.Detail}" } }, ct);
+            string node = committed.Current.GetNode(nodeId)?.Name ?? "(removed)";
+            await GiveAsync(new LogBatch { Notes = { $"the logs of node {node} were interrupted: {e.Status.Detail}" } }, ct);
         }
         catch (RpcException)
         {

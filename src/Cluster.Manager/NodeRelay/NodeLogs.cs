@@ -1,19 +1,22 @@
 using System.Runtime.CompilerServices;
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Peers;
-using Cluster.Manager.Services;
+using Cluster.Manager.Api;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.LogRelaying;
+namespace Cluster.Manager.NodeRelay;
 
-/// <summary>The logs of tasks of one node, from its agent: over its session here, or through the manager that has it. Any thread.</summary>
+/// <summary>
+/// Reads the logs of one node's tasks from its agent, over a session on this manager or through the manager that has
+/// the session. Safe on any thread.
+/// </summary>
 internal sealed class NodeLogs(LogBroker broker, Observed<StoreSnapshot> committed, ManagerChannels channels, NodeId self)
 {
-    /// <summary>Ends with a note where nobody has a session with the node.</summary>
+    /// <summary>Ends with a note if no manager has a session with the node.</summary>
     public async IAsyncEnumerable<LogBatch> ReadAsync(ReadNodeLogsRequest request, [EnumeratorCancellation] CancellationToken ct)
     {
         if (await OpenAsync(request, ct) is { } here)
@@ -38,14 +41,16 @@ internal sealed class NodeLogs(LogBroker broker, Observed<StoreSnapshot> committ
         }
 
         NodeId id = NodeId.TryParse(request.NodeId, out NodeId parsed) ? parsed : default;
-        string host = view.GetNode(id)?.Spec.Name ?? "(removed)";
         yield return new LogBatch
         {
-            Notes = { $"node {host} ({id}) is not connected: the logs of {request.TaskIds.Count} of its tasks are missing" },
+            Notes = { $"node {NameOf(id)} is not connected: the logs of {request.TaskIds.Count} of its tasks are missing" },
         };
     }
 
-    /// <summary>For another manager: only from a session here. The first batch, empty, says that there is one.</summary>
+    /// <summary>
+    /// Serves another manager, using only a session on this manager. An empty first batch confirms that the session
+    /// exists.
+    /// </summary>
     public async Task ServeAsync(ReadNodeLogsRequest request, IServerStreamWriter<LogBatch> responses, CancellationToken ct)
     {
         LogSubscription subscription = await OpenAsync(request, ct)
@@ -64,11 +69,11 @@ internal sealed class NodeLogs(LogBroker broker, Observed<StoreSnapshot> committ
     private async Task<LogSubscription?> OpenAsync(ReadNodeLogsRequest request, CancellationToken ct)
     {
         if (!NodeId.TryParse(request.NodeId, out NodeId node))
-            throw Replies.Refused(Model.RefusalKind.Invalid, $"node_id: '{request.NodeId}' is not an id");
+            throw Replies.Refused(Model.ErrorKind.Invalid, $"node_id: '{request.NodeId}' is not an id");
         List<TaskId> tasks = [];
         foreach (string text in request.TaskIds)
             tasks.Add(
-                TaskId.TryParse(text, out TaskId task) ? task : throw Replies.Refused(Model.RefusalKind.Invalid, $"task_ids: '{text}' is not an id"));
+                TaskId.TryParse(text, out TaskId task) ? task : throw Replies.Refused(Model.ErrorKind.Invalid, $"task_ids: '{text}' is not an id"));
         return await broker.OpenAsync(node, tasks, request.Follow, request.Tail, request.SinceTicks, ct);
     }
 
@@ -83,7 +88,8 @@ internal sealed class NodeLogs(LogBroker broker, Observed<StoreSnapshot> committ
                 yield return batch;
             }
 
-            if (subscription.Note is { } note) yield return new LogBatch { Notes = { note } };
+            if (subscription.IsBroken)
+                yield return new LogBatch { Notes = { $"node {NameOf(subscription.NodeId)} disconnected while sending its logs" } };
         }
         finally
         {
@@ -91,7 +97,11 @@ internal sealed class NodeLogs(LogBroker broker, Observed<StoreSnapshot> committ
         }
     }
 
-    /// <summary>Null at the end, and when this manager has nothing to give or does not answer.</summary>
+    private string NameOf(NodeId node) => committed.Current.GetNode(node)?.Name ?? "(removed)";
+
+    /// <summary>
+    /// Returns null at the end of the stream, or if the called manager has nothing to send or does not answer.
+    /// </summary>
     private static async Task<LogBatch?> NextAsync(AsyncServerStreamingCall<LogBatch> call, bool hasBegun, CancellationToken ct)
     {
         try

@@ -1,8 +1,7 @@
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Commands;
-using Cluster.Manager.Exec;
-using Cluster.Manager.Hosting;
+using Cluster.Control.Api;
+using Cluster.Manager.EventLoop;
 using Cluster.Store;
 using Google.Protobuf;
 using Grpc.Core;
@@ -10,18 +9,19 @@ using NodeState = Cluster.Model.States.NodeState;
 using Task = System.Threading.Tasks.Task;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Manager.Usage;
+namespace Cluster.Manager.NodeRelay;
 
-/// <summary>Asks the nodes what their containers use, all at once, and hands on what each says.</summary>
-internal sealed class UsageService(NodeExec nodes, Observed<StoreSnapshot> committed, TimeProvider timeProvider) : Api.V1.Usage.UsageBase
+/// <summary>Queries the nodes in parallel for their containers' resource usage, and relays each response.</summary>
+internal sealed class UsageService(
+    NodeExec nodes, ManagerEventLoop control, TimeProvider timeProvider) : V1.Usage.UsageBase
 {
     private const int MaxNodesAtOnce = 64, MaxBytes = 2 << 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     public override async Task ReadUsage(ReadUsageRequest request, IServerStreamWriter<NodeUsage> responseStream, ServerCallContext context)
     {
-        StoreSnapshot view = committed.Current;
+        StoreSnapshot view = control.Committed.Current;
         var tasks = request.Service.Length == 0 ? view.Tasks : view.TasksOfService(Lookup.Service(view, request.Service).OrThrow().Id);
         ILookup<NodeId, string> running = tasks.Where(task => task.Status.State == TaskState.Running && !task.NodeId.IsNone)
             .ToLookup(task => task.NodeId, task => task.Id.ToString());
@@ -44,13 +44,28 @@ internal sealed class UsageService(NodeExec nodes, Observed<StoreSnapshot> commi
         });
     }
 
+    public override async Task<ExplainScalingResponse> ExplainScaling(
+        ExplainScalingRequest request, ServerCallContext context)
+    {
+        Control.Scaling.ScalingExplanation found =
+            (await control.AskAsync(() => control.Core.ExplainScaling(request.Service), context.CancellationToken))
+                .OrThrow();
+        return new()
+        {
+            Figures = { found.Figures },
+            Replicas = found.Replicas,
+            Reason = found.Reason,
+            NextAtTicks = found.NextAt.Ticks,
+        };
+    }
+
     private async Task<NodeUsage> AskAsync(NodeId node, HashSet<string> wanted, CancellationToken ct)
     {
         NodeUsage answer = new() { NodeId = node.ToString() };
         TaskUsages all = new();
         int bytes = 0;
-        using CancellationTokenSource patience = new(Patience, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource timeout = new(Timeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
             ExecStart start = new() { NodeId = node.ToString(), ReadUsage = true };

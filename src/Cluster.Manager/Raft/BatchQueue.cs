@@ -1,11 +1,11 @@
 using Cluster.Raft;
 
-namespace Cluster.Manager.Hosting;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// What Raft's loop hands to the disk's thread. Adding never waits, or a disk that hangs would stop the heartbeats too. What can gather
-/// here is bounded by the core: a leader stops at its limit of uncommitted bytes and resigns after a stall, and gives a follower no more
-/// than a window without answers.
+/// The queue from Raft's loop to the disk thread. Adding never blocks, because a hung disk would otherwise stop
+/// heartbeats too. The core bounds the queue: a leader stops at its limit of uncommitted bytes, steps down after a
+/// stall, and sends a follower at most one unacknowledged window.
 /// </summary>
 internal sealed class BatchQueue
 {
@@ -14,7 +14,7 @@ internal sealed class BatchQueue
     private volatile bool _isBusy;
     private bool _isClosed;
 
-    /// <summary>Whether a batch waits or is being synced: what is added now waits for that.</summary>
+    /// <summary>Whether a batch is queued or being synced, so that a new batch would wait for it.</summary>
     public bool IsBusy => _isBusy;
 
     public void Add(PersistBatch batch)
@@ -27,7 +27,9 @@ internal sealed class BatchQueue
         }
     }
 
-    /// <summary>Waits for batches and takes all there are, in exchange for an empty list; false when the queue is closed.</summary>
+    /// <summary>
+    /// Waits for batches and takes them all, swapping in the given empty list. Returns false if the queue is closed.
+    /// </summary>
     public bool TryTake(ref List<PersistBatch> batches)
     {
         lock (_lock)
@@ -39,8 +41,18 @@ internal sealed class BatchQueue
         }
     }
 
-    /// <summary>What was taken is synced.</summary>
-    /// <returns>Whether nothing else waits.</returns>
+    /// <summary>Waits for at most the given time. Returns false if the queue is closed.</summary>
+    public bool TryPause(TimeSpan longest)
+    {
+        lock (_lock)
+        {
+            if (!_isClosed) Monitor.Wait(_lock, longest);
+            return !_isClosed;
+        }
+    }
+
+    /// <summary>Notes that the batches taken are synced.</summary>
+    /// <returns>Whether the queue is empty.</returns>
     public bool TryRest()
     {
         lock (_lock)

@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
 using Cluster.Raft.Messages;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Takes messages from the bytes of one stream as they arrive. Those that lie within one piece refer to it; one that is spread over several
-/// is put together in memory of its own. One thread at a time.
+/// Parses messages from one stream's bytes as they arrive. A message within one chunk references that chunk; a message
+/// that spans several is assembled in its own buffer. Only one thread at a time may use it.
 /// </summary>
-/// <param name="maxMessageBytes">A longer message is refused before room is made for it.</param>
+/// <param name="maxMessageBytes">A longer message is rejected before memory is allocated for it.</param>
 internal sealed class MessageReader(int maxMessageBytes)
 {
     private readonly byte[] _length = new byte[MessageWriter.LengthBytes];
@@ -15,8 +15,8 @@ internal sealed class MessageReader(int maxMessageBytes)
     private byte[]? _message;
     private int _messageFilled;
 
-    /// <summary>Adds the messages that the piece completes. The piece must not change afterwards.</summary>
-    /// <exception cref="InvalidDataException">These are no messages.</exception>
+    /// <summary>Adds the messages that this chunk completes. The chunk must not change afterwards.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not valid messages.</exception>
     public void Read(ReadOnlyMemory<byte> piece, List<RaftMessage> messages)
     {
         while (!piece.IsEmpty)

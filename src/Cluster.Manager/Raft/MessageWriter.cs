@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Cluster.Raft.Messages;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
-/// <summary>Gathers messages as bytes, each behind its length. One buffer that is used again and again; one thread at a time.</summary>
+/// <summary>Encodes length-prefixed messages into one reused buffer. Only one thread at a time may use it.</summary>
 internal sealed class MessageWriter : IBufferWriter<byte>
 {
     public const int LengthBytes = 4;

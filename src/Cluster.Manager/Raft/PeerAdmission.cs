@@ -1,23 +1,23 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Security;
+using Cluster.Manager.Authorization;
 using Cluster.Model.Certificates;
 using Cluster.Raft;
 using Cluster.Rpc;
 using Cluster.Rpc.Server;
 using Grpc.Core;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Whether a call comes from a member of this group: what it says of itself against its certificate, this manager, the configuration and the
-/// committed rows. A caller that nothing here knows is let in by its certificate while this manager hears no leader, knows no members, or follows
-/// that caller: it may be the one that is behind. Any thread.
+/// Checks that a call comes from a member of this Raft group, by comparing its header with its certificate, this
+/// manager, the configuration and the committed records. An unknown caller is admitted on its certificate alone while
+/// this manager has no leader, knows no members, or follows that caller, because this manager may be the one that is
+/// behind. Safe on any thread.
 /// </summary>
 internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost raft, Authorizer authorizer)
 {
-    /// <summary>Who calls.</summary>
-    /// <exception cref="RpcException">Refused; the detail says why.</exception>
+    /// <summary>Returns the caller's member id.</summary>
+    /// <exception cref="RpcException">The call is rejected; the detail gives the reason.</exception>
     public MemberId Admit(PeerHeader? header, RpcPeer caller)
     {
         CertificateIdentity identity = authorizer.IdentityOf(caller)
@@ -34,7 +34,7 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
         {
             throw Refused(StatusCode.FailedPrecondition,
                 $"manager {from} is of incarnation {header.Incarnation} of the cluster, this is incarnation {options.Incarnation}: "
-                    + "one of the two is from before a restore; it has to leave and join again");
+                    + "the manager from before the restore steps down automatically");
         }
 
         if (to != options.Self) throw Refused(StatusCode.NotFound, $"this is manager {options.Self}, not {to}");
@@ -45,14 +45,14 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
         return from;
     }
 
-    /// <summary>Of a stream that is open: a member that was removed since.</summary>
-    /// <exception cref="RpcException">It was removed.</exception>
+    /// <summary>Checks that the member of an open stream has not been removed since.</summary>
+    /// <exception cref="RpcException">The member was removed.</exception>
     public void CheckNotRemoved(MemberId member)
     {
         if (raft.CommittedMembership.IsRemoved(member))
             throw Refused(
                 StatusCode.PermissionDenied,
-                $"manager {member} was removed from the cluster and is refused for ever: it has to leave and join again");
+                $"manager {member} has left the Raft group permanently: its node continues as a worker, or as another member");
     }
 
     private void CheckMember(MemberId from, CertificateIdentity identity)
@@ -65,8 +65,8 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
     }
 
     /// <summary>
-    /// Whether this manager would know a member: one that joins knows nobody before it has the log or a snapshot, and whom it follows is one that it
-    /// may not know yet.
+    /// Whether this manager can be expected to know the member. A joining manager knows no members until it has the log
+    /// or a snapshot, and a manager may not yet know the leader that it follows.
     /// </summary>
     private bool MayKnowMembers(MemberId from) => !raft.Leader.IsNone && raft.Leader != from && !raft.Membership.Members.IsEmpty;
 
@@ -78,11 +78,27 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
         }
         catch (FormatException)
         {
-            // Refused below.
+            // Rejected below.
         }
 
-        throw Refused(StatusCode.InvalidArgument, $"'{address}' is no address to reach a manager at: host:port is expected");
+        throw Refused(StatusCode.InvalidArgument, $"'{address}' is not a manager address: host:port is expected");
     }
 
     private static RpcException Refused(StatusCode code, string reason) => new(new Status(code, reason));
+}
+
+/// <summary>Builds the header that starts every Raft call between managers.</summary>
+internal static class PeerHeaders
+{
+    public const uint ProtocolVersion = 1;
+
+    public static PeerHeader Of(PeerOptions options, MemberId to) => new()
+    {
+        ProtocolVersion = ProtocolVersion,
+        ClusterId = options.ClusterId.ToString(),
+        Incarnation = options.Incarnation,
+        From = options.Self.Value,
+        To = to.Value,
+        Address = options.AdvertiseAddress,
+    };
 }

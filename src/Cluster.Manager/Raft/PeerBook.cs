@@ -3,31 +3,36 @@ using Cluster.Model.Objects;
 using Cluster.Raft;
 using Cluster.Store;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Where the members are. Fed with committed rows, which say who is who, and with what members say of themselves when they call, which is
-/// newer when a member has moved. Kept in a file, so that a group that was down as a whole finds itself before it knows what is committed.
-/// Any thread. What must hold: an address never decides who somebody is, only where to look.
+/// The address book of the Raft members. It is fed by committed records, which map members to nodes, and by the
+/// addresses that members announce when they call, which are newer after a move. It is stored in a file, so that a
+/// group that was entirely down can reconnect before it knows what is committed. Safe on any thread. Invariant: an
+/// address never determines identity, only where to connect.
 /// </summary>
 internal sealed class PeerBook(PeerBookFile file)
 {
-    /// <summary>Far more than a cluster has managers: a bound on what callers can make this manager remember.</summary>
+    /// <summary>Far more than a cluster has managers. It bounds what callers can make this manager remember.</summary>
     private const int MaxMembers = 64;
 
     private readonly object _lock = new();
     private ImmutableSortedDictionary<MemberId, PeerRecord> _members =
         file.Load().ToImmutableSortedDictionary(entry => entry.Key, entry => new PeerRecord(entry.Value, RowAddress: null, Node: null));
 
-    /// <summary>Told of a member that has another address now, or has just shown that it is there. Must neither wait nor throw.</summary>
+    /// <summary>
+    /// Raised when a member has a new address or has just made contact. Handlers must neither block nor throw.
+    /// </summary>
     public event Action<MemberId>? Seen;
 
     public string? AddressOf(MemberId member) => Volatile.Read(ref _members).GetValueOrDefault(member)?.Address;
 
-    /// <summary>The node that a committed row says is this member; null when none does (here, yet).</summary>
+    /// <summary>
+    /// Returns the node whose committed record has this member id, or null if this manager has no such record yet.
+    /// </summary>
     public NodeId? NodeOf(MemberId member) => Volatile.Read(ref _members).GetValueOrDefault(member)?.Node;
 
-    /// <summary>A member has called and said where it is.</summary>
+    /// <summary>Records the address that a member announced in a call.</summary>
     public void Heard(MemberId member, string address)
     {
         Update(members =>
@@ -39,7 +44,7 @@ internal sealed class PeerBook(PeerBookFile file)
         Seen?.Invoke(member);
     }
 
-    /// <summary>Takes in the rows of a whole state: at the start, and when a snapshot has replaced the state.</summary>
+    /// <summary>Applies the records of a whole state, at startup and after a snapshot has replaced the state.</summary>
     public void Follow(StoreView state)
     {
         ImmutableArray<NodeRecord> managers = [.. state.Nodes.Where(node => node.Manager is not null)];
@@ -49,7 +54,7 @@ internal sealed class PeerBook(PeerBookFile file)
         Update(members => members.RemoveRange(members.Where(m => m.Value.Node is not null && !ids.Contains(m.Key.Value)).Select(m => m.Key)));
     }
 
-    /// <summary>Takes in the rows that a commit has changed.</summary>
+    /// <summary>Applies the records that a commit has changed.</summary>
     public void Follow(IReadOnlyList<Change> changes)
     {
         foreach (Change change in changes)
@@ -72,7 +77,7 @@ internal sealed class PeerBook(PeerBookFile file)
             PeerRecord? known = members.GetValueOrDefault(member);
             if (known is not null && known.RowAddress == address && known.Node == node.Id) return members;
 
-            // A row that says what it said before is not newer than what the member has said since.
+            // An unchanged address in the record does not override one that the member has announced since.
             isNews = known?.Address != address && known?.RowAddress != address;
             return members.SetItem(member, new PeerRecord(isNews || known is null ? address : known.Address, address, node.Id));
         });
@@ -91,3 +96,9 @@ internal sealed class PeerBook(PeerBookFile file)
         }
     }
 }
+
+/// <summary>
+/// An entry of the address book. <paramref name="RowAddress"/> and <paramref name="Node"/> come from the member's last
+/// committed record.
+/// </summary>
+internal sealed record PeerRecord(string Address, string? RowAddress, NodeId? Node);

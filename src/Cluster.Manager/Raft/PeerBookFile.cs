@@ -4,18 +4,18 @@ using Cluster.Raft;
 using Cluster.Rpc;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// The file <c>peers</c> beside the log: a line that says what it is and whose, then a line for each member. Only a hint: what cannot be read
-/// or written costs a restarted group the time until somebody calls, and is logged.
+/// The file <c>peers</c> next to the log: a header line with its format and owner, then one line per member. It is only
+/// a hint. A read or write failure is logged, and only delays a restarted group until a member calls.
 /// </summary>
 internal sealed partial class PeerBookFile(string directory, PeerOptions options, ILogger<PeerBookFile> logger)
 {
     private const string Magic = "cluster-peers";
     private const int Version = 1;
 
-    // Both are a few lines long; what is longer is not this file.
+    // The file is a few lines long; anything longer is not this file.
     private const int MaxBytes = 64 << 10;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 

@@ -1,19 +1,23 @@
+using System.Collections.Concurrent;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
-/// <summary>Connections to other managers: mutual TLS, where the other end has to be a manager of this cluster, wherever it is.</summary>
+/// <summary>
+/// Opens mutual TLS connections to other managers. The other end must be a manager of this cluster, whatever its
+/// address.
+/// </summary>
 internal static class PeerChannels
 {
-    // Raft misses a silent member within a second, but its connection may hang for minutes when the machine is gone.
+    // Raft notices a silent member within a second, but its connection may hang for minutes when the machine is gone.
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
     // A TLS handshake on a busy machine takes hundreds of milliseconds.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="FormatException">The address is none.</exception>
+    /// <exception cref="FormatException">The address is invalid.</exception>
     public static RpcChannel Open(PeerOptions options, string address) => new(new RpcChannelOptions
     {
         Address = RpcAddress.Parse(address),
@@ -27,4 +31,18 @@ internal static class PeerChannels
         KeepAlivePingDelay = PingDelay,
         KeepAlivePingTimeout = PingTimeout,
     });
+}
+
+/// <summary>Channels to other managers for short calls, one per address, opened on demand. Thread-safe.</summary>
+internal sealed class ManagerChannels(Func<string, RpcChannel> open) : IDisposable
+{
+    // There is one for each manager seen so far, so only a handful.
+    private readonly ConcurrentDictionary<string, RpcChannel> _channels = new(StringComparer.Ordinal);
+
+    public RpcChannel To(string address) => _channels.GetOrAdd(address, open);
+
+    public void Dispose()
+    {
+        foreach (RpcChannel channel in _channels.Values) channel.Dispose();
+    }
 }

@@ -9,10 +9,11 @@ using Cluster.Raft;
 using Cluster.Rpc;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// The sending end of a stream to a member: mutual TLS, where the other end has to be a manager of this cluster. One writer at a time.
+/// The sending end of a stream to a member, over mutual TLS. The other end must be a manager of this cluster. Only one
+/// writer at a time may use it.
 /// </summary>
 internal sealed class PeerConnection : IAsyncDisposable
 {
@@ -20,7 +21,8 @@ internal sealed class PeerConnection : IAsyncDisposable
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// What was sent and is not acknowledged by the other machine for so long breaks the connection; so does silence, which is asked about.
+    /// The connection breaks if sent data stays unacknowledged for this long, or if an idle peer does not answer
+    /// keep-alive probes.
     /// </summary>
     private const int SilenceMilliseconds = 4_000;
 
@@ -33,8 +35,9 @@ internal sealed class PeerConnection : IAsyncDisposable
 
     private PeerConnection(SslStream stream) => _stream = stream;
 
-    /// <summary>Connects, says who calls whom and waits until that was accepted.</summary>
-    /// <exception cref="IOException">There is no way, or it was refused; the message says why.</exception>
+    /// <summary>Connects, sends the header that names caller and callee, and waits for it to be accepted.</summary>
+    /// <exception cref="IOException">The member is unreachable or rejected the stream; the message gives the
+    /// reason.</exception>
     public static async Task<PeerConnection> OpenAsync(PeerOptions options, MemberId member, string address, CancellationToken ct)
     {
         using CancellationTokenSource timeout = new(OpenTimeout, options.TimeProvider);
@@ -66,8 +69,8 @@ internal sealed class PeerConnection : IAsyncDisposable
 
     public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken ct) => _stream.WriteAsync(bytes, ct);
 
-    /// <summary>Waits until the other end has ended the stream.</summary>
-    /// <returns>Why.</returns>
+    /// <summary>Waits until the other end has closed the stream.</summary>
+    /// <returns>The reason.</returns>
     public async Task<string> EndAsync(CancellationToken ct)
     {
         try
@@ -118,7 +121,7 @@ internal sealed class PeerConnection : IAsyncDisposable
         CertificateChainPolicy = HandshakeChainPolicy.Create(),
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => options.Trust.IsManager(certificate, chain),
 
-        // A resumed session would show the certificate of the connection before.
+        // A resumed session would present the previous connection's certificate.
         AllowTlsResume = false,
     };
 }

@@ -1,52 +1,58 @@
-using Cluster.Manager.Hosting;
 using Cluster.Raft;
 using Cluster.Raft.Messages;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// The way to one member: holds a stream open and writes what Raft has queued, many messages in one write. A little is written by the thread that
-/// brings it, which spares waking another; what does not go out at once is left to the link's loop. It comes back by itself when the stream
-/// breaks, at once when the member shows that it is there. What must hold: one thread at a time writes.
+/// The link to one member. It keeps a stream open and writes Raft's queued messages, many per write. The queueing
+/// thread writes small amounts itself, which saves a wake-up; the link's loop writes whatever does not go out at once.
+/// The link reconnects when the stream breaks, immediately if the member makes contact. Invariant: only one thread at a
+/// time writes.
 /// </summary>
 internal sealed partial class PeerLink(MemberId member, PeerOptions options, PeerBook book, RaftHost raft, ILogger<PeerLink> logger)
 {
-    /// <summary>A write is begun when so much has gathered, or when nothing else waits.</summary>
+    /// <summary>A write starts when this much has accumulated or the queue is empty.</summary>
     private const int WriteBytes = 256 << 10;
 
-    /// <summary>More than this is the loop's work: Raft's turn must not be held up.</summary>
+    /// <summary>Larger amounts are left to the link's loop, so that Raft's iteration is not delayed.</summary>
     private const long MaxBytesOnTheSpot = 32 << 10;
 
-    /// <summary>A member that takes nothing for so long is not there, whatever its machine says.</summary>
+    /// <summary>A member that accepts no data for this long counts as gone, even if its machine responds.</summary>
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(5);
 
     private readonly PeerQueue _queue = new();
     private readonly MessageWriter _writer = new();
-    private readonly ReconnectDelay _delay = new(new Random(options.Random.Next()));
+    private readonly Random _jitter = new(options.Random.Next());
+    private int _failures;
     private readonly SemaphoreSlim _work = new(0);
     private volatile TaskCompletionSource _nudge = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _problem;
     private volatile PeerConnection? _connection;
     private Task _unfinished = Task.CompletedTask;
 
-    // Something is queued that cannot wait for company; in Raft's turn only.
+    // Whether a queued message cannot wait to be batched. Used only in Raft's iteration.
     private bool _isPressing;
     private int _isWriting = 1;
 
-    /// <summary>Why there is no way to the member at the moment; null when there is one, or it was not tried yet.</summary>
+    /// <summary>
+    /// The reason why the member is unreachable, or null if it is reachable or has not been tried yet.
+    /// </summary>
     public string? Problem => _problem;
 
-    /// <summary>Queues a message. In Raft's turn.</summary>
+    /// <summary>Queues a message. Called in Raft's iteration.</summary>
     public void Add(RaftMessage message)
     {
         _isPressing |= message is not CommitNotice;
         _queue.Add(message);
     }
 
-    /// <summary>Writes what is queued, unless all of it can wait for company. In Raft's turn: neither waits nor throws.</summary>
-    /// <returns>False: it waits for <see cref="Flush"/>.</returns>
+    /// <summary>
+    /// Writes the queued messages, unless all of them can wait to be batched. Called in Raft's iteration; neither
+    /// blocks nor throws.
+    /// </summary>
+    /// <returns>False if messages are waiting for <see cref="Flush"/>.</returns>
     public bool Send()
     {
         if (!_isPressing) return _queue.IsEmpty;
@@ -55,7 +61,9 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         return true;
     }
 
-    /// <summary>Writes what is queued, or sees to it that it is written. Any thread; neither waits nor throws.</summary>
+    /// <summary>
+    /// Writes the queued messages or hands them to the link's loop. Safe on any thread; neither blocks nor throws.
+    /// </summary>
     public void Flush()
     {
         if (_queue.IsEmpty || Interlocked.CompareExchange(ref _isWriting, 1, 0) != 0) return;
@@ -64,7 +72,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         else EndWriting();
     }
 
-    /// <summary>The member is there, or elsewhere than before: do not wait any longer. Any thread.</summary>
+    /// <summary>Ends the reconnect delay, because the member has made contact or moved. Safe on any thread.</summary>
     public void Nudge() => _nudge.TrySetResult();
 
     public async Task RunAsync(CancellationToken ct)
@@ -87,7 +95,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
     }
 
     /// <summary>Sends until the stream breaks.</summary>
-    /// <returns>Why it broke.</returns>
+    /// <returns>The reason why it broke.</returns>
     private async Task<string> ServeAsync(string address, CancellationToken ct)
     {
         try
@@ -98,7 +106,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
             _problem = null;
             _connection = connection;
             LogConnected(logger, member.ToString(), address);
-            _delay.Reset();
+            _failures = 0;
             Task<string> ended = connection.EndAsync(breaking.Token);
             Task<string> sending = SendRestAsync(connection, breaking.Token);
             try
@@ -114,14 +122,15 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
         catch (Exception e) when (e is not OperationCanceledException || !ct.IsCancellationRequested)
         {
-            // Whatever it was: the link has to come back.
+            // Whatever the failure, the link must reconnect.
             return e.Message;
         }
     }
 
     /// <summary>
-    /// Writes what a turn could not. Has the right to write from the start and gives it back when it is at rest; the turn that takes it and does not
-    /// get through hands it over by <see cref="_work"/>. Keeps it when it ends.
+    /// Writes what an iteration could not. It owns the right to write at the start and releases it when idle. An
+    /// iteration that takes the right and cannot finish hands it back through <see cref="_work"/>. The method still
+    /// owns the right when it returns.
     /// </summary>
     private async Task<string> SendRestAsync(PeerConnection connection, CancellationToken ct)
     {
@@ -141,7 +150,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
         catch (TimeoutException)
         {
-            return $"it took nothing for {WriteTimeout.TotalSeconds:0} s";
+            return $"it accepted no data for {WriteTimeout.TotalSeconds:0} s";
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -155,7 +164,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
     }
 
-    /// <summary>A turn may be writing at this moment; it ends soon, in one way or the other.</summary>
+    /// <summary>An iteration may be writing at this moment; it will soon finish or hand over.</summary>
     private async Task TakeBackAsync()
     {
         while (Interlocked.CompareExchange(ref _isWriting, 1, 0) != 0)
@@ -165,7 +174,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
     }
 
-    /// <returns>False when it is not through.</returns>
+    /// <returns>False if the write has not completed.</returns>
     private bool TryWriteOnTheSpot(PeerConnection connection)
     {
         try
@@ -184,7 +193,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
         catch (Exception e)
         {
-            // The loop finds out what it means.
+            // The link's loop handles the exception.
             _unfinished = Task.FromException(e);
             return false;
         }
@@ -197,7 +206,9 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         return _writer.WrittenCount > 0;
     }
 
-    /// <summary>Gives the right to write back, and looks again: what was queued meanwhile found it taken.</summary>
+    /// <summary>
+    /// Releases the right to write, then rechecks the queue for messages that were added while it was held.
+    /// </summary>
     private void EndWriting()
     {
         Interlocked.Exchange(ref _isWriting, 0);
@@ -212,11 +223,18 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         if (isNews) LogBroken(logger, member.ToString(), address ?? "?", reason);
         await raft.PostAsync(core => core.ReportUnreachable(member), ct);
         using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        await Task.WhenAny(Task.Delay(_delay.Next(), options.TimeProvider, waiting.Token), _nudge.Task);
+        TimeSpan delay = PeerOptions.ReconnectDelay(++_failures, _jitter);
+        await Task.WhenAny(Task.Delay(delay, options.TimeProvider, waiting.Token), _nudge.Task);
         await waiting.CancelAsync();
 
-        // It has called before it takes calls itself: soon it will.
-        if (_nudge.Task.IsCompleted) _delay.Reset();
+        // The member called before it accepts calls itself, which it will do soon.
+        if (_nudge.Task.IsCompleted) _failures = 0;
         ct.ThrowIfCancellationRequested();
     }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Connected to manager {Member} at {Address}")]
+    private static partial void LogConnected(ILogger logger, string member, string address);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This manager cannot reach manager {Member} at {Address}: {Reason}")]
+    private static partial void LogBroken(ILogger logger, string member, string address, string reason);
 }

@@ -2,21 +2,22 @@ using System.Threading.Channels;
 using Cluster.Raft;
 using Cluster.Raft.Messages;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Messages on their way to one member, bounded by bytes: one more than fits is dropped, and Raft says it again. Closed while there is no
-/// way to the member, because what waits then is outdated when there is one. Added to in Raft's turn, read by who has the right to write.
+/// The outgoing messages for one member, bounded in bytes. A message that does not fit is dropped, and Raft resends it.
+/// The queue is closed while the member is unreachable, because its messages would be stale after a reconnect. Raft's
+/// iteration adds to it, and the owner of the right to write reads it.
 /// </summary>
 internal sealed class PeerQueue
 {
-    /// <summary>Twice what Raft sends without an answer.</summary>
+    /// <summary>Twice the amount that Raft sends without an acknowledgement.</summary>
     private const long MaxBytes = 32L << 20;
 
-    /// <summary>What a message counts beside its entries.</summary>
+    /// <summary>The size charged for a message in addition to its entries.</summary>
     private const int MessageBytes = 128;
 
-    // The bytes are the bound.
+    // The channel is unbounded because the byte count is the limit.
     private readonly Channel<(RaftMessage Message, long Bytes)> _messages =
         Channel.CreateUnbounded<(RaftMessage, long)>(new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
 

@@ -1,20 +1,19 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
 using Cluster.Raft;
 using Cluster.Raft.Messages;
 using Cluster.Rpc.Server;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// The receiving end of other managers' streams. What arrives is given to Raft on the thread that has read it. Bad bytes end the stream that brought
-/// them, nothing else; the caller is told why.
+/// The receiving end of other managers' streams. Messages are passed to Raft on the thread that read them. Invalid
+/// bytes end only the stream that carried them, and the sender is told why.
 /// </summary>
 internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, TimeProvider timeProvider)
 {
-    /// <summary>More than an entry may have, with its frame.</summary>
+    /// <summary>Larger than the maximum entry with its frame.</summary>
     private const int MaxMessageBytes = 32 << 20;
 
     private const int ReadBytes = 64 << 10;
@@ -25,10 +24,10 @@ internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, 
 
     private async Task ServeAsync(RpcConnection connection)
     {
-        string refusal;
+        string error;
         try
         {
-            if (connection.Verdict.StatusCode != StatusCode.OK) throw new RpcException(connection.Verdict);
+            if (connection.Authorization.StatusCode != StatusCode.OK) throw new RpcException(connection.Authorization);
             PeerHeader? header = await PeerStreams.ReadFrameAsync(connection.Stream, PeerHeader.Parser, connection.Ended);
             MemberId from = admission.Admit(header, connection.Peer);
             await PeerStreams.WriteFrameAsync(connection.Stream, new StreamAnswer { Accepted = true }, connection.Ended);
@@ -37,24 +36,25 @@ internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, 
         }
         catch (RpcException e)
         {
-            refusal = e.Status.Detail;
+            error = e.Status.Detail;
         }
         catch (InvalidDataException e)
         {
-            refusal = $"a message of Raft's cannot be read: {e.Message}";
+            error = $"a message of Raft's cannot be read: {e.Message}";
         }
 
-        await PeerStreams.WriteFrameAsync(connection.Stream, new StreamAnswer { Refusal = refusal }, connection.Ended);
+        await PeerStreams.WriteFrameAsync(connection.Stream, new StreamAnswer { Refusal = error }, connection.Ended);
         await DrainAsync(connection);
     }
 
     /// <summary>
-    /// A connection that is closed with bytes unread is reset, and the reset may overtake the answer: the caller is left to hang up.
+    /// Waits for the caller to hang up. Closing a connection with unread bytes resets it, and the reset may overtake
+    /// the response.
     /// </summary>
     private async Task DrainAsync(RpcConnection connection)
     {
-        using CancellationTokenSource patience = new(DrainTime, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, connection.Ended);
+        using CancellationTokenSource timeout = new(DrainTime, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.Ended);
         byte[] buffer = new byte[ReadBytes];
         while (await connection.Stream.ReadAsync(buffer, either.Token) > 0)
         {
@@ -73,7 +73,7 @@ internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, 
             for (int i = 0; i < messages.Count; i++) await TakeAsync(from, messages[i], ct);
             messages.Clear();
 
-            // After what it said: a leader that has removed itself still hands over.
+            // Check only after delivering the messages: a leader that has removed itself still hands over leadership.
             admission.CheckNotRemoved(from);
         }
     }
@@ -84,4 +84,14 @@ internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, 
         if (message is InstallSnapshot) throw new InvalidDataException("a snapshot comes by a call of its own");
         return raft.ReceiveAsync(message, ct);
     }
+}
+
+/// <summary>
+/// The gRPC service that other managers call for Raft. <see cref="PeerStreamService"/> handles their message streams.
+/// </summary>
+internal sealed class PeerService(SnapshotReceiver snapshots) : RaftPeers.RaftPeersBase
+{
+    public override Task SendSnapshot(
+        IAsyncStreamReader<SnapshotPart> requestStream, IServerStreamWriter<SnapshotProgress> responseStream, ServerCallContext context) =>
+        snapshots.ReceiveAsync(requestStream, responseStream, context);
 }

@@ -1,18 +1,18 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
-/// <summary>What both ends of a stream of Raft's messages have in common; see raft.proto.</summary>
+/// <summary>Definitions shared by both ends of a Raft message stream; see raft.proto.</summary>
 internal static class PeerStreams
 {
-    /// <summary>In the TLS handshake, in place of HTTP/2's.</summary>
+    /// <summary>The protocol name offered in the TLS handshake instead of HTTP/2's.</summary>
     public const string Protocol = "cluster-raft-1";
 
-    /// <summary>The name that it is judged under.</summary>
+    /// <summary>The method name under which the stream is authorized.</summary>
     public const string Method = "/cluster.v1.RaftPeers/Stream";
 
-    /// <summary>Of headers and answers.</summary>
+    /// <summary>The size limit for header and answer frames.</summary>
     private const int MaxFrameBytes = 64 << 10;
 
     public static async ValueTask WriteFrameAsync(Stream stream, IMessage message, CancellationToken ct)
@@ -23,8 +23,8 @@ internal static class PeerStreams
         await stream.WriteAsync(frame, ct);
     }
 
-    /// <summary>Null at the end of the stream.</summary>
-    /// <exception cref="InvalidDataException">This is no frame.</exception>
+    /// <summary>Returns null at the end of the stream.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not a valid frame.</exception>
     public static async ValueTask<T?> ReadFrameAsync<T>(Stream stream, MessageParser<T> parser, CancellationToken ct)
         where T : class, IMessage<T>
     {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Cluster.Manager.Hosting;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Messages;
@@ -7,17 +6,18 @@ using Cluster.Raft.Storage;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Sends Raft's messages to the other members: a link to each of them, made when Raft names it and ended when it takes no part any more, and a
-/// transfer of its own for a snapshot. <see cref="Send"/> and <see cref="Follow"/> are called in Raft's turns and never wait.
+/// Sends Raft's messages to the other members. It has one link per member, created when Raft first names the member and
+/// closed when it leaves, and a separate transfer for each snapshot. <see cref="Send"/> and <see cref="Follow"/> are
+/// called in Raft's iterations and never block.
 /// </summary>
 internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
 {
     /// <summary>
-    /// So long a notice of a commit waits for a message that has to go: under load the next entries take it along, which spares both ends a wake-up.
-    /// Nobody who asked waits for it: the answer to a read is such a message.
+    /// How long a commit notice waits for an urgent message. Under load it goes out with the next entries, which saves
+    /// both ends a wake-up. No caller waits for it, because the answer to a read is an urgent message.
     /// </summary>
     private static readonly TimeSpan NoticeDelay = TimeSpan.FromMilliseconds(5);
 
@@ -30,13 +30,13 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
     private readonly Dictionary<MemberId, Running<SnapshotSender>> _snapshots = [];
     private readonly List<Task> _ending = [];
 
-    // The links, to walk over in Raft's turn, where it is changed, and by the timer.
+    // The links, for enumeration by the timer and by Raft's iteration, which also changes the array.
     private volatile PeerLink[] _active = [];
     private readonly ITimer _noticeTimer;
     private int _isNoticeTimerSet;
     private readonly object _lock = new();
     private RaftHost? _raft;
-    private Membership _membership = Membership.Empty;
+    private RaftMembership _membership = RaftMembership.Empty;
 
     public PeerTransport(PeerOptions options, PeerBook book, IRaftStorage storage, ILoggerFactory loggers)
     {
@@ -45,7 +45,7 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
         _noticeTimer = options.TimeProvider.CreateTimer(_ => SendNotices(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Names the host that is told of broken ways; before it runs.</summary>
+    /// <summary>Sets the host to which broken links are reported. Must be called before the host runs.</summary>
     public void Attach(RaftHost raft) => _raft = raft;
 
     public void Send(IReadOnlyList<RaftMessage> messages)
@@ -61,11 +61,11 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
         if (!isAllSent && Interlocked.Exchange(ref _isNoticeTimerSet, 1) == 0) _noticeTimer.Change(NoticeDelay, Timeout.InfiniteTimeSpan);
     }
 
-    public void Follow(Membership membership)
+    public void Follow(RaftMembership membership)
     {
         _membership = membership;
 
-        // A connection takes a while: it should be there before the first vote is asked for.
+        // Connecting takes time, so connect before the first vote is requested.
         foreach (MemberId member in membership.Members) LinkTo(member);
         foreach (MemberId member in _links.Keys.Where(member => !membership.Contains(member)))
         {
@@ -84,7 +84,10 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
         }
     }
 
-    /// <summary>Why there is no way to a member at the moment; null when there is one, or it was not tried yet. Any thread.</summary>
+    /// <summary>
+    /// Returns the reason why a member is unreachable, or null if it is reachable or has not been tried yet. Safe on
+    /// any thread.
+    /// </summary>
     public string? ProblemWith(MemberId member) => _links.GetValueOrDefault(member)?.Subject.Problem;
 
     public async ValueTask DisposeAsync()
@@ -102,7 +105,7 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
 
     private void SendNotices()
     {
-        // First, so that what is queued from now on sets it again.
+        // Clear the flag first, so that messages queued from now on set the timer again.
         Interlocked.Exchange(ref _isNoticeTimerSet, 0);
         foreach (PeerLink link in _active) link.Flush();
     }
@@ -117,8 +120,8 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
     }
 
     /// <summary>
-    /// One that the configuration here does not know (yet) gets a link too: a member that lags is asked for its vote by those who are ahead. Their
-    /// number is bounded by what the book remembers.
+    /// A member that is not yet in the local configuration gets a link too, because members that are ahead ask a
+    /// lagging one for its vote. The address book bounds their number.
     /// </summary>
     private PeerLink? LinkTo(MemberId member)
     {
@@ -131,7 +134,9 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
         return link;
     }
 
-    /// <summary>A newer message takes the place of the one before: what was sent for that stays sent, when it is the same snapshot.</summary>
+    /// <summary>
+    /// A newer message supersedes the previous transfer. Bytes already sent are kept if it is the same snapshot.
+    /// </summary>
     private void StartSnapshot(InstallSnapshot install)
     {
         if (_stopping.IsCancellationRequested) return;
@@ -172,4 +177,18 @@ internal sealed class PeerTransport : IRaftTransport, IAsyncDisposable
     }
 
     private sealed record Running<T>(T Subject, CancellationTokenSource Stopping, Task Task);
+}
+
+/// <summary>
+/// The transport to the other members. It is called on Raft's loop and must neither block nor throw. A message that
+/// cannot be sent is dropped, since Raft resends it. An undelivered snapshot is reported to
+/// <see cref="RaftCore.ReportSnapshot"/>, once per message.
+/// </summary>
+internal interface IRaftTransport
+{
+    /// <summary>Sends the messages, preserving their order per member.</summary>
+    void Send(IReadOnlyList<RaftMessage> messages);
+
+    /// <summary>Sets the members, according to the newest configuration in the log.</summary>
+    void Follow(RaftMembership membership);
 }

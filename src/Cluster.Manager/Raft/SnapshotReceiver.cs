@@ -1,5 +1,4 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
 using Cluster.Model.Hashing;
 using Cluster.Raft;
 using Cluster.Raft.Messages;
@@ -9,12 +8,12 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Takes in snapshots, one at a time: the newest call ends the one before. What a call that was cut has brought is kept, so that the next
-/// one of the same sender, for the same snapshot, goes on behind it. What must hold: Raft hears of a snapshot only when all of it is in place
-/// and synced.
+/// Receives snapshots, one at a time; a new call cancels the previous one. The bytes from an interrupted call are kept,
+/// so that the same sender's next call for the same snapshot resumes after them. Invariant: Raft learns of a snapshot
+/// only when it is complete and synced.
 /// </summary>
 internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftStorage storage, RaftHost raft, ILogger<SnapshotReceiver> logger)
     : IDisposable
@@ -40,7 +39,7 @@ internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftSto
         }
         catch (RaftStorageException e)
         {
-            // What of it is on the disk is not known: the next one begins anew.
+            // It is unknown how much reached the disk, so the next transfer starts over.
             Drop();
             throw new RpcException(new Status(StatusCode.ResourceExhausted, $"snapshot: {e.Message}"));
         }
@@ -55,10 +54,10 @@ internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftSto
         }
     }
 
-    /// <summary>Bytes of the snapshot that is coming. Any thread.</summary>
+    /// <summary>The number of bytes received of the incoming snapshot. Safe on any thread.</summary>
     public ulong Received => _partial?.Received ?? 0;
 
-    /// <summary>When no call is served any more.</summary>
+    /// <summary>Must be called only after all calls have ended.</summary>
     public void Dispose()
     {
         Drop();
@@ -106,7 +105,7 @@ internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftSto
 
     private void Finish()
     {
-        // Whatever comes of it, it is not gone on with.
+        // The transfer is never resumed after this, whatever the outcome.
         using PartialSnapshot whole = _partial!;
         _partial = null;
         whole.Commit();
@@ -121,7 +120,7 @@ internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftSto
         }
         catch (InvalidDataException)
         {
-            // Refused below.
+            // Rejected below.
         }
 
         throw Refused("the offer is not of a snapshot of the sender's");
@@ -135,7 +134,7 @@ internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftSto
         }
         catch (ObjectDisposedException)
         {
-            // It has ended by itself.
+            // The call has already ended.
         }
     }
 
@@ -143,6 +142,33 @@ internal sealed partial class SnapshotReceiver(PeerAdmission admission, IRaftSto
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Receiving the snapshot at index {Index} from manager {Member}: {Received} of {Length} bytes are here")]
+        Message = "Receiving the snapshot at index {Index} from manager {Member}: {Received} of {Length} bytes have arrived")]
     private static partial void LogBegins(ILogger logger, ulong index, string member, ulong received, ulong length);
+}
+
+/// <summary>
+/// A snapshot that is being received, with the bytes received so far. Only one thread at a time may use it.
+/// </summary>
+internal sealed class PartialSnapshot(InstallSnapshot install, ulong length, IRaftSnapshotWriter writer) : IDisposable
+{
+    public ulong Length => length;
+
+    public ulong Received { get; private set; }
+
+    /// <summary>
+    /// Whether an offer is for the same bytes. Another sender's snapshot may have been written by another version.
+    /// </summary>
+    public bool IsOf(InstallSnapshot other, ulong otherLength) =>
+        install.From == other.From && install.Snapshot.Position == other.Snapshot.Position
+            && install.Snapshot.Membership.Equals(other.Snapshot.Membership) && length == otherLength;
+
+    public void Add(ReadOnlySpan<byte> bytes)
+    {
+        writer.Content.Write(bytes);
+        Received += (ulong)bytes.Length;
+    }
+
+    public void Commit() => writer.Commit();
+
+    public void Dispose() => writer.Dispose();
 }

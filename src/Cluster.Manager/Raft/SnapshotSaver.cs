@@ -1,14 +1,14 @@
 using System.Threading.Channels;
-using Cluster.Control.Turns;
+using Cluster.Control.EventLoop;
 using Cluster.Store;
 using Cluster.Store.Snapshots;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.Manager.Hosting;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Saves the state after so many entries or so many bytes of log, in the background, one at a time, so that log and memory stay small. Told by
-/// the control thread.
+/// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. Snapshots are
+/// saved in the background, one at a time. The event loop notifies it.
 /// </summary>
 internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, ILogger<SnapshotSaver> logger) : IAsyncDisposable
 {
@@ -28,14 +28,17 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         _saving = Task.Run(() => SaveAsync(applied.Index, applied.State, _stopping.Token), CancellationToken.None);
     }
 
-    /// <summary>Beside what is saved by itself, and with nothing of the log before it kept. Any thread.</summary>
+    /// <summary>
+    /// Saves a snapshot now, in addition to the automatic ones, and keeps none of the log before it. Safe on any
+    /// thread.
+    /// </summary>
     public async Task SaveNowAsync(AppliedState applied, CancellationToken ct)
     {
-        await raft.SaveSnapshotAsync(applied.Index, stream => SnapshotWriter.Write(applied.State, stream, ct), keepTrailing: false, ct);
+        await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing: false, ct);
         LogSaved(logger, applied.Index);
     }
 
-    /// <summary>The state is that of a snapshot that is saved already.</summary>
+    /// <summary>Notes that the state comes from a snapshot that is already saved.</summary>
     public void Restored(AppliedState restored) => (_lastSavedIndex, _lastSavedBytes) = (restored.Index, restored.LogBytes);
 
     public async ValueTask DisposeAsync()
@@ -49,16 +52,16 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     {
         try
         {
-            await raft.SaveSnapshotAsync(index, stream => SnapshotWriter.Write(state, stream, ct), keepTrailing: true, ct);
+            await raft.SaveSnapshotAsync(index, stream => StateWriter.Write(state, stream, ct), keepTrailing: true, ct);
             LogSaved(logger, index);
         }
         catch (Exception e) when (e is OperationCanceledException or ChannelClosedException)
         {
-            // The next start takes up the log where it is.
+            // The next start continues from the log as it is.
         }
         catch (Exception e)
         {
-            // The log stays longer; the next one is tried after as many entries again.
+            // The log stays longer; the next snapshot is attempted after the usual number of entries.
             LogFailed(logger, index, e);
         }
     }

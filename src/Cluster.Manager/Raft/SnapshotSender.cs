@@ -1,6 +1,5 @@
 using System.Security.Authentication;
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
 using Cluster.Model.Hashing;
 using Cluster.Raft.Messages;
 using Cluster.Raft.Storage;
@@ -10,11 +9,12 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.Manager.Peers;
+namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Brings one snapshot to one member, over a connection of its own so that heartbeats do not wait behind it. A transfer that is cut goes on
-/// where the receiver is; one that gets nowhere several times in a row is given up, and Raft starts over with what is newest then.
+/// Sends one snapshot to one member, over a separate connection so that heartbeats do not wait behind it. An
+/// interrupted transfer resumes at the receiver's offset. After several attempts in a row without progress it is
+/// abandoned, and Raft starts over with the newest snapshot.
 /// </summary>
 internal sealed partial class SnapshotSender(
     InstallSnapshot install, PeerOptions options, PeerBook book, IRaftStorage storage, RaftHost raft, ILogger<SnapshotSender> logger)
@@ -25,15 +25,19 @@ internal sealed partial class SnapshotSender(
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly ReconnectDelay _delay = new(new Random(options.Random.Next()));
+    private readonly Random _jitter = new(options.Random.Next());
+    private int _failures;
     private volatile TaskCompletionSource _nudge = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _reached = -1;
     private string? _toldReason;
 
-    /// <summary>The member is there, or elsewhere than before. Any thread.</summary>
+    /// <summary>Ends the retry delay, because the member has made contact or moved. Safe on any thread.</summary>
     public void Nudge() => _nudge.TrySetResult();
 
-    /// <summary>Ends with a report to Raft; without one when it is cancelled, because Raft has forgotten it then or has sent another.</summary>
+    /// <summary>
+    /// Reports the outcome to Raft at the end, unless it is cancelled: Raft has then dropped the transfer or started
+    /// another.
+    /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
         try
@@ -48,7 +52,7 @@ internal sealed partial class SnapshotSender(
         }
         catch (Exception e)
         {
-            // Raft sends nothing else to the member before it has heard how this ended.
+            // Raft sends nothing else to the member until it knows the outcome.
             LogFailed(logger, install.Snapshot.Index, install.To.ToString(), e);
             await raft.PostAsync(core => core.ReportSnapshot(install.To, succeeded: false), CancellationToken.None);
         }
@@ -58,7 +62,7 @@ internal sealed partial class SnapshotSender(
     {
         try
         {
-            // Stays open: a later snapshot may replace it while it is on its way.
+            // Keep the file open, because a later snapshot may replace it during the transfer.
             await using Stream content = storage.OpenSnapshot(install.Snapshot);
             for (int fruitless = 0; fruitless < MaxFruitlessAttempts;)
             {
@@ -68,7 +72,7 @@ internal sealed partial class SnapshotSender(
                 if (_reached > before)
                 {
                     fruitless = 0;
-                    _delay.Reset();
+                    _failures = 0;
                 }
                 else
                 {
@@ -106,10 +110,10 @@ internal sealed partial class SnapshotSender(
             if (first.Offset > (ulong)content.Length) throw new InvalidDataException($"it has {first.Offset} of {content.Length} bytes");
             content.Position = _reached = (long)first.Offset;
 
-            // Where the other one has ended the transfer, a write may wait for ever.
+            // If the receiver has ended the transfer, a write may block forever.
             Task<bool> ended = call.ResponseStream.MoveNext(attempt.Token);
             Task sent = SendChunksAsync(call.RequestStream, content, attempt.Token);
-            if (await Task.WhenAny(sent, ended) == sent) await sent;
+            await RequestParts.WriteUnlessAnsweredAsync(sent, ended);
             return await ended.WaitAsync(AnswerTimeout, options.TimeProvider, attempt.Token)
                 ? call.ResponseStream.Current.Installed
                 : throw new InvalidDataException("it has ended the transfer");
@@ -126,7 +130,7 @@ internal sealed partial class SnapshotSender(
         }
     }
 
-    /// <summary>Each attempt may fail for the same reason: it is news once.</summary>
+    /// <summary>Logs a failure only once, since every attempt may fail for the same reason.</summary>
     private void TellOfCut(string reason)
     {
         if (reason == _toldReason) return;
@@ -166,7 +170,8 @@ internal sealed partial class SnapshotSender(
     private async Task PauseAsync(CancellationToken ct)
     {
         using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        await Task.WhenAny(Task.Delay(_delay.Next(), options.TimeProvider, waiting.Token), _nudge.Task);
+        TimeSpan delay = PeerOptions.ReconnectDelay(++_failures, _jitter);
+        await Task.WhenAny(Task.Delay(delay, options.TimeProvider, waiting.Token), _nudge.Task);
         await waiting.CancelAsync();
         ct.ThrowIfCancellationRequested();
     }
@@ -174,7 +179,7 @@ internal sealed partial class SnapshotSender(
     [LoggerMessage(Level = LogLevel.Information, Message = "Sent the snapshot at index {Index} to manager {Member}")]
     private static partial void LogSent(ILogger logger, ulong index, string member);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The snapshot at index {Index} is not with manager {Member} yet: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The snapshot at index {Index} could not be sent to manager {Member} yet: {Reason}")]
     private static partial void LogCut(ILogger logger, ulong index, string member, string reason);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Sending the snapshot at index {Index} to manager {Member} failed unexpectedly")]

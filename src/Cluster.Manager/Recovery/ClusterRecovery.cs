@@ -1,53 +1,62 @@
 using System.Collections.Immutable;
 using Cluster.Api.Codec;
-using Cluster.Control.Commands;
-using Cluster.Manager.Certificates;
+using Cluster.Control.Api;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Time;
 using Cluster.Model.Validation;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Storage;
 using Cluster.Store;
 using Cluster.Store.Replication;
+using Cluster.Store.Sequencing;
 using Cluster.Store.Snapshots;
 
 namespace Cluster.Manager.Recovery;
 
 /// <summary>
-/// Lets a cluster go on with one manager when its quorum is lost for good, or from a backup. What comes out is a log of a new
-/// incarnation in a directory of its own: managers, agents and logs of before are recognised by theirs and are never mixed with it.
+/// Recovers a cluster with a single manager, after its quorum is permanently lost or from a backup. The result is the
+/// log of a new incarnation in its own directory. Earlier managers, agents and logs are recognized by their incarnation
+/// and never mixed with it.
 /// </summary>
 public static class ClusterRecovery
 {
     /// <summary>
-    /// A log with all that the old one holds, also what it does not know to be committed: a quorum that is lost may have acknowledged it.
-    /// Nothing may have the old one open; it is left as it is.
+    /// Creates a log with everything in the old one, including entries not known to be committed, which the lost quorum
+    /// may have acknowledged. The old log must not be open, and is left unchanged.
     /// </summary>
-    /// <param name="old">Of the manager that goes on.</param>
+    /// <param name="old">The log of the surviving manager.</param>
     /// <param name="node">Its node.</param>
-    /// <param name="address">Where others reach it.</param>
-    /// <param name="directoryOf">Where the log of an incarnation is.</param>
-    /// <param name="now">The wall clock.</param>
+    /// <param name="address">The address at which others reach it.</param>
+    /// <param name="directoryOf">Returns the log directory of an incarnation.</param>
+    /// <param name="now">The wall clock time.</param>
     /// <returns>The new log's incarnation.</returns>
-    public static ulong Revive(LogIdentity old, NodeId node, string address, Func<ulong, string> directoryOf, DateTimeOffset now)
+    public static ulong ForceNewCluster(LogIdentity old, NodeId node, string address, Func<ulong, string> directoryOf, DateTimeOffset now)
     {
         StoreSnapshot state = ReadState(old);
         NodeRecord self = state.GetNode(node)
             ?? throw new InvalidOperationException($"node {node} is not in the state of its own log: it was removed from the cluster");
         ulong incarnation = NextIncarnation(state, now);
         LogIdentity log = old with { Directory = directoryOf(incarnation), Incarnation = incarnation };
-        WriteLog(log, state, self with { Manager = new ManagerInfo(old.RaftMemberId, address, FeatureLevels.Supported) });
+        WriteLog(log, state, self with { Manager = new ManagerInfo(old.RaftMemberId, address, FeatureLevels.Supported) }, now);
         return incarnation;
     }
 
-    /// <summary>A log with what a backup holds, for a machine that becomes the cluster's only manager with a new certificate of its root.</summary>
+    /// <summary>
+    /// Creates a log from a backup, for a machine that becomes the cluster's only manager with a new certificate from
+    /// the cluster's root.
+    /// </summary>
+    /// <param name="volumes">The volumes on this machine. If it was a node of the same name before, services return to
+    /// them.</param>
     public static async Task<Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)>> RestoreAsync(
         Stream backup,
         ReadOnlyMemory<byte> csrDer,
         string hostname,
+        ValueList<string> volumes,
         ulong raftMemberId,
         string address,
         ImmutableArray<byte> dataKey,
@@ -59,26 +68,30 @@ public static class ClusterRecovery
         StoreSnapshot state;
         try
         {
-            state = SnapshotReader.Read(backup, CancellationToken.None);
+            state = StateReader.Read(backup, CancellationToken.None);
         }
         catch (SnapshotFormatException e)
         {
-            return Refusal.Invalid($"the backup cannot be restored: {e.Message}");
+            return ClusterError.Invalid($"the backup cannot be restored: {e.Message}");
         }
         catch (FeatureLevelException e)
         {
-            return Refusal.FailedPrecondition($"the backup cannot be restored: {e.Message}");
+            return ClusterError.FailedPrecondition($"the backup cannot be restored: {e.Message}");
         }
 
-        if (state.Cluster is not { } cluster) return Refusal.Invalid("the backup holds no cluster");
+        if (state.Cluster is not { } cluster) return ClusterError.Invalid("the backup holds no cluster");
         ulong incarnation = NextIncarnation(state, timeProvider.GetUtcNow());
         Result<NodeRecord> self = await NewManagerAsync(cluster, csrDer, hostname, raftMemberId, address, ids, timeProvider, ct);
-        if (self.Refusal is { } refusal) return refusal;
-        WriteLog(new LogIdentity(directoryOf(incarnation), cluster.Id, incarnation, raftMemberId, dataKey), state, self.Value);
+        if (self.Error is { } error) return error;
+        self = self.Value with { Description = self.Value.Description with { Volumes = volumes } };
+        LogIdentity log = new(directoryOf(incarnation), cluster.Id, incarnation, raftMemberId, dataKey);
+        WriteLog(log, state, self.Value, timeProvider.GetUtcNow());
         return (cluster, self.Value, incarnation);
     }
 
-    /// <summary>Higher than that of the state, and than any that was begun before now on another machine.</summary>
+    /// <summary>
+    /// Returns an incarnation higher than the state's, and higher than any started earlier on another machine.
+    /// </summary>
     private static ulong NextIncarnation(StoreSnapshot state, DateTimeOffset now) => Math.Max(state.Incarnation + 1, (ulong)now.ToUnixTimeSeconds());
 
     private static StoreSnapshot ReadState(LogIdentity log)
@@ -90,7 +103,7 @@ public static class ClusterRecovery
         if (recovered.Snapshot is { } snapshot)
         {
             using Stream content = storage.OpenSnapshot(snapshot);
-            replica.Restore(SnapshotReader.Read(content, CancellationToken.None));
+            replica.Restore(StateReader.Read(content, CancellationToken.None));
         }
 
         foreach (LogEntry entry in recovered.Entries)
@@ -111,7 +124,7 @@ public static class ClusterRecovery
         using ExternalSigner external = new(static () => null, timeProvider);
         Result<ImmutableArray<byte>> certificate = await new CertificateSigner(external, timeProvider)
             .SignAsync(cluster, request, new CertificateIdentity(cluster.Id, id, NodeRole.Manager), ct);
-        if (certificate.Refusal is { } refusal) return refusal;
+        if (certificate.Error is { } error) return error;
         return new NodeRecord
         {
             Id = id,
@@ -123,24 +136,43 @@ public static class ClusterRecovery
         };
     }
 
-    /// <summary>The log that begins with the state, with one member; whole when this returns.</summary>
-    private static void WriteLog(LogIdentity log, StoreSnapshot state, NodeRecord survivor)
+    /// <summary>Writes a single-member log that starts with the state. The log is complete when this returns.</summary>
+    private static void WriteLog(LogIdentity log, StoreSnapshot state, NodeRecord survivor, DateTimeOffset now)
     {
-        WorkingTransaction transaction = new(state.BeginIncarnation(log.Incarnation), state.Time);
+        // Cluster time continues from the wall clock, unless that is obviously wrong.
+        ClusterTime wall = ClusterTime.FromUtc(now);
+        bool isLater = wall > state.Time && wall - state.Time <= ClusterClock.MaxStep;
+        WorkingTransaction transaction = new(state.BeginIncarnation(log.Incarnation), isLater ? wall : state.Time);
         RecoveryCommands.KeepOneManager(transaction, survivor);
         StoreSnapshot start = transaction.Seal();
 
         using FileRaftStorage storage = log.Open();
         if (!storage.Recovered.IsEmpty) throw new InvalidOperationException($"there is a log in {log.Directory} already");
         LogPosition position = new(1, 1);
-        SnapshotMetadata metadata = new(position, Membership.OfVoters(new MemberId(log.RaftMemberId)));
+        SnapshotMetadata metadata = new(position, RaftMembership.OfVoters(new MemberId(log.RaftMemberId)));
         using (IRaftSnapshotWriter writer = storage.CreateSnapshot(metadata))
         {
-            SnapshotWriter.Write(start, writer.Content, CancellationToken.None);
+            StateWriter.Write(start, writer.Content, CancellationToken.None);
             writer.Commit();
         }
 
         storage.Persist(
             new PersistBatch(0, new HardState(1, MemberId.None, position.Index), new SnapshotMark(position, position.Index, ResetsLog: true), []));
     }
+}
+
+/// <summary>Identifies a Raft log: its owner, its directory and its encryption keys.</summary>
+public sealed record LogIdentity(string Directory, ClusterId ClusterId, ulong Incarnation, ulong RaftMemberId, ImmutableArray<byte> DataKey)
+{
+    /// <summary>Earlier keys, which decrypt data written before.</summary>
+    public ImmutableArray<ImmutableArray<byte>> OlderDataKeys { get; init; } = [];
+
+    internal FileRaftStorage Open() =>
+        FileRaftStorage.Open(
+            Directory,
+            new StorageIdentity(ClusterId.Value, Incarnation, new MemberId(RaftMemberId)),
+            new RaftDataKeys(DataKey, OlderDataKeys),
+            new FileRaftStorageOptions());
+
+    public override string ToString() => $"log of member {RaftMemberId:x16} in {Directory}";
 }

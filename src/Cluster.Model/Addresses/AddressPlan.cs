@@ -1,6 +1,6 @@
 namespace Cluster.Model.Addresses;
 
-/// <summary>Which addresses of a network's subnet tasks and services are given.</summary>
+/// <summary>Defines which addresses of a network's subnet can be allocated to tasks and services.</summary>
 public sealed class AddressPlan
 {
     private readonly HashSet<NetworkAddress> _kept;
@@ -14,16 +14,16 @@ public sealed class AddressPlan
         Last = range.Last == subnet.Last ? new(subnet.Last.Value - 1) : range.Last;
     }
 
-    /// <summary>The subnet's own address is nobody's.</summary>
+    /// <summary>The first allocatable address. The subnet's network address is never allocated.</summary>
     public NetworkAddress First { get; }
 
-    /// <summary>Before the broadcast address.</summary>
+    /// <summary>The last allocatable address. The broadcast address is never allocated.</summary>
     public NetworkAddress Last { get; }
 
-    /// <summary>Nobody could be given any.</summary>
+    /// <summary>Whether the plan has no address to allocate.</summary>
     public bool IsEmpty => Last.Value + 1 <= First.Value + (UInt128)_kept.Count(IsWithin);
 
-    /// <summary>Of the addresses from the first to the last.</summary>
+    /// <summary>Whether an address between <see cref="First"/> and <see cref="Last"/> may be allocated.</summary>
     public bool IsGiven(NetworkAddress address) => !_kept.Contains(address);
 
     private bool IsWithin(NetworkAddress address) => address.CompareTo(First) >= 0 && address.CompareTo(Last) <= 0;

@@ -1,19 +1,25 @@
 namespace Cluster.Model.Addresses;
 
-/// <summary>Ports that every node needs itself. No service may publish them, whatever the protocol, and nothing to them is forwarded.</summary>
+/// <summary>
+/// Ports reserved on every node. No service may publish them, with any protocol, and traffic to them is never
+/// forwarded.
+/// </summary>
 public static class ClusterPorts
 {
-    /// <summary>Where managers listen (TCP) unless they were told otherwise.</summary>
+    /// <summary>The default TCP port of managers.</summary>
     public const int Managers = 2377;
 
-    /// <summary>Where nodes take packets of overlay networks (UDP) unless the cluster was made with another port.</summary>
+    /// <summary>The default UDP port for overlay traffic. A cluster can be created with another port.</summary>
     public const int Tunnel = 4789;
 
-    /// <summary>After <see cref="Tunnel"/>: three where nodes take what is encrypted, and one within that.</summary>
+    /// <summary>
+    /// The number of ports reserved after <see cref="Tunnel"/>: three for encrypted traffic, and one used inside the
+    /// encrypted tunnel.
+    /// </summary>
     public const int ForEncryption = 4;
 
-    /// <summary>What the nodes need the port for; null: nothing.</summary>
-    /// <param name="tunnel">Where the cluster's nodes take packets of overlay networks.</param>
+    /// <summary>Returns the purpose for which nodes reserve the port, or null if it is not reserved.</summary>
+    /// <param name="tunnel">The cluster's port for overlay traffic.</param>
     public static string? UseOf(int port, int tunnel)
     {
         if (port == Managers) return "the managers' calls";

@@ -1,13 +1,13 @@
 namespace Cluster.Model.Addresses;
 
-/// <summary>Finds subnets that nobody has.</summary>
+/// <summary>Finds unallocated subnets.</summary>
 public static class FreeSubnet
 {
-    /// <summary>The first of this size in the pool. None: all of it is taken.</summary>
-    /// <param name="taken">In order.</param>
+    /// <summary>Returns the first free subnet of this size in the pool, or none if the pool is exhausted.</summary>
+    /// <param name="taken">The allocated subnets, sorted.</param>
     public static Subnet In(Subnet pool, int prefixLength, IEnumerable<Subnet> taken)
     {
-        // Goes through what is taken from the lowest on, and stays behind it until there is a gap.
+        // Walk the allocated subnets in ascending order, moving the candidate past each one until there is a gap.
         Subnet free = new(pool.First, prefixLength);
         foreach (Subnet other in taken)
         {

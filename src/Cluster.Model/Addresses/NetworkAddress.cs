@@ -33,7 +33,7 @@ public readonly record struct NetworkAddress(UInt128 Value) : IComparable<Networ
         return new IPAddress(IsV4 ? bytes[12..] : bytes);
     }
 
-    /// <summary>The empty text is "none".</summary>
+    /// <summary>An empty string parses as "none".</summary>
     public static bool TryParse(string? text, out NetworkAddress address)
     {
         address = default;

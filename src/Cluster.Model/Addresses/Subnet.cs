@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Cluster.Model.Addresses;
 
-/// <summary>A range of addresses with a common beginning, such as <c>10.0.1.0/24</c>.</summary>
+/// <summary>A range of addresses with a common prefix, such as <c>10.0.1.0/24</c>.</summary>
 /// <param name="First">The lowest address; the bits after the prefix are zero.</param>
-/// <param name="PrefixLength">Of its own family: 0 to 32 for IPv4, to 128 for IPv6.</param>
+/// <param name="PrefixLength">0 to 32 for IPv4, 0 to 128 for IPv6.</param>
 public readonly record struct Subnet(NetworkAddress First, int PrefixLength) : IComparable<Subnet>
 {
     public bool IsNone => First.IsNone;
 
-    /// <summary>Bits that differ within it.</summary>
+    /// <summary>The number of bits after the prefix.</summary>
     public int HostBits => (First.IsV4 ? 32 : 128) - PrefixLength;
 
     public NetworkAddress Last => new(First.Value | Mask(HostBits));
@@ -18,7 +18,7 @@ public readonly record struct Subnet(NetworkAddress First, int PrefixLength) : I
 
     public bool Overlaps(Subnet other) => Contains(other.First) || other.Contains(First);
 
-    /// <summary>The address at a distance from the first one.</summary>
+    /// <summary>Returns the address at an offset from the first one.</summary>
     public NetworkAddress At(UInt128 offset) => new(First.Value + offset);
 
     public int CompareTo(Subnet other)
@@ -27,7 +27,9 @@ public readonly record struct Subnet(NetworkAddress First, int PrefixLength) : I
         return order == 0 ? PrefixLength.CompareTo(other.PrefixLength) : order;
     }
 
-    /// <summary>Takes <c>address/length</c>; bits after the prefix are an error. The empty text is "none".</summary>
+    /// <summary>
+    /// Parses <c>address/length</c>. Bits set after the prefix are an error. An empty string parses as "none".
+    /// </summary>
     public static bool TryParse(string? text, out Subnet subnet)
     {
         subnet = default;
@@ -42,7 +44,7 @@ public readonly record struct Subnet(NetworkAddress First, int PrefixLength) : I
         return false;
     }
 
-    /// <summary>The one of this size that has the address in it.</summary>
+    /// <summary>Returns the subnet of this size that contains the address.</summary>
     public static Subnet Around(NetworkAddress address, int prefixLength) =>
         new(new(address.Value & ~Mask((address.IsV4 ? 32 : 128) - prefixLength)), prefixLength);
 

@@ -3,13 +3,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Model.Certificates;
 
-/// <summary>Whether roots vouch for a certificate: only those that are given, without the machine's own, without asking anybody.</summary>
+/// <summary>
+/// Verifies a certificate chain against the given roots only, without the system trust store or any network lookup.
+/// </summary>
 public static class CertificateChain
 {
-    /// <param name="between">What may stand between it and a root.</param>
-    /// <param name="utc">When it has to be valid.</param>
-    /// <param name="status">Why none does.</param>
-    /// <returns>How many certificates lead to a root, both ends counted: 1 for a root itself; 0: none do.</returns>
+    /// <param name="between">Intermediate certificates that the chain may use.</param>
+    /// <param name="utc">The time at which the chain must be valid.</param>
+    /// <param name="status">The reason why no chain could be built.</param>
+    /// <returns>The length of the chain, including both ends: 1 for a root itself, 0 if there is no chain.</returns>
     public static int Length(
         X509Certificate2 certificate,
         IEnumerable<X509Certificate2> between,

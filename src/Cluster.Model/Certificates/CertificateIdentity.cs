@@ -1,10 +1,11 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Model.Certificates;
 
 /// <summary>
-/// Who a node certificate speaks for. As in Swarm, the subject carries it: CN is the node id, OU the role, O the cluster id.
-/// Reading proves nothing: the chain is checked by <see cref="ClusterTrust"/>.
+/// The identity in a node certificate. As in Swarm, the subject carries it: CN is the node id, OU the role, O the
+/// cluster id. Reading it does not authenticate the node: <see cref="ClusterTrust"/> verifies the chain.
 /// </summary>
 public sealed record CertificateIdentity(ClusterId ClusterId, NodeId NodeId, NodeRole Role)
 {
@@ -15,7 +16,9 @@ public sealed record CertificateIdentity(ClusterId ClusterId, NodeId NodeId, Nod
 
     public X500DistinguishedName ToSubject() => CertificateSubject.Of(ClusterId, UnitOf(Role), NodeId.ToString());
 
-    /// <summary>Null for a certificate that is not a node's: a part is missing, doubled or malformed.</summary>
+    /// <summary>
+    /// Returns null if this is not a node certificate: a subject field is missing, duplicated or malformed.
+    /// </summary>
     public static CertificateIdentity? TryRead(X509Certificate2 certificate)
     {
         if (CertificateSubject.TryRead(certificate) is not { } subject) return null;
@@ -24,4 +27,22 @@ public sealed record CertificateIdentity(ClusterId ClusterId, NodeId NodeId, Nod
             ? new CertificateIdentity(subject.ClusterId, node, role.Value)
             : null;
     }
+}
+
+/// <summary>
+/// The identity that the cluster's records assign to a node. A node whose identity differs renews its certificate, and
+/// the response tells it the new identity.
+/// </summary>
+public sealed record DesiredIdentity(NodeRole Role)
+{
+    /// <summary>The digest of the roots that the node should trust. Empty if the manager does not report it.</summary>
+    public ImmutableArray<byte> RootsDigest { get; init; } = [];
+
+    /// <summary>
+    /// The Raft member id in the node's record. 0 if there is none; null if the manager does not report it.
+    /// </summary>
+    public ulong? RaftMemberId { get; init; }
+
+    /// <summary>The cluster's incarnation. 0 if the manager does not report it.</summary>
+    public ulong Incarnation { get; init; }
 }

@@ -18,7 +18,9 @@ internal readonly record struct CertificateSubject(ClusterId ClusterId, string U
         return builder.Build();
     }
 
-    /// <summary>Null when a part is missing, doubled or malformed, or there are others.</summary>
+    /// <summary>
+    /// Returns null if a subject field is missing, duplicated or malformed, or if the subject has other fields.
+    /// </summary>
     public static CertificateSubject? TryRead(X509Certificate2 certificate)
     {
         string? organization = null, unit = null, name = null;

@@ -3,16 +3,16 @@ using System.Security.Cryptography.X509Certificates;
 namespace Cluster.Model.Certificates;
 
 /// <summary>
-/// What one cluster's members believe: a certificate is good when its chain ends at a root of the cluster, it is valid now, and its
-/// subject names this cluster. Host names are not checked, since addresses of members change; the identity is in the subject. The roots can
-/// be exchanged at any time. Thread-safe.
+/// Verifies certificates for one cluster. A certificate is trusted if it chains to a root of the cluster, is valid now,
+/// and names this cluster in its subject. Host names are not checked, because member addresses change; the identity is
+/// in the subject. The roots can be replaced at any time. Thread-safe.
 /// </summary>
 public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimeProvider timeProvider)
 {
-    /// <summary>Whoever sends more certificates than a chain can have here is not to keep anybody busy.</summary>
+    /// <summary>Limits the work caused by a peer that sends more certificates than a valid chain can have.</summary>
     private const int MaxIntermediates = 8;
 
-    /// <summary>For so long a node may have been switched off beyond its certificate's end, and still renew it.</summary>
+    /// <summary>How long after its certificate expired a node that was switched off can still renew it.</summary>
     public static readonly TimeSpan RenewalGrace = TimeSpan.FromDays(365);
 
     private readonly Lock _lock = new();
@@ -28,13 +28,13 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
 
     public TrustedRoots Roots => _roots;
 
-    /// <summary>The one that certificates are compared with first.</summary>
+    /// <summary>The root that is tried first.</summary>
     public X509Certificate2 Root => _roots.Trusted[0];
 
-    /// <summary>By which certificates are valid or not.</summary>
+    /// <summary>The time at which certificates must be valid.</summary>
     public DateTime UtcNow => timeProvider.GetUtcNow().UtcDateTime;
 
-    /// <summary>What this node has been given to believe with its certificate.</summary>
+    /// <summary>Sets the roots that this node received with its certificate.</summary>
     public void Replace(TrustedRoots own)
     {
         lock (_lock)
@@ -45,11 +45,12 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
     }
 
     /// <summary>
-    /// What the rows say, on a manager; null: it is none any more. They know the roots of before too, and an answer that was under way when they
-    /// changed is older than they are; so they count, unless it is they that are old.
+    /// Sets the roots from the store on a manager; null means that the node is no longer a manager. These roots take
+    /// precedence over the node's own unless they are stale: the store also has the former roots, and a response that
+    /// was in flight during a change is older than the store.
     /// </summary>
-    /// <param name="rows">The roots of the committed row.</param>
-    /// <param name="isNewest">There are no newer rows: this manager leads.</param>
+    /// <param name="rows">The roots in the committed cluster record.</param>
+    /// <param name="isNewest">Whether this manager is the leader, so that no newer record exists.</param>
     public void Follow(TrustedRoots? rows, bool isNewest)
     {
         lock (_lock)
@@ -59,39 +60,44 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
         }
     }
 
-    /// <summary>The node that the certificate proves, or null and why it proves none.</summary>
-    public CertificateIdentity? Verify(X509Certificate2? certificate, IEnumerable<X509Certificate2> intermediates, out string refusal) =>
-        Judge(certificate, intermediates, _roots, out refusal) >= CertificateStanding.Indirect ? NodeOf(certificate!, out refusal) : null;
+    /// <summary>Returns the node that the certificate authenticates, or null and an error.</summary>
+    public CertificateIdentity? Verify(X509Certificate2? certificate, IEnumerable<X509Certificate2> intermediates, out string error) =>
+        Validate(certificate, intermediates, _roots, out error) >= CertificateValidation.Indirect ? NodeOf(certificate!, out error) : null;
 
-    /// <summary>Whether the other end of a TLS connection is a manager of this cluster; for the validation of a server's certificate.</summary>
+    /// <summary>Whether the TLS peer is a manager of this cluster. Used to validate a server certificate.</summary>
     public bool IsManager(X509Certificate? certificate, X509Chain? chain) =>
         Verify(certificate as X509Certificate2, chain?.ChainPolicy.ExtraStore ?? [], out _) is { Role: NodeRole.Manager };
 
-    /// <summary>The node that the subject names, when it is one of this cluster; says nothing of who vouches for that.</summary>
-    public CertificateIdentity? NodeOf(X509Certificate2 certificate, out string refusal)
+    /// <summary>
+    /// Returns the node named in the subject if it belongs to this cluster. Does not verify the chain.
+    /// </summary>
+    public CertificateIdentity? NodeOf(X509Certificate2 certificate, out string error)
     {
         CertificateIdentity? identity = CertificateIdentity.TryRead(certificate);
-        refusal = identity is null ? $"the certificate's subject '{certificate.Subject}' names no node" : CheckCluster(identity.ClusterId);
-        return refusal.Length == 0 ? identity : null;
+        error = identity is null ? $"the certificate's subject '{certificate.Subject}' names no node" : CheckCluster(identity.ClusterId);
+        return error.Length == 0 ? identity : null;
     }
 
-    /// <summary>The person that the subject names, when the certificate is of this cluster; says nothing of who vouches for that.</summary>
-    public UserIdentity? UserOf(X509Certificate2 certificate, out string refusal)
+    /// <summary>
+    /// Returns the user named in the subject if the certificate belongs to this cluster. Does not verify the chain.
+    /// </summary>
+    public UserIdentity? UserOf(X509Certificate2 certificate, out string error)
     {
         UserIdentity? identity = UserIdentity.TryRead(certificate);
-        refusal = identity is null ? $"the certificate's subject '{certificate.Subject}' names no user" : CheckCluster(identity.ClusterId);
-        return refusal.Length == 0 ? identity : null;
+        error = identity is null ? $"the certificate's subject '{certificate.Subject}' names no user" : CheckCluster(identity.ClusterId);
+        return error.Length == 0 ? identity : null;
     }
 
-    /// <summary>What the certificate is worth, and why it is not worth everything.</summary>
-    public CertificateStanding Judge(
-        X509Certificate2? certificate, IEnumerable<X509Certificate2> intermediates, TrustedRoots roots, out string refusal)
+    /// <summary>Validates the certificate, and gives the reason if it is not fully trusted.</summary>
+    public CertificateValidation Validate(
+        X509Certificate2? certificate, IEnumerable<X509Certificate2> intermediates, TrustedRoots roots, out string error)
     {
-        refusal = CheckTime(certificate);
-        if (refusal.Length == 0) return JudgeAt(UtcNow, certificate!, intermediates, roots, out refusal);
-        return IsRenewable(certificate) && JudgeAt(LastSecondOf(certificate!), certificate!, intermediates, roots, out _) != CertificateStanding.None
-            ? CertificateStanding.Ended
-            : CertificateStanding.None;
+        error = CheckTime(certificate);
+        if (error.Length == 0) return ValidateAt(UtcNow, certificate!, intermediates, roots, out error);
+        return IsRenewable(certificate)
+            && ValidateAt(LastSecondOf(certificate!), certificate!, intermediates, roots, out _) != CertificateValidation.None
+            ? CertificateValidation.Ended
+            : CertificateValidation.None;
     }
 
     private bool IsRenewable(X509Certificate2? certificate) =>
@@ -99,36 +105,37 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
 
     private static DateTime LastSecondOf(X509Certificate2 certificate) => certificate.NotAfter.ToUniversalTime() - TimeSpan.FromSeconds(1);
 
-    private static CertificateStanding JudgeAt(
-        DateTime utc, X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates, TrustedRoots roots, out string refusal)
+    private static CertificateValidation ValidateAt(
+        DateTime utc, X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates, TrustedRoots roots, out string error)
     {
-        refusal = "";
+        error = "";
         List<X509Certificate2> between = [.. intermediates.Take(MaxIntermediates)];
         string status = "";
-        CertificateStanding best = CertificateStanding.None;
+        CertificateValidation best = CertificateValidation.None;
         foreach (X509Certificate2 root in roots.Trusted)
         {
             int length = ChainLength(utc, certificate, between, root, out status);
-            if (length == 2) return CertificateStanding.Direct;
-            if (length > 2) best = CertificateStanding.Indirect;
+            if (length == 2) return CertificateValidation.Direct;
+            if (length > 2) best = CertificateValidation.Indirect;
         }
 
-        if (best == CertificateStanding.Indirect) return best;
+        if (best == CertificateValidation.Indirect) return best;
         if (roots.Former.Any(root => ChainLength(utc, certificate, between, root, out _) > 0))
         {
-            refusal = "the certificate was issued by a root that this cluster had before";
-            return CertificateStanding.Former;
+            error = "the certificate was issued by a former root of this cluster";
+            return CertificateValidation.Former;
         }
 
-        refusal = $"the certificate was not issued by this cluster's root ({status})";
-        return CertificateStanding.None;
+        error = $"the certificate was not issued by this cluster's root ({status})";
+        return CertificateValidation.None;
     }
 
     private void Choose() => _roots = _followed is { } rows && (_isNewest || rows.Generation >= _own.Generation) ? rows : _own;
 
-    private string CheckCluster(ClusterId named) => named == clusterId ? "" : $"the certificate is of cluster {named}, this is cluster {clusterId}";
+    private string CheckCluster(ClusterId named) => named == clusterId ? "" : $"the certificate belongs to cluster {named}, "
+        + $"but this is cluster {clusterId}";
 
-    /// <summary>Empty: it is valid now.</summary>
+    /// <summary>Returns an error message, or an empty string if the certificate is valid now.</summary>
     private string CheckTime(X509Certificate2? certificate)
     {
         if (certificate is null) return "no certificate was presented";
@@ -139,8 +146,35 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
             : "";
     }
 
-    /// <summary>How many certificates lead to the root, both ends counted; 0: none do, and the root itself is nobody's certificate.</summary>
+    /// <summary>
+    /// Returns the length of the chain to the root, including both ends. Returns 0 if there is no chain, or for the
+    /// root itself, which identifies no holder.
+    /// </summary>
     private static int ChainLength(
         DateTime utc, X509Certificate2 certificate, List<X509Certificate2> intermediates, X509Certificate2 root, out string status) =>
         CertificateChain.Length(certificate, intermediates, [root], utc, out status) is var length and > 1 ? length : 0;
+}
+
+/// <summary>The result of validating a certificate against a cluster's roots.</summary>
+public enum CertificateValidation
+{
+    /// <summary>The certificate is missing, is from another cluster, or is not valid now.</summary>
+    None,
+
+    /// <summary>
+    /// The certificate has expired, but until then it chained to a current or former root. Its holder may renew it.
+    /// </summary>
+    Ended,
+
+    /// <summary>The certificate chains to a former root of the cluster. Its holder may renew it.</summary>
+    Former,
+
+    /// <summary>
+    /// The certificate chains to a trusted root through another root, which this node does not know yet or no longer
+    /// knows.
+    /// </summary>
+    Indirect,
+
+    /// <summary>A trusted root issued the certificate.</summary>
+    Direct,
 }

@@ -4,11 +4,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Model.Certificates;
 
-/// <summary>The roots that one cluster's members believe at a time, and those that they believed before. Immutable.</summary>
+/// <summary>The roots that a cluster's members currently trust, and those they trusted before. Immutable.</summary>
 public sealed class TrustedRoots
 {
-    /// <param name="trustedDer">The root; while it is exchanged for another one, that one too.</param>
-    /// <param name="formerDer">They vouch for nothing any more, but who shows a certificate of theirs is told so.</param>
+    /// <param name="trustedDer">The root and, during a rotation, the new root.</param>
+    /// <param name="formerDer">Roots that are no longer trusted. A peer with a certificate from one of them is told
+    /// so.</param>
     /// <param name="generation">Counts the changes; see <see cref="ClusterRecord.RootGeneration"/>.</param>
     public TrustedRoots(IEnumerable<ImmutableArray<byte>> trustedDer, IEnumerable<ImmutableArray<byte>> formerDer, ulong generation)
     {
@@ -33,7 +34,7 @@ public sealed class TrustedRoots
 
     public ulong Generation { get; }
 
-    /// <summary>Of <see cref="TrustedDer"/>: who has the same believes the same.</summary>
+    /// <summary>The digest of <see cref="TrustedDer"/>. Nodes with equal digests trust the same roots.</summary>
     public ImmutableArray<byte> Digest { get; }
 
     public static TrustedRoots Of(ClusterRecord cluster) =>

@@ -2,22 +2,22 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Model.Certificates;
 
-/// <summary>What a person's certificate allows; each role may do what those before it may.</summary>
+/// <summary>The permissions of a user certificate. Each role includes the roles before it.</summary>
 public enum UserRole
 {
-    /// <summary>To look.</summary>
+    /// <summary>May read.</summary>
     Reader,
 
-    /// <summary>To change what runs.</summary>
+    /// <summary>May change workloads.</summary>
     Operator,
 
-    /// <summary>To change who may do what, and to see keys.</summary>
+    /// <summary>May change access rights and read keys.</summary>
     Administrator,
 }
 
 /// <summary>
-/// Whom a person's certificate speaks for: CN is the name, OU the role, O the cluster id. Reading proves nothing: the chain is checked by
-/// <see cref="ClusterTrust"/>.
+/// The identity in a user certificate: CN is the name, OU the role, O the cluster id. Reading it does not authenticate
+/// the user: <see cref="ClusterTrust"/> verifies the chain.
 /// </summary>
 public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Role)
 {
@@ -27,13 +27,13 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
     private const string OperatorUnit = "cluster-operator";
     private const string AdministratorUnit = "cluster-administrator";
 
-    /// <summary>Null: the name will do.</summary>
-    public static Refusal? CheckName(string name) =>
+    /// <summary>Returns null if the name is valid.</summary>
+    public static ClusterError? CheckName(string name) =>
         name.Length is > 0 and <= MaxNameLength && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@')
             && char.IsAsciiLetterOrDigit(name[0])
             ? null
-            : Refusal.Invalid(
-                $"name: '{name}' is not a user's name; allowed are 1-{MaxNameLength} letters, digits, '.', '_', '-' and '@', "
+            : ClusterError.Invalid(
+                $"name: '{name}' is not a valid user name; you can use 1-{MaxNameLength} letters, digits, '.', '_', '-' and '@', "
                     + "beginning with a letter or digit");
 
     public static string UnitOf(UserRole role) => role switch
@@ -45,7 +45,9 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
 
     public X500DistinguishedName ToSubject() => CertificateSubject.Of(ClusterId, UnitOf(Role), Name);
 
-    /// <summary>Null for a certificate that is not a person's: a part is missing, doubled or malformed.</summary>
+    /// <summary>
+    /// Returns null if this is not a user certificate: a subject field is missing, duplicated or malformed.
+    /// </summary>
     public static UserIdentity? TryRead(X509Certificate2 certificate)
     {
         if (CertificateSubject.TryRead(certificate) is not { } subject) return null;

@@ -1,15 +1,19 @@
 using System.Buffers.Binary;
+using Cluster.Model.Routes;
 
 namespace Cluster.Model.Hashing;
 
 /// <summary>
-/// Digests by which an agent and a manager find out whether they hold the same: 128 bits for each thing, over its kind, its id and
-/// all that the agent acts on. Managers make them, agents only compare. That of a set is the sum of those in it, so that a change
-/// costs what it changes; 0 stands for an empty set.
+/// Digests that let an agent and a manager check whether they hold the same assignments. Each item has a 128-bit digest
+/// over its kind, its id and every field that the agent acts on. Managers compute them; agents only compare. A set's
+/// digest is the sum of its items' digests, so it can be updated incrementally; 0 is the empty set.
 /// </summary>
 public static class AssignmentDigest
 {
-    /// <summary>Without the observed state, which the agent reports and each report would change. The template is covered by its id.</summary>
+    /// <summary>
+    /// Excludes the observed state, which changes with each status update from the agent. The template is covered by
+    /// its id.
+    /// </summary>
     public static UInt128 Of(TaskAssignment assignment)
     {
         using CanonicalHash hash = new("cluster.assignment.1");
@@ -31,19 +35,53 @@ public static class AssignmentDigest
 
         if (!assignment.Addresses.IsEmpty) Add(hash, assignment.Addresses);
         if (!assignment.Generic.IsEmpty) hash.Add(assignment.Generic);
+        if (assignment.StopPeriods is { } periods)
+        {
+            hash.Add("stop periods");
+            hash.AddOptional(periods.Grace?.Ticks);
+            hash.AddOptional(periods.Drain?.Ticks);
+        }
+
+        foreach (Csi.CsiMount mount in assignment.CsiMounts)
+        {
+            hash.Add("cluster volume");
+            hash.Add((long)mount.Mount);
+            hash.Add(mount.VolumeId.Value);
+            hash.Add(mount.Obstacle);
+        }
+
         return Finish(hash);
     }
 
-    /// <summary>A template's id is the hash of the rest.</summary>
+    /// <summary>A template's id is already the hash of its content.</summary>
     public static UInt128 Of(TaskTemplate template) => template.Id.Value;
 
-    /// <summary>Without the content: nothing that is kept on a node's disk may help to guess it. Another one has another revision.</summary>
-    public static UInt128 Of(FileRecord file)
+    /// <summary>
+    /// Excludes the content, so that nothing on a node's disk helps to guess it. New content has a new revision.
+    /// </summary>
+    public static UInt128 Of(SecretRecord file)
     {
         using CanonicalHash hash = new("cluster.file.1");
         hash.Add(file.Id.Value);
         hash.Add((long)file.Meta.CreatedVersion);
         hash.Add(file.Revision);
+        return Finish(hash);
+    }
+
+    public static UInt128 Of(Volumes.VolumeAssignment volume)
+    {
+        using CanonicalHash hash = new("cluster.volume.1");
+        hash.Add(volume.Id.Value);
+        hash.Add(volume.Name);
+        hash.Add(volume.Epoch);
+        hash.Add((long)volume.Duty);
+        hash.Add(volume.Every.Ticks);
+        hash.Add(volume.Source.Value);
+        hash.Add(volume.Snapshot.NameFor(volume.Id));
+        hash.Add(volume.KeepAs);
+        hash.Add(volume.MustExist);
+        hash.Add(volume.IsLeased);
+        hash.Add(volume.Images);
         return Finish(hash);
     }
 
@@ -103,6 +141,7 @@ public static class AssignmentDigest
             hash.Add((long)port.PublishedPort);
             hash.Add(port.KeepsClients);
             hash.Add(port.IsLocalOnly);
+            if (port.IsLoopbackOnly) hash.Add("loopback");
         }
 
         return Finish(hash);
@@ -119,6 +158,33 @@ public static class AssignmentDigest
         Add(hash, task.Addresses);
         hash.Add(task.TakesConnections);
         if (task.IsOpening) hash.Add(true); // older agents know nothing of it, and are to agree about all others
+        if (task.Hostname.Length > 0) hash.Add(task.Hostname);
+        if (task.IsOnlyRouted) hash.Add("only routed");
+        if (task.CanaryShare > 0) hash.Add((long)task.CanaryShare);
+        return Finish(hash);
+    }
+
+    public static UInt128 Of(ServiceRoutes service)
+    {
+        using CanonicalHash hash = new("cluster.routes.1");
+        hash.Add(service.Id.Value);
+        hash.Add(service.Name);
+        hash.Add(service.Wakes);
+        foreach (RouteSpec route in service.Routes)
+        {
+            hash.Add(RouteSyntax.Format(route));
+            hash.Add((long)route.Priority);
+            hash.Add(route.IsClosed);
+        }
+
+        return Finish(hash);
+    }
+
+    /// <summary>Derives the id or digest of a <see cref="SiteFile"/> from that of its secret.</summary>
+    public static UInt128 ForProxy(UInt128 ofSecret)
+    {
+        using CanonicalHash hash = new("cluster.site-file.1");
+        hash.Add(ofSecret);
         return Finish(hash);
     }
 

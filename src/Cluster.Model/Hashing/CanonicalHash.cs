@@ -6,17 +6,17 @@ using System.Text;
 namespace Cluster.Model.Hashing;
 
 /// <summary>
-/// SHA-256 over a canonical encoding: numbers as 8 bytes big-endian, texts and lists with their length in front, so that no two
-/// different values have the same bytes. The encoding is part of stored ids and of the agents' digests: it never changes for
-/// fields that exist. A new field is added at the end, and only when it is not at its default.
+/// SHA-256 over a canonical encoding: numbers are 8 bytes big-endian, and strings and lists are length-prefixed, so
+/// different values never have the same bytes. Stored ids and the agents' digests depend on the encoding, so it never
+/// changes for existing fields. A new field is appended at the end, and only if it differs from its default.
 /// </summary>
 internal sealed class CanonicalHash : IDisposable
 {
-    // Collected and hashed at once: the hash of many short pieces costs many times more.
+    // The input is buffered and hashed at once, because hashing many short pieces is many times slower.
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(512);
     private int _length;
 
-    /// <param name="purpose">Keeps hashes of different things apart, such as <c>cluster.template.1</c>.</param>
+    /// <param name="purpose">A domain separator, such as <c>cluster.template.1</c>.</param>
     public CanonicalHash(string purpose) => Add(purpose);
 
     public void Add(long value) => BinaryPrimitives.WriteInt64BigEndian(Next(8), value);
@@ -34,7 +34,7 @@ internal sealed class CanonicalHash : IDisposable
         Encoding.UTF8.GetBytes(text, Next(length));
     }
 
-    /// <summary>Null is told apart from every number.</summary>
+    /// <summary>Null hashes differently from every number.</summary>
     public void AddOptional(long? value)
     {
         Add(value.HasValue);

@@ -3,12 +3,12 @@ using System.Numerics;
 
 namespace Cluster.Model.Hashing;
 
-/// <summary>CRC-32C (Castagnoli), with the processor's instruction where there is one.</summary>
+/// <summary>CRC-32C (Castagnoli), hardware-accelerated where available.</summary>
 public static class Crc32C
 {
     public static uint Of(ReadOnlySpan<byte> bytes) => ~Append(uint.MaxValue, bytes);
 
-    /// <summary>The same for what comes in parts: begins with all bits set, and is not inverted at the end.</summary>
+    /// <summary>The incremental form: start with all bits set. The result is not inverted.</summary>
     public static uint Append(uint crc, ReadOnlySpan<byte> bytes)
     {
         for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])

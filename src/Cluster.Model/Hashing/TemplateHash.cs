@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Cluster.Model.Hashing;
 
-/// <summary>The id of a task template: the first 128 bits of the SHA-256 of what makes a new container necessary.</summary>
+/// <summary>
+/// Computes the id of a task template: the first 128 bits of the SHA-256 of all fields whose change requires a new
+/// container.
+/// </summary>
 public static class TemplateHash
 {
     public static TemplateId Compute(
@@ -29,7 +32,7 @@ public static class TemplateHash
 
         hash.Add(forceUpdate);
         if (!networks.IsEmpty) AddNetworks(hash, networks);
-        if (!container.Files.IsEmpty) AddFiles(hash, container.Files);
+        if (!container.Secrets.IsEmpty) AddSecrets(hash, container.Secrets);
         if (container.HealthCheck is { } check) AddHealthCheck(hash, check);
         if (container.DrainPeriod is { } drain) AddDrainPeriod(hash, drain);
         if (container.Privileges is var privileges && privileges != new Privileges()) AddPrivileges(hash, privileges);
@@ -43,6 +46,14 @@ public static class TemplateHash
         if (container.OpenStdin) hash.Add("open stdin");
         foreach (Mount mount in container.Mounts)
             if (mount.CreatesSource || mount.IsExternal) AddMissing(hash, mount);
+        foreach (Mount mount in container.Mounts)
+            if (!mount.TmpfsOptions.IsEmpty) AddTmpfsOptions(hash, mount);
+
+        foreach (AddedField added in container.AddedFields())
+        {
+            hash.Add(added.Name);
+            hash.Add(added.Value.ToString());
+        }
 
         UInt128 id = BinaryPrimitives.ReadUInt128BigEndian(hash.Finish());
         return new TemplateId(id == UInt128.Zero ? UInt128.One : id);
@@ -113,13 +124,20 @@ public static class TemplateHash
         hash.Add(mount.VolumeLabels);
     }
 
-    /// <summary>What becomes of a source that is not there.</summary>
+    /// <summary>Hashes how the mount handles a missing source.</summary>
     private static void AddMissing(CanonicalHash hash, Mount mount)
     {
         hash.Add("missing source");
         hash.Add(mount.Target);
         hash.Add(mount.CreatesSource);
         hash.Add(mount.IsExternal);
+    }
+
+    private static void AddTmpfsOptions(CanonicalHash hash, Mount mount)
+    {
+        hash.Add("tmpfs options");
+        hash.Add(mount.Target);
+        hash.Add(mount.TmpfsOptions);
     }
 
     private static void AddResources(CanonicalHash hash, ResourceRequirements resources)
@@ -131,7 +149,10 @@ public static class TemplateHash
         hash.Add(resources.PidsLimit);
     }
 
-    /// <summary>By their ids: a network of the same name that was made anew is another one. The same holds for files.</summary>
+    /// <summary>
+    /// Hashes networks by id, because a network recreated under the same name is a different one. The same holds for
+    /// secrets and configs.
+    /// </summary>
     private static void AddNetworks(CanonicalHash hash, ValueList<NetworkAttachment> networks)
     {
         hash.Add("networks");
@@ -144,11 +165,11 @@ public static class TemplateHash
         }
     }
 
-    private static void AddFiles(CanonicalHash hash, ValueList<FileReference> files)
+    private static void AddSecrets(CanonicalHash hash, ValueList<SecretReference> files)
     {
         hash.Add("files");
         hash.Add((long)files.Count);
-        foreach (FileReference file in files)
+        foreach (SecretReference file in files)
         {
             hash.Add((long)file.Kind);
             hash.Add(file.Name);
@@ -208,4 +229,43 @@ public static class TemplateHash
         hash.Add((long)port.PublishedPort);
         hash.Add((long)port.Mode);
     }
+}
+
+/// <summary>
+/// Derives the task template from a service spec. Fields outside the template (name, labels, replicas, restart policy,
+/// placement) can change without replacing a container.
+/// </summary>
+public static class TaskTemplates
+{
+    public static TaskTemplate From(ServiceSpec spec) => new()
+    {
+        Id = IdOf(spec),
+        Container = spec.Container,
+        Resources = spec.Resources,
+        Network = spec.Network,
+        Ports = spec.Ports.Select(static port => port.ForContainer).ToValueList(),
+        LogDriver = spec.LogDriver,
+        ForceUpdate = spec.ForceUpdate,
+        Networks = spec.Networks,
+    };
+
+    public static TemplateId IdOf(ServiceSpec spec) =>
+        TemplateHash.Compute(spec.Container, spec.Resources, spec.Network, spec.Ports, spec.LogDriver, spec.ForceUpdate, spec.Networks);
+
+    /// <summary>
+    /// Whether a container created from the template matches the spec. The stop periods are ignored, because they can
+    /// change while it runs.
+    /// </summary>
+    public static bool IsOf(ServiceSpec spec, TaskTemplate template)
+    {
+        (TimeSpan? grace, TimeSpan? drain) = StopPeriods.Of(template.Container);
+        return IdOf(spec with { Container = spec.Container with { StopGracePeriod = grace, DrainPeriod = drain } }) == template.Id;
+    }
+
+    /// <summary>
+    /// Whether the template's id is the hash of its content. Checked for templates received from outside.
+    /// </summary>
+    public static bool IsConsistent(TaskTemplate template) =>
+        template.Id == TemplateHash.Compute(
+            template.Container, template.Resources, template.Network, template.Ports, template.LogDriver, template.ForceUpdate, template.Networks);
 }

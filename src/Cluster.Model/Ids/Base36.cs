@@ -8,7 +8,7 @@ namespace Cluster.Model.Ids;
 /// </summary>
 public static class Base36
 {
-    /// <summary>Digits that hold 128 bits.</summary>
+    /// <summary>The number of digits needed for 128 bits.</summary>
     public const int Digits128 = 25;
 
     private const string Alphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
@@ -18,7 +18,7 @@ public static class Base36
 
     private const int ChunkDigits = 12;
 
-    /// <summary>That of 2^128 - 1.</summary>
+    /// <summary>The first digit of 2^128 - 1.</summary>
     private const ulong MaxFirstDigit = 15;
 
     private static readonly UInt128 ChunkSquared = (UInt128)Chunk * Chunk;
@@ -32,7 +32,7 @@ public static class Base36
         FormatChunk((ulong)low, span.Slice(1 + ChunkDigits, ChunkDigits));
     });
 
-    /// <summary>Reads exactly 25 digits; upper case, other lengths and values of 2^128 or more are refused.</summary>
+    /// <summary>Parses exactly 25 digits. Rejects upper case, other lengths and values of 2^128 or more.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out UInt128 value)
     {
         value = UInt128.Zero;

@@ -3,14 +3,17 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Model.Naming;
 
-/// <summary>A name for what nobody has named: the last part of its image's, and digits that tell it from others.</summary>
+/// <summary>
+/// Generates a name for an object that the user did not name: the last part of the image name, plus digits that make it
+/// unique.
+/// </summary>
 public static class GeneratedName
 {
     private const int Digits = 5;
 
-    /// <param name="image">As somebody wrote it.</param>
-    /// <param name="id">Random.</param>
-    /// <param name="otherwise">For images that have no name.</param>
+    /// <param name="image">The image reference as the user wrote it.</param>
+    /// <param name="id">A random number.</param>
+    /// <param name="otherwise">The fallback for images without a name.</param>
     public static string Of(string image, UInt128 id, string otherwise)
     {
         string name = ImageReference.Parse(image) is { IsOk: true, Value: var reference } ? reference.Path.Split('/')[^1] : otherwise;

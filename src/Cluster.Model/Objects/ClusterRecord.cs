@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
+using Cluster.Model.Routes;
 
 namespace Cluster.Model.Objects;
 
-/// <summary>The cluster itself: exactly one row.</summary>
+/// <summary>The cluster's own record. Exactly one exists.</summary>
 public sealed record ClusterRecord
 {
     public required ClusterId Id { get; init; }
@@ -15,27 +16,52 @@ public sealed record ClusterRecord
 
     public required JoinSecrets JoinSecrets { get; init; }
 
-    /// <summary>What <see cref="ClusterSpec.Autolock"/> asks for, carried out by every manager for itself.</summary>
+    /// <summary>The state that <see cref="ClusterSpec.Autolock"/> requests. Each manager applies it locally.</summary>
     public ClusterLock Lock { get; init; } = ClusterLock.Open;
 
-    /// <summary>Set while the root is exchanged for another one.</summary>
+    /// <summary>Set during a root CA rotation.</summary>
     public RootRotation? Rotation { get; init; }
 
-    /// <summary>Oldest first, a few: by their cross-signatures a node that slept through rotations finds its way to the present root.</summary>
+    /// <summary>
+    /// The last few roots, oldest first. Their cross-signatures let a node that missed rotations chain to the current
+    /// root.
+    /// </summary>
     public ValueList<FormerRoot> FormerRoots { get; init; } = [];
 
-    /// <summary>Counts each beginning and each end of a rotation.</summary>
+    /// <summary>Incremented at the start and at the end of each rotation.</summary>
     public ulong RootGeneration { get; init; }
 
-    /// <summary>By name.</summary>
+    /// <summary>Sorted by name.</summary>
     public ValueList<Registry> Registries { get; init; } = [];
 
-    /// <summary>What all managers can read; see <see cref="FeatureLevels"/>.</summary>
+    public RouteSettings Routes { get; init; } = RouteSettings.Default;
+
+    /// <summary>The level that all managers can read; see <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.First;
 }
 
 /// <summary>The secret halves of the join tokens, one for each role. Never printed.</summary>
 public sealed record JoinSecrets(UInt128 Worker, UInt128 Manager)
 {
+    public override string ToString() => "***";
+}
+
+/// <summary>
+/// The autolock state: whether managers seal their keys with the cluster's unlock key, and that key. Never printed.
+/// </summary>
+/// <param name="Generation">Increases with every change, so that a lagging manager never reverts. 0 if it was never
+/// changed.</param>
+/// <param name="UnlockKey">32 bytes, or empty if autolock is off.</param>
+public sealed record ClusterLock(ulong Generation, ImmutableArray<byte> UnlockKey)
+{
+    public static readonly ClusterLock Open = new(0, []);
+
+    public bool IsLocked => !UnlockKey.IsDefaultOrEmpty;
+
+    public bool Equals(ClusterLock? other) =>
+        other is not null && Generation == other.Generation && UnlockKey.AsSpan().SequenceEqual(other.UnlockKey.AsSpan());
+
+    public override int GetHashCode() => Generation.GetHashCode();
+
     public override string ToString() => "***";
 }

@@ -3,13 +3,13 @@ using Cluster.Model.Addresses;
 namespace Cluster.Model.Objects;
 
 /// <summary>A network that a node takes part in.</summary>
-/// <param name="Vni">0: see <see cref="IsLocal"/>.</param>
+/// <param name="Vni">0 for a local network; see <see cref="IsLocal"/>.</param>
 public sealed record NetworkAssignment(NetworkId Id, string Name, int Vni, Subnet Subnet, bool IsIngress)
 {
-    /// <summary>It is on this node only: no packet of it leaves.</summary>
+    /// <summary>Whether the network exists on this node only, so that its packets never leave the node.</summary>
     public bool IsLocal => Vni == 0;
 
-    /// <summary>None: it has IPv4 only. See <see cref="DualStack"/>.</summary>
+    /// <summary>None if the network is IPv4-only. See <see cref="DualStack"/>.</summary>
     public Subnet Ipv6Subnet { get; init; }
 
     /// <summary>See <see cref="NetworkSpec.IsEncrypted"/>.</summary>
@@ -22,34 +22,37 @@ public sealed record NetworkAssignment(NetworkId Id, string Name, int Vni, Subne
     public bool IsInternal { get; init; }
 }
 
-/// <summary>Where a node takes and sends packets of overlay networks: its tasks' <see cref="TaskEndpoint.NodeAddress"/>.</summary>
+/// <summary>
+/// The address at which a node sends and receives overlay traffic. It is the <see cref="TaskEndpoint.NodeAddress"/> of
+/// the node's tasks.
+/// </summary>
 public sealed record NodeEndpoint(NodeId Id, NetworkAddress Address)
 {
     /// <summary>See <see cref="NodeDescription.TunnelKeys"/>.</summary>
     public ValueList<TunnelKey> TunnelKeys { get; init; } = [];
 
-    /// <summary>What the node's own programs send from. It may have another address for the packets of networks.</summary>
+    /// <summary>The source address of the node's own processes. Overlay traffic may use a different address.</summary>
     public NetworkAddress SessionAddress { get; init; }
 }
 
-/// <summary>How a service is found on the networks of a node, and on the ports that every node answers on.</summary>
+/// <summary>Describes how a service is reached on a node's networks and through the routing mesh.</summary>
 public sealed record ServiceEndpoint
 {
     public required ServiceId Id { get; init; }
 
     public required string Name { get; init; }
 
-    /// <summary>With the names that it has on each beside its own.</summary>
+    /// <summary>The service's networks, with its aliases on each.</summary>
     public ValueList<NetworkAttachment> Networks { get; init; } = [];
 
-    /// <summary>Its own address on each; none: its name stands for those of its tasks.</summary>
+    /// <summary>The service's virtual IP on each network. Empty if its name resolves to its tasks' addresses.</summary>
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
-    /// <summary>On every node.</summary>
+    /// <summary>The ports published on every node.</summary>
     public ValueList<PortSpec> PublishedPorts { get; init; } = [];
 }
 
-/// <summary>Where a task of such a service is.</summary>
+/// <summary>The network location of one task of a <see cref="ServiceEndpoint"/>.</summary>
 public sealed record TaskEndpoint
 {
     public required TaskId Id { get; init; }
@@ -60,14 +63,25 @@ public sealed record TaskEndpoint
 
     public required NodeId NodeId { get; init; }
 
-    /// <summary>Where the node takes packets of overlay networks.</summary>
+    /// <summary>The node's address for overlay traffic.</summary>
     public required NetworkAddress NodeAddress { get; init; }
 
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
-    /// <summary>It runs, is not unhealthy, and is to go on: names and ports lead to it.</summary>
+    /// <summary>
+    /// Whether DNS and published ports route to the task: it is running, is not unhealthy, and should keep running.
+    /// </summary>
     public bool TakesConnections { get; init; }
+
+    /// <summary>Whether routes lead to the task although it takes no other connections.</summary>
+    public bool IsOnlyRouted { get; init; }
+
+    /// <summary>See <see cref="TaskTraffic.CanaryShare"/>.</summary>
+    public int CanaryShare { get; init; }
 
     /// <summary>See <see cref="TaskStatus.IsOpening"/>.</summary>
     public bool IsOpening { get; init; }
+
+    /// <summary>The host name that the container was given, with placeholders filled in; empty: none.</summary>
+    public string Hostname { get; init; } = "";
 }

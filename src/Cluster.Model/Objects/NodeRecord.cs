@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Cluster.Model.Addresses;
+using Cluster.Model.Csi;
 
 namespace Cluster.Model.Objects;
 
@@ -20,17 +21,20 @@ public sealed record NodeRecord
     /// <summary>Set on managers.</summary>
     public ManagerInfo? Manager { get; init; }
 
-    /// <summary>Where it takes packets of overlay networks, and sends them from; none while that is not known.</summary>
+    /// <summary>The display name: the node's name, or its id if it has none.</summary>
+    public string Name => Spec.Name.Length > 0 ? Spec.Name : Id.ToString();
+
+    /// <summary>The address at which the node sends and receives overlay traffic. None while it is unknown.</summary>
     public NetworkAddress DataPathAddress => Description.DataPathAddress.IsNone ? Status.NetworkAddress : Description.DataPathAddress;
 }
 
-/// <summary>What the node says of itself.</summary>
+/// <summary>The properties that a node reports about itself.</summary>
 public sealed record NodeDescription
 {
-    /// <summary>Of which managers are told: they keep the names for every node.</summary>
+    /// <summary>The most volumes that a node reports, because managers store the names for every node.</summary>
     public const int MaxVolumes = 100;
 
-    /// <summary>No name to go by: that is <see cref="NodeSpec.Name"/>.</summary>
+    /// <summary>Informational only: <see cref="NodeSpec.Name"/> identifies the node.</summary>
     public string Hostname { get; init; } = "";
 
     public string Os { get; init; } = "";
@@ -40,44 +44,85 @@ public sealed record NodeDescription
 
     public Resources Resources { get; init; }
 
-    /// <summary>What its operator says that it has beside those, by kind.</summary>
+    /// <summary>The generic resources that the node's operator declared, by kind.</summary>
     public ValueList<GenericResource> Generic { get; init; } = [];
 
     public string EngineVersion { get; init; } = "";
 
     public Labels EngineLabels { get; init; } = Labels.Empty;
 
-    /// <summary>What it allows containers, of <see cref="NodeGrants.All"/>.</summary>
-    public ValueList<string> Grants { get; init; } = [];
+    /// <summary>The privileges from <see cref="AllowedPrivileges.All"/> that the node allows containers.</summary>
+    public ValueList<string> AllowedPrivileges { get; init; } = [];
 
-    /// <summary>The keys (<see cref="Parsing.ImageReference.Key"/>) of the images that are there, sorted; of many only the newest.</summary>
+    /// <summary>
+    /// The keys (<see cref="Parsing.ImageReference.Key"/>) of the node's images, sorted. If there are many, only the
+    /// newest are listed.
+    /// </summary>
     public ValueList<string> Images { get; init; } = [];
 
-    /// <summary>The names of its volumes, sorted; of many only the first <see cref="MaxVolumes"/>.</summary>
+    /// <summary>The names of the node's volumes, sorted, and limited to the first <see cref="MaxVolumes"/>.</summary>
     public ValueList<string> Volumes { get; init; } = [];
 
-    /// <summary>Ports on which programs of the node wait for others, sorted.</summary>
+    /// <summary>
+    /// The volumes that are backed by storage elsewhere (<see cref="VolumeStorage"/>) rather than a local directory.
+    /// The same limit applies.
+    /// </summary>
+    public ValueList<string> SharedVolumes { get; init; } = [];
+
+    /// <summary>
+    /// Whether the agent can copy volumes to and from other nodes. Stored from <see cref="FeatureLevels.Second"/> on.
+    /// </summary>
+    public bool CopiesVolumes { get; init; }
+
+    /// <summary>What the node lacks for snapshots of volumes that are in use, or empty.</summary>
+    public string SnapshotLack { get; init; } = "";
+
+    /// <summary>Whether <see cref="Volumes"/> would list this volume if the node had it.</summary>
+    public bool TellsAllVolumesUpTo(string volume) => Volumes.Count < MaxVolumes || string.CompareOrdinal(volume, Volumes[^1]) < 0;
+
+    /// <summary>The TCP ports on which the node's processes listen, sorted.</summary>
     public ValueList<int> TcpPorts { get; init; } = [];
 
-    /// <summary>The same for UDP, but for those that clients get.</summary>
+    /// <summary>The UDP ports on which the node's processes listen, excluding ephemeral ports.</summary>
     public ValueList<int> UdpPorts { get; init; } = [];
 
-    /// <summary>With which it takes part in encrypted networks; the newest is the last.</summary>
+    /// <summary>The node's keys for encrypted networks, newest last.</summary>
     public ValueList<TunnelKey> TunnelKeys { get; init; } = [];
 
-    /// <summary>What it was told to use between nodes for packets of overlay networks; none: where its session comes from.</summary>
+    /// <summary>
+    /// The configured address for overlay traffic. None means the source address of the node's session.
+    /// </summary>
     public NetworkAddress DataPathAddress { get; init; }
 
-    /// <summary>A larger bridge would take too much from overlay networks.</summary>
+    /// <summary>A larger bridge subnet would take too much address space from overlay networks.</summary>
     public const int ShortestBridgePrefix = 12;
 
-    /// <summary>Of the bridge that connects its containers, also before there is one; none: it has not said.</summary>
+    /// <summary>
+    /// The subnet of the node's container bridge, even before the bridge exists. None if the node has not reported it.
+    /// </summary>
     public Subnet BridgeSubnet { get; init; }
 
-    /// <summary>Its containers, beside tasks, that are on networks of the cluster.</summary>
+    public const int MaxRoutedSubnets = 64;
+
+    /// <summary>A shorter prefix is a route to a whole range, as VPNs have for 10.0.0.0/8, and not one site.</summary>
+    public const int ShortestSitePrefix = 16;
+
+    /// <summary>
+    /// The IPv4 subnets that the node has addresses in or routes to, sorted. New networks avoid them. Stored from
+    /// <see cref="FeatureLevels.Second"/> on.
+    /// </summary>
+    public ValueList<Subnet> RoutedSubnets { get; init; } = [];
+
+    /// <summary>The node's standalone containers that are attached to networks of the cluster.</summary>
     public ValueList<ContainerAttachment> Attachments { get; init; } = [];
 
-    /// <summary>Whether a program of the node has the port, so that nothing else gets it there.</summary>
+    /// <summary>The CSI drivers that answer on the node, by name. Stored from <see cref="FeatureLevels.Second"/> on.</summary>
+    public ValueList<CsiDriver> CsiDrivers { get; init; } = [];
+
+    /// <summary>Changes when the node has lost the mounts of its cluster volumes, as at a reboot.</summary>
+    public string CsiBoot { get; init; } = "";
+
+    /// <summary>Whether a process on the node uses the port, which makes it unavailable there.</summary>
     public bool ListensOn(PortProtocol protocol, int port) => protocol switch
     {
         PortProtocol.Tcp => TcpPorts.Items.BinarySearch(port) >= 0,
@@ -92,26 +137,29 @@ public sealed record NodeStatus
 
     public string Message { get; init; } = "";
 
-    /// <summary>Where the node's session comes from: there the others reach it.</summary>
+    /// <summary>The source address of the node's session, at which other nodes reach it.</summary>
     public string Address { get; init; } = "";
 
-    /// <summary><see cref="Address"/> as a number; none when it is a name.</summary>
+    /// <summary><see cref="Address"/> as a number, or none if it is a host name.</summary>
     public NetworkAddress NetworkAddress => NetworkAddress.TryParse(Address, out NetworkAddress address) ? address : default;
 
     /// <summary>When <see cref="State"/> last changed.</summary>
     public ClusterTime Since { get; init; }
 
-    /// <summary>The node has said that nothing of the cluster runs there any more: its name goes to whoever joins with it.</summary>
+    /// <summary>
+    /// Whether the node has reported that it runs nothing for the cluster any more. A joining node may then take its
+    /// name.
+    /// </summary>
     public bool HasLeft { get; init; }
 
-    /// <summary>How far the node's wall clock is ahead of the leader's; negative: behind.</summary>
+    /// <summary>How far the node's wall clock is ahead of the leader's. Negative if it is behind.</summary>
     public TimeSpan ClockSkew { get; init; }
 }
 
-/// <summary>The node's current certificate, found again by the digest of its public key.</summary>
+/// <summary>The node's current certificate, looked up by the digest of its public key.</summary>
 /// <param name="PublicKeyDigest">SHA-256 of its SubjectPublicKeyInfo.</param>
-/// <param name="Role">That it was issued for.</param>
-/// <param name="IssuerDigest">SHA-256 of the root that issued it, DER; empty in rows from before roots could change.</param>
+/// <param name="Role">The role that it was issued for.</param>
+/// <param name="IssuerDigest">SHA-256 of the issuing root's DER. Empty in records that predate root rotation.</param>
 public sealed record NodeCertificate(
     ImmutableArray<byte> PublicKeyDigest, ImmutableArray<byte> CertificateDer, NodeRole Role, ImmutableArray<byte> IssuerDigest)
 {
@@ -132,5 +180,5 @@ public sealed record NodeCertificate(
     }
 }
 
-/// <param name="FeatureLevel">The highest that the manager's build can read.</param>
+/// <param name="FeatureLevel">The highest level that the manager's build can read.</param>
 public sealed record ManagerInfo(ulong RaftMemberId, string Address, int FeatureLevel = FeatureLevels.First);

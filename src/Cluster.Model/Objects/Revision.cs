@@ -1,28 +1,37 @@
 namespace Cluster.Model.Objects;
 
-/// <summary>What a service or a stack was before a change, to look at and to go back to. What it is now stands with itself.</summary>
+/// <summary>
+/// An earlier state of a service or stack, kept for inspection and rollback. The current state is in the object's own
+/// record.
+/// </summary>
 public sealed record Revision
 {
     public required RevisionKey Key { get; init; }
 
-    /// <summary>Since when it was so.</summary>
+    /// <summary>The time at which this revision took effect.</summary>
     public ClusterTime At { get; init; }
 
-    /// <summary>Who made it so, as the log names who asks.</summary>
+    /// <summary>The caller that created this revision, named as in the log.</summary>
     public string By { get; init; } = "";
 
-    /// <summary>The service, or all of the stack.</summary>
+    /// <summary>The service, or all services of the stack.</summary>
     public required ValueList<ServiceSpec> Services { get; init; }
 
-    /// <summary>Of the stack.</summary>
+    /// <summary>The stack's networks.</summary>
     public ValueList<NetworkSpec> Networks { get; init; } = [];
 
     /// <summary>The stack's secrets and configs.</summary>
-    public ValueList<FileId> Files { get; init; } = [];
+    public ValueList<SecretId> Secrets { get; init; } = [];
+
+    /// <summary>
+    /// The figures of requests for which the update to this revision was rolled back; otherwise empty. Stored
+    /// since <see cref="FeatureLevels.Second"/>.
+    /// </summary>
+    public string Outcome { get; init; } = "";
 }
 
-/// <param name="Owner">The service's id, or the stack's.</param>
-/// <param name="Number">Counts its changes, from 1.</param>
+/// <param name="Owner">The id of the service or stack.</param>
+/// <param name="Number">The revision number, starting at 1.</param>
 public readonly record struct RevisionKey(UInt128 Owner, int Number) : IComparable<RevisionKey>
 {
     public int CompareTo(RevisionKey other)
@@ -32,12 +41,12 @@ public readonly record struct RevisionKey(UInt128 Owner, int Number) : IComparab
     }
 }
 
-/// <summary>When something became what it is, and by whom.</summary>
-/// <param name="Number">Counts from 1.</param>
-/// <param name="By">As the log names who asks.</param>
+/// <summary>The number, time and author of an object's current revision.</summary>
+/// <param name="Number">The revision number, starting at 1.</param>
+/// <param name="By">The caller, named as in the log.</param>
 public sealed record RevisionStamp(int Number, ClusterTime At, string By)
 {
-    /// <summary>Of what was made before anybody counted.</summary>
+    /// <summary>The stamp of objects created before revisions were tracked.</summary>
     public static readonly RevisionStamp None = new(1, default, "");
 
     public RevisionStamp Next(ClusterTime at, string by) => new(Number + 1, at, by);

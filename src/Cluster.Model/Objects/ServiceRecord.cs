@@ -1,3 +1,5 @@
+using Cluster.Model.Scaling;
+
 namespace Cluster.Model.Objects;
 
 public sealed record ServiceRecord
@@ -11,25 +13,32 @@ public sealed record ServiceRecord
     /// <summary>The store version at which <see cref="Spec"/> last changed; tasks are out of date when their template is not the service's.</summary>
     public ulong SpecVersion { get; init; }
 
-    /// <summary>Of the spec, but for the number of replicas: scaling makes no other one.</summary>
+    /// <summary>The revision of the spec. Scaling does not create a new revision.</summary>
     public RevisionStamp Revision { get; init; } = RevisionStamp.None;
 
     /// <summary>The template that new tasks get.</summary>
     public required TemplateId Template { get; init; }
 
-    /// <summary>Set by removal: the row goes when the last task is gone.</summary>
+    /// <summary>Set when the service is removed. The record is deleted once the last task is gone.</summary>
     public bool Removing { get; init; }
 
-    /// <summary>The service's own address on each of its networks, in their order; none with <see cref="States.EndpointMode.Dnsrr"/>.</summary>
+    /// <summary>
+    /// The service's virtual IP on each of its networks, in their order. Empty with
+    /// <see cref="States.EndpointMode.Dnsrr"/>.
+    /// </summary>
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
-    /// <summary>The ports that every node answers on for this service: those of the spec, with a number where that left it open.</summary>
+    /// <summary>
+    /// The service's routing mesh ports: those of the spec, with a port allocated where the spec gives none.
+    /// </summary>
     public ValueList<PortSpec> PublishedPorts { get; init; } = [];
 
-    /// <summary>Of a job; null for services that run on.</summary>
+    /// <summary>The job's status. Null for long-running services.</summary>
     public JobStatus? Job { get; init; }
 
-    /// <summary>What a rollback goes back to; null before the first update.</summary>
+    public ScalingStatus Scaling { get; init; } = ScalingStatus.None;
+
+    /// <summary>The spec that a rollback restores. Null before the first update.</summary>
     public ServiceSpec? PreviousSpec { get; init; }
 
     /// <summary>Null before the first update.</summary>

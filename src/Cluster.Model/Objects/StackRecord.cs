@@ -1,27 +1,32 @@
 namespace Cluster.Model.Objects;
 
 /// <summary>
-/// What was deployed together under one name: the networks, secrets, configs and services whose label <see cref="Label"/> has it. The row is there
-/// from the first of them, whoever made it, until the last is gone.
+/// A group of networks, secrets, configs and services deployed under one name, which is the value of their
+/// <see cref="Label"/> label. The record exists from the creation of the first member, by any client, until the last
+/// member is gone.
 /// </summary>
 public sealed record StackRecord
 {
-    /// <summary>Docker's, because people's tools look for it.</summary>
+    /// <summary>Docker's label, which existing tools look for.</summary>
     public const string Label = "com.docker.stack.namespace";
 
     public required StackId Id { get; init; }
 
     public ObjectMeta Meta { get; init; }
 
-    /// <summary>Unique.</summary>
+    /// <summary>A unique name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Of the last deployment that changed something.</summary>
+    /// <summary>The revision of the last deployment that changed something.</summary>
     public RevisionStamp Revision { get; init; } = RevisionStamp.None;
 
-    /// <summary>Networks that a deployment has taken out of it; each goes when nothing is on it any more.</summary>
+    /// <summary>
+    /// Networks that a deployment has dropped from the stack. Each is deleted once nothing is attached to it.
+    /// </summary>
     public ValueList<NetworkId> Leaving { get; init; } = [];
 
-    /// <summary>Set by removal: services go first, then what they used, then this row.</summary>
+    /// <summary>
+    /// Set when the stack is removed. Services are deleted first, then the objects they used, then this record.
+    /// </summary>
     public bool Removing { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Model.Objects;
 
-/// <summary>All that the agent needs to run one task, as a manager assigned it.</summary>
+/// <summary>Everything that the agent needs to run one task, as assigned by a manager.</summary>
 public sealed record TaskAssignment
 {
     public required TaskId TaskId { get; init; }
@@ -13,14 +13,16 @@ public sealed record TaskAssignment
 
     public int Slot { get; init; }
 
-    /// <summary>What the cluster calls the node.</summary>
+    /// <summary>The node's name in the cluster.</summary>
     public string NodeName { get; init; } = "";
 
     public required TaskTemplate Template { get; init; }
 
     public TaskState DesiredState { get; init; } = TaskState.Running;
 
-    /// <summary>The state that the managers know; an agent that lost its own state never goes below it.</summary>
+    /// <summary>
+    /// The state known to the managers. An agent that lost its local state never goes back to an earlier one.
+    /// </summary>
     public TaskState ObservedState { get; init; } = TaskState.Assigned;
 
     public ValueList<HostPort> HostPorts { get; init; } = [];
@@ -28,4 +30,40 @@ public sealed record TaskAssignment
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
     public ValueList<GenericResource> Generic { get; init; } = [];
+
+    /// <summary>The service's current stop periods, or null if they equal the template's.</summary>
+    public StopPeriods? StopPeriods { get; init; }
+
+    /// <summary>The volumes behind the mounts of type cluster. Empty once the task has ended.</summary>
+    public ValueList<Csi.CsiMount> CsiMounts { get; init; } = [];
+}
+
+/// <summary>The key of an assignment on a node: its kind, and the value of that kind's typed id.</summary>
+public readonly record struct AssignmentKey(AssignmentKind Kind, UInt128 Id) : IComparable<AssignmentKey>
+{
+    /// <summary>Whether the assignment describes networks or their endpoints.</summary>
+    public bool IsOfNetworks => Kind is AssignmentKind.Node or AssignmentKind.Network or AssignmentKind.Service or AssignmentKind.Endpoint
+        or AssignmentKind.Attachment or AssignmentKind.Routes;
+
+    /// <summary>
+    /// Whether a node may store the content on disk. It fetches secrets and configs again after a restart.
+    /// </summary>
+    public bool IsContentStored => Kind != AssignmentKind.Secret;
+
+    public int CompareTo(AssignmentKey other)
+    {
+        int order = ((int)Kind).CompareTo((int)other.Kind); // an enum compares as an object
+        return order == 0 ? Id.CompareTo(other.Id) : order;
+    }
+
+    public static AssignmentKey Of(TaskId id) => new(AssignmentKind.Task, id.Value);
+
+    public static AssignmentKey Of(TemplateId id) => new(AssignmentKind.Template, id.Value);
+
+    public static AssignmentKey Of(NodeId id) => new(AssignmentKind.Node, id.Value);
+
+    public static AssignmentKey Of(SecretId id) => new(AssignmentKind.Secret, id.Value);
+
+    /// <summary>Secrets and configs are called "File" here, as in the release.</summary>
+    public override string ToString() => $"{(Kind == AssignmentKind.Secret ? "File" : Kind)} {Base36.Format(Id)}";
 }

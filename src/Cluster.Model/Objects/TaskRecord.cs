@@ -8,10 +8,15 @@ public sealed record TaskRecord
 
     public required ServiceId ServiceId { get; init; }
 
-    /// <summary>From 1. Nodes and people are told that of a replicated service; in a global one the node stands for it.</summary>
+    /// <summary>
+    /// Starts at 1. Nodes and users see the slot only for a replicated service; in a global service the node identifies
+    /// it.
+    /// </summary>
     public int Slot { get; init; }
 
-    /// <summary>The node that the slot belongs to, in a global service: its tasks run there or nowhere. None in a replicated one.</summary>
+    /// <summary>
+    /// In a global service, the node that the slot belongs to; its tasks run only there. None in a replicated service.
+    /// </summary>
     public NodeId SlotNode { get; init; }
 
     public required TemplateId Template { get; init; }
@@ -21,40 +26,84 @@ public sealed record TaskRecord
 
     public TaskState DesiredState { get; init; } = TaskState.Running;
 
+    /// <summary>
+    /// Set on a task whose slot was removed, such as by scaling down. With the desired state Remove the task stops and
+    /// frees the slot, but its record and logs are kept like those of other terminated tasks.
+    /// </summary>
+    public bool IsKept { get; init; }
+
+    /// <summary>The desired state as reported to users and nodes.</summary>
+    public TaskState ShownDesiredState => IsKept ? TaskState.Shutdown : DesiredState;
+
     public TaskStatus Status { get; init; } = TaskStatus.New;
 
     /// <summary>
-    /// When a replacement with the desired state Ready may be raised to Running; none for the first task of a template in a slot, but for slots that
-    /// were taken during an update.
+    /// The time at which a replacement task may be raised from desired state Ready to Running. None for the first task
+    /// of a template in a slot, except in slots that were taken during an update.
     /// </summary>
     public ClusterTime StartAfter { get; init; }
 
-    /// <summary>It does not start before the services that its own depends on are as far as they have to be.</summary>
+    /// <summary>
+    /// The number of tasks in this slot that had exited on their own in quick succession when this task was created.
+    /// Stored since <see cref="FeatureLevels.Second"/>.
+    /// </summary>
+    public int EndedBefore { get; init; }
+
+    /// <summary>
+    /// The time at which the first task counted in <see cref="EndedBefore"/> exited. None if the count is 0.
+    /// </summary>
+    public ClusterTime FirstEndedAt { get; init; }
+
+    /// <summary>Whether the task waits to start until its service's dependencies meet their conditions.</summary>
     public bool WaitsForOthers { get; init; }
 
-    /// <summary>The host-mode ports that were given to the task, in the order of the template's host-mode ports.</summary>
+    /// <summary>The host-mode ports allocated to the task, in the order of the template's host-mode ports.</summary>
     public ValueList<HostPort> HostPorts { get; init; } = [];
 
-    /// <summary>What the task was given of its node's generic resources; nobody else has them until it has ended.</summary>
+    /// <summary>
+    /// The node's generic resources allocated to the task. No other task gets them until this one has terminated.
+    /// </summary>
     public ValueList<GenericResource> Generic { get; init; } = [];
 
-    /// <summary>The task's address on each of its networks: the template's, then the ingress network where ports are published everywhere.</summary>
+    /// <summary>
+    /// The task's address on each of its networks: the template's networks, then the ingress network if the service
+    /// publishes ingress ports.
+    /// </summary>
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
-    /// <summary>It has ended, and nothing follows it. One that is still meant to run gets a successor with the same template.</summary>
+    /// <summary>
+    /// Whether the task has terminated and will not be restarted. A task whose desired state is still Running gets a
+    /// replacement with the same template.
+    /// </summary>
     public bool IsOver => Status.State.IsTerminal() && DesiredState > TaskState.Running;
 }
 
 public sealed record TaskStatus
 {
-    /// <summary>The message of a task whose container has failed its health checks, from then on until it has ended.</summary>
+    /// <summary>
+    /// The message of a task whose container has failed its health checks, until the task terminates.
+    /// </summary>
     public const string Unhealthy = "unhealthy";
 
-    /// <summary>The message of a task that runs since its container has passed a health check.</summary>
+    /// <summary>The message of a task whose container runs and has not passed a health check yet.</summary>
+    public const string AwaitingHealth = "health: starting";
+
+    /// <summary>Appears in the error of a task that exceeded its memory limit.</summary>
+    public const string OutOfMemory = "out of memory, the kernel killed it at its memory limit";
+
+    public const string NodeOutOfMemory = "out of memory, the kernel killed it because its node had no memory left";
+
+    /// <summary>The task ended by itself, perhaps much later and for another reason.</summary>
+    public const string EarlierOutOfMemory = "the kernel had killed one of its processes earlier for lack of memory";
+
+    /// <summary>The message of a task that became Running because its container passed a health check.</summary>
     public const string Healthy = "healthy";
 
-    /// <summary>The message of a task that has published ports, and listens on none of them yet.</summary>
+    /// <summary>The message of a task that has published ports but does not listen on any of them yet.</summary>
     public const string Opening = "started, listens on no published port yet";
+
+    /// <summary>The start of the error of a task that gets a node as soon as its volume has moved.</summary>
+    public const string AwaitingVolume = "waits for its volume";
 
     public static readonly TaskStatus New = new();
 
@@ -62,27 +111,67 @@ public sealed record TaskStatus
 
     public ClusterTime Since { get; init; }
 
-    /// <summary>What is going on, such as <c>started</c>.</summary>
+    /// <summary>A progress message, such as <c>started</c>.</summary>
     public string Message { get; init; } = "";
 
-    /// <summary>Its container is about to be stopped for that, which may take as long as the container likes to end.</summary>
+    /// <summary>
+    /// Whether the container is being stopped for failed health checks. That takes as long as the container needs to
+    /// exit.
+    /// </summary>
     public bool IsUnhealthy => !State.IsTerminal() && Message == Unhealthy;
 
-    /// <summary>Nobody is sent to it, but those of its own service may have to find each other first.</summary>
+    /// <summary>
+    /// Whether the task has started but does not listen yet. It gets no traffic, but the service's tasks may need to
+    /// discover each other first.
+    /// </summary>
     public bool IsOpening => State == TaskState.Starting && Message == Opening;
 
-    /// <summary>Why it is not going on: the scheduler's refusal or the agent's error.</summary>
+    /// <summary>The reason why the task makes no progress: an error from the scheduler or the agent.</summary>
     public string Error { get; init; } = "";
 
-    /// <summary>Null until the container has ended.</summary>
+    /// <summary>Null until the container has exited.</summary>
     public int? ExitCode { get; init; }
 
-    /// <summary>Since when it is to end and waits for the connections that are open; none: it does not, or not for long enough to tell.</summary>
+    /// <summary>
+    /// The time at which the task began to drain open connections before stopping. None if it is not draining, or not
+    /// for long enough to report.
+    /// </summary>
     public ClusterTime DrainingSince { get; init; }
 
-    /// <summary>The container's first process on its host; 0 unless it runs.</summary>
+    /// <summary>The host PID of the container's first process. 0 unless it is running.</summary>
     public int Pid { get; init; }
 }
 
-/// <summary>A port of a node that is given to a task.</summary>
+/// <summary>A host port allocated to a task.</summary>
 public readonly record struct HostPort(PortProtocol Protocol, int TargetPort, int PublishedPort);
+
+/// <summary>
+/// The restart times of a slot's tasks, newest last, which the restart policy counts. They are stored so that a new
+/// leader continues the count.
+/// </summary>
+public sealed record RestartHistory(SlotKey Key, ValueList<ClusterTime> Attempts);
+
+public readonly record struct SlotKey(ServiceId ServiceId, int Slot) : IComparable<SlotKey>
+{
+    public int CompareTo(SlotKey other)
+    {
+        int order = ServiceId.CompareTo(other.ServiceId);
+        return order == 0 ? Slot.CompareTo(other.Slot) : order;
+    }
+}
+
+/// <summary>
+/// A host port allocated to one task. The record is the allocation, so a port cannot be allocated twice. It is removed
+/// in the transaction that records that the task has terminated or been deleted.
+/// </summary>
+public sealed record PortClaim(PortClaimKey Key, TaskId TaskId);
+
+public readonly record struct PortClaimKey(NodeId NodeId, PortProtocol Protocol, int Port) : IComparable<PortClaimKey>
+{
+    public int CompareTo(PortClaimKey other)
+    {
+        int order = NodeId.CompareTo(other.NodeId);
+        if (order == 0) order = ((int)Protocol).CompareTo((int)other.Protocol);
+        return order == 0 ? Port.CompareTo(other.Port) : order;
+    }
+}

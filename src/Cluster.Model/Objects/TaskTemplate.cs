@@ -1,8 +1,9 @@
 namespace Cluster.Model.Objects;
 
 /// <summary>
-/// All that makes a new container necessary when it changes, stored once and referred to by every task made from it. The id is the
-/// hash of the rest, so that equal templates are one row; it goes with the last service or task that refers to it.
+/// The fields whose change requires a new container. A template is stored once and referenced by every task created
+/// from it. Its id is the hash of its content, so equal templates share one record, which is deleted with the last
+/// service or task that references it.
 /// </summary>
 public sealed record TaskTemplate
 {

@@ -3,10 +3,10 @@ using System.Buffers.Binary;
 namespace Cluster.Model.Objects;
 
 /// <summary>
-/// The public half of a key pair with which a node takes part in encrypted networks (X25519), and where it takes packets for it. The key is a
-/// number, so that whatever a node says is a key, and nothing else.
+/// A node's public key (X25519) for encrypted networks, and the port that receives packets for that key. The key is
+/// stored as a number, so that a node cannot report anything but a key.
 /// </summary>
-/// <param name="Port">UDP.</param>
+/// <param name="Port">The UDP port.</param>
 public readonly record struct TunnelKey(UInt128 High, UInt128 Low, int Port)
 {
     public const int Length = 32;
@@ -22,6 +22,6 @@ public readonly record struct TunnelKey(UInt128 High, UInt128 Low, int Port)
         return key;
     }
 
-    /// <summary>As WireGuard's tools write it.</summary>
+    /// <summary>Formats the key as WireGuard's tools do.</summary>
     public override string ToString() => Convert.ToBase64String(ToBytes());
 }

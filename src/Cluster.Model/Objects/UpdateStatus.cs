@@ -1,30 +1,53 @@
 namespace Cluster.Model.Objects;
 
-/// <summary>How far the exchange of a service's tasks is. With the tasks' rows this is all it goes by, so a new leader goes on with it.</summary>
+/// <summary>
+/// The progress of a service's rolling update. The updater uses only this and the task records, so a new leader can
+/// resume the update.
+/// </summary>
 public sealed record UpdateStatus
 {
+    /// <summary>The message of an update that a user has paused.</summary>
+    public const string PausedOnRequest = "paused on request";
+
     public required UpdateState State { get; init; }
 
     public ClusterTime StartedAt { get; init; }
 
-    /// <summary>None while it goes on for the first time.</summary>
+    /// <summary>None until the update has completed for the first time.</summary>
     public ClusterTime CompletedAt { get; init; }
 
-    /// <summary>What is going on, or why it does not.</summary>
+    /// <summary>A progress message, or the reason why the update is not progressing.</summary>
     public string Message { get; init; } = "";
 
-    /// <summary>Slots whose new task has failed since <see cref="StartedAt"/>.</summary>
+    /// <summary>The number of slots whose new task has failed since <see cref="StartedAt"/>.</summary>
     public int Failures { get; init; }
 
-    /// <summary>When the last of them failed: the delay between slots counts from there too.</summary>
+    /// <summary>The time of the last failure. The delay between slots also counts from this time.</summary>
     public ClusterTime FailedAt { get; init; }
 
-    /// <summary>Tasks are being exchanged, forward or back.</summary>
+    /// <summary>Tasks that are replaced on another node although they are up to date.</summary>
+    public ValueList<TaskId> Moves { get; init; } = [];
+
+    /// <summary>Null unless a canary or blue-green update still keeps all old tasks.</summary>
+    public UpdateTrial? Trial { get; init; }
+
+    /// <summary>
+    /// The side of a trial that was given up. Its tasks get no traffic; the updater stops them and resets this.
+    /// </summary>
+    public TemplateId Withdrawn { get; init; }
+
+    /// <summary>Whether an update or rollback is replacing tasks.</summary>
     public bool IsGoingOn => State is UpdateState.Updating or UpdateState.RollbackStarted;
 
-    /// <summary>It was complete, and goes on for nodes that were away. What fails there does not take back what the others have.</summary>
+    /// <summary>
+    /// Whether a completed update has resumed for nodes that were down. Failures there do not roll back the other
+    /// nodes.
+    /// </summary>
     public bool IsCatchingUp => IsGoingOn && !CompletedAt.IsNone;
 
-    /// <summary>It has stopped half way, and goes on when somebody says so.</summary>
+    /// <summary>Whether the update has stopped partway and waits for the user to resume it.</summary>
     public bool IsPaused => State is UpdateState.Paused or UpdateState.RollbackPaused;
+
+    /// <summary>Whether a user has paused the update. Only <c>service update --continue</c> resumes it.</summary>
+    public bool IsPausedOnRequest => IsPaused && Message.StartsWith(PausedOnRequest, StringComparison.Ordinal);
 }

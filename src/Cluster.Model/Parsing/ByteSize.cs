@@ -16,14 +16,17 @@ public static class ByteSize
         if (end == 0
             || !decimal.TryParse(rest[..end], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number)
             || PowerOf(rest[end..].Trim()) is not { } power)
-            return Refusal.Invalid($"'{text}' is not a size: {Advice}");
+            return ClusterError.Invalid($"'{text}' is not a size: {Advice}");
 
-        // Divided, since the product may be more than a decimal holds.
+        // Compare by division, because the product may overflow a decimal.
         decimal unit = (decimal)Math.Pow(1024, power);
-        return number <= long.MaxValue / unit ? (long)(number * unit) : Refusal.Invalid($"'{text}' is too large a size");
+        return number <= long.MaxValue / unit ? (long)(number * unit) : ClusterError.Invalid($"'{text}' is too large a size");
     }
 
-    /// <summary>With the largest unit that fits and up to four digits, as Docker prints it: <c>64MiB</c>, <c>1.5GiB</c>, <c>0B</c>.</summary>
+    /// <summary>
+    /// Formats a size as Docker does, with the largest unit that fits and up to four digits: <c>64MiB</c>,
+    /// <c>1.5GiB</c>, <c>0B</c>.
+    /// </summary>
     public static string Format(long bytes)
     {
         string[] names = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];

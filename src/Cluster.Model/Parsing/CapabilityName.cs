@@ -13,7 +13,9 @@ public static class CapabilityName
         "SYS_CHROOT", "SYS_MODULE", "SYS_NICE", "SYS_PACCT", "SYS_PTRACE", "SYS_RAWIO", "SYS_RESOURCE", "SYS_TIME", "SYS_TTY_CONFIG", "WAKE_ALARM",
     ];
 
-    /// <summary>The name without <c>CAP_</c> in upper case, <see cref="All"/>, or null when it is not known.</summary>
+    /// <summary>
+    /// Returns the name in upper case without <c>CAP_</c>, <see cref="All"/>, or null if the name is unknown.
+    /// </summary>
     public static string? Normalise(string text)
     {
         string name = text.ToUpperInvariant();

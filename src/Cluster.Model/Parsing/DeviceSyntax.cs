@@ -1,14 +1,14 @@
 namespace Cluster.Model.Parsing;
 
-/// <summary>A device of a node for a container.</summary>
-/// <param name="Host">Path on the node.</param>
-/// <param name="Container">Path in the container.</param>
-/// <param name="Access">Of <c>rwm</c>: read, write, make nodes.</param>
+/// <summary>A host device mapped into a container.</summary>
+/// <param name="Host">The path on the node.</param>
+/// <param name="Container">The path in the container.</param>
+/// <param name="Access">A subset of <c>rwm</c>: read, write, mknod.</param>
 public readonly record struct DeviceMapping(string Host, string Container, string Access);
 
 /// <summary>
-/// Docker's <c>/dev/fuse</c>, <c>/dev/sda:/dev/disk:r</c>, or a name of the Container Device Interface such as <c>nvidia.com/gpu=all</c>, which a
-/// file of the node explains.
+/// Parses devices: Docker's <c>/dev/fuse</c> and <c>/dev/sda:/dev/disk:r</c>, or a Container Device Interface (CDI)
+/// name such as <c>nvidia.com/gpu=all</c>, which a file on the node defines.
 /// </summary>
 public static class DeviceSyntax
 {
@@ -16,16 +16,16 @@ public static class DeviceSyntax
 
     public static bool IsNamed(string text) => text.Contains('=', StringComparison.Ordinal);
 
-    public static Refusal? Validate(string text)
+    public static ClusterError? Validate(string text)
     {
-        if (!IsNamed(text)) return Parse(text).Refusal;
+        if (!IsNamed(text)) return Parse(text).Error;
         int slash = text.IndexOf('/', StringComparison.Ordinal), equals = text.IndexOf('=', StringComparison.Ordinal);
         return slash > 0 && equals > slash + 1 && equals < text.Length - 1 && !text.Any(static c => char.IsWhiteSpace(c) || char.IsControl(c))
             ? null
-            : Refusal.Invalid($"device '{text}' is not allowed: name one as VENDOR/CLASS=NAME, such as nvidia.com/gpu=all");
+            : ClusterError.Invalid($"device '{text}' is not allowed: name one as VENDOR/CLASS=NAME, such as nvidia.com/gpu=all");
     }
 
-    /// <summary>Of one that is no name.</summary>
+    /// <summary>Parses a device that is not a CDI name.</summary>
     public static Result<DeviceMapping> Parse(string text)
     {
         string[] parts = text.Split(':');
@@ -33,7 +33,7 @@ public static class DeviceSyntax
         string container = parts.Length > 1 && !IsAccess(parts[1]) ? parts[1] : parts[0];
         return parts.Length <= 3 && IsPath(parts[0]) && IsPath(container) && IsAccess(access)
             ? new DeviceMapping(parts[0], container, access)
-            : Refusal.Invalid($"device '{text}' is not allowed: write PATH[:PATH IN THE CONTAINER][:rwm], such as /dev/fuse");
+            : ClusterError.Invalid($"device '{text}' is not allowed: write PATH[:PATH IN THE CONTAINER][:rwm], such as /dev/fuse");
     }
 
     private static bool IsAccess(string text) => text.Length is > 0 and <= 3 && text.All(static c => AllAccess.Contains(c, StringComparison.Ordinal));

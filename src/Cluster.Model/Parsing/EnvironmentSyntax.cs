@@ -15,7 +15,7 @@ public static class EnvironmentSyntax
         {
             int equals = entry.IndexOf('=', StringComparison.Ordinal);
             string name = equals < 0 ? entry : entry[..equals];
-            if (NameProblem(name) is { } problem) return Refusal.Invalid($"environment variable '{entry}': {problem}");
+            if (NameProblem(name) is { } problem) return ClusterError.Invalid($"environment variable '{entry}': {problem}");
             string? value = equals < 0 ? lookup(name) : entry[(equals + 1)..];
             result.RemoveAll(e => e.StartsWith(name + "=", StringComparison.Ordinal));
             if (value is not null) result.Add($"{name}={value}");
@@ -28,7 +28,7 @@ public static class EnvironmentSyntax
     public static IEnumerable<string> EntriesOfFile(IEnumerable<string> lines) =>
         lines.Select(line => line.TrimStart('\uFEFF', ' ', '\t').TrimEnd('\r')).Where(line => line.Length > 0 && line[0] != '#');
 
-    /// <summary>Why a text is not a name, or null.</summary>
+    /// <summary>Returns the reason why the name is invalid, or null if it is valid.</summary>
     internal static string? NameProblem(string name) => name switch
     {
         "" => "the name is empty; write NAME=value",

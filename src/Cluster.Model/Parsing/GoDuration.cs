@@ -8,13 +8,15 @@ public static class GoDuration
 {
     private const string Advice = "write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h)";
 
-    /// <summary>Reads to 100 ns; what is finer is cut off. Negative durations are refused: nothing here can take one.</summary>
+    /// <summary>
+    /// Parses a duration, truncated to 100 ns. Negative durations are rejected, because no setting accepts one.
+    /// </summary>
     public static Result<TimeSpan> Parse(string text)
     {
         string rest = text.Trim();
         if (rest == "0") return TimeSpan.Zero;
-        if (rest.Length == 0) return Refusal.Invalid($"an empty text is not a duration: {Advice}");
-        if (rest.StartsWith('-')) return Refusal.Invalid($"'{text}' is negative: {Advice}");
+        if (rest.Length == 0) return ClusterError.Invalid($"an empty string is not a duration: {Advice}");
+        if (rest.StartsWith('-')) return ClusterError.Invalid($"'{text}' is negative: {Advice}");
 
         decimal ticks = 0;
         int at = 0;
@@ -29,15 +31,17 @@ public static class GoDuration
                 || unit - digits > 18
                 || !decimal.TryParse(
                     rest.AsSpan(digits, unit - digits), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number))
-                return Refusal.Invalid($"'{text}' is not a duration: {Advice}");
+                return ClusterError.Invalid($"'{text}' is not a duration: {Advice}");
             ticks += number * ticksPerUnit.Value;
-            if (ticks > long.MaxValue) return Refusal.Invalid($"'{text}' is too long a duration");
+            if (ticks > long.MaxValue) return ClusterError.Invalid($"'{text}' is too long a duration");
         }
 
         return TimeSpan.FromTicks((long)ticks);
     }
 
-    /// <summary>As Go prints it: <c>1m30s</c>, <c>2160h0m0s</c>, <c>1.5s</c>, <c>100ms</c>, <c>0s</c>.</summary>
+    /// <summary>
+    /// Formats a duration as Go does: <c>1m30s</c>, <c>2160h0m0s</c>, <c>1.5s</c>, <c>100ms</c>, <c>0s</c>.
+    /// </summary>
     public static string Format(TimeSpan duration)
     {
         if (duration == TimeSpan.Zero) return "0s";

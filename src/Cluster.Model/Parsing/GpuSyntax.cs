@@ -3,12 +3,13 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Model.Parsing;
 
-/// <summary>Docker's <c>--gpus</c>, and names of the Container Device Interface for what it asks for.</summary>
+/// <summary>Translates Docker's <c>--gpus</c> into Container Device Interface names.</summary>
 public static class GpuSyntax
 {
     private const string All = "all", Device = "device=";
 
-    /// <param name="text"><c>all</c>, how many, or <c>device=0,2</c>, also in quotes: Docker's own command wants them around a comma.</param>
+    /// <param name="text"><c>all</c>, a count, or <c>device=0,2</c>. Quotes are accepted, because the Docker CLI
+    /// requires them around a comma.</param>
     public static Result<ValueList<string>> Parse(string text)
     {
         string wanted = text.Trim('"');
@@ -17,13 +18,13 @@ public static class GpuSyntax
             return First(count);
         return wanted.StartsWith(Device, StringComparison.Ordinal) && wanted.Length > Device.Length
             ? wanted[Device.Length..].Split(',').Select(NameOf).ToValueList()
-            : Refusal.Invalid($"gpus '{text}' are not possible: allowed are all, a number, or device=0,2; --device names others");
+            : ClusterError.Invalid($"gpus '{text}' is not valid: you can use all, a number, or device=0,2; --device names others");
     }
 
-    /// <summary>Such as <c>nvidia.com/gpu=0</c>.</summary>
+    /// <summary>Returns a name such as <c>nvidia.com/gpu=0</c>.</summary>
     public static string NameOf(string id) => "nvidia.com/gpu=" + id;
 
-    /// <param name="count">Negative: all.</param>
+    /// <param name="count">A negative count means all.</param>
     public static ValueList<string> First(int count) =>
         count < 0 ? [NameOf(All)] : [.. Enumerable.Range(0, count).Select(static i => NameOf(i.ToString(CultureInfo.InvariantCulture)))];
 }

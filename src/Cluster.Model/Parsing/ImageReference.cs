@@ -31,25 +31,35 @@ public sealed record ImageReference
     /// <summary>The same image in another registry.</summary>
     public ImageReference At(string registry) => new(registry, Path, Tag, Digest);
 
-    /// <summary>People call an image so. One that has no name is known by its id, which then stands where tags do.</summary>
+    /// <summary>
+    /// Whether this is a real image name. An unnamed image is referenced by its id, which takes the place of the tag.
+    /// </summary>
     public bool IsName => Tag is not null && FamiliarName != IdName;
 
-    /// <summary>In full: equal references have equal texts here.</summary>
+    /// <summary>The fully qualified form, which is the same for equal references.</summary>
     public string Canonical => $"{Domain}/{Path}{Suffix}";
 
-    /// <summary>How the digest of an image begins that is called by its id, as Docker's clients print it; null: this is a name and no more.</summary>
+    /// <summary>
+    /// The digest prefix if the reference is an image id as Docker clients print it. Null if it can only be a name.
+    /// </summary>
     public string? Id =>
         FamiliarName == IdName && Tag is { Length: 64 } id && id.All(char.IsAsciiHexDigitLower) ? $"sha256:{id}"
         : Tag == DefaultTag && FamiliarName is { Length: >= ShortestId and <= 64 } begin && begin.All(char.IsAsciiHexDigitLower) ? $"sha256:{begin}"
         : null;
 
-    /// <summary>What an image that this refers to is known by: a digest says all, else the name in full.</summary>
+    /// <summary>
+    /// The key that identifies the image: the digest if there is one, otherwise the fully qualified name.
+    /// </summary>
     public string Key => Digest ?? Canonical;
 
-    /// <summary>The same for a text; what is no reference stands for itself.</summary>
+    /// <summary>
+    /// Returns the <see cref="Key"/> of a reference string, or the string itself if it is not a valid reference.
+    /// </summary>
     public static string KeyOf(string text) => Parse(text) is { IsOk: true } parsed ? parsed.Value.Key : text;
 
-    /// <summary>As people write it: without Docker's domain and <c>library/</c>, always with a tag or digest.</summary>
+    /// <summary>
+    /// The short form that users write: without Docker's domain and <c>library/</c>, and always with a tag or digest.
+    /// </summary>
     public string Familiar => FamiliarName + Suffix;
 
     /// <summary>The familiar name without tag and digest.</summary>
@@ -67,7 +77,8 @@ public sealed record ImageReference
         {
             digest = rest[(at + 1)..];
             rest = rest[..at];
-            if (!IsDigest(digest)) return Refusal.Invalid($"image '{text}': after the @ comes a digest, sha256: and 64 hexadecimal digits");
+            if (!IsDigest(digest))
+                return ClusterError.Invalid($"image '{text}': the @ must be followed by a digest, sha256: and 64 hexadecimal digits");
         }
 
         string? tag = null;
@@ -77,13 +88,13 @@ public sealed record ImageReference
             tag = rest[(colon + 1)..];
             rest = rest[..colon];
             if (!IsTag(tag))
-                return Refusal.Invalid(
+                return ClusterError.Invalid(
                     $"image '{text}': the tag '{tag}' has characters that are not allowed (allowed: letters, digits, _ . -, at most {LongestTag})");
         }
 
         (string domain, string path) = SplitDomain(rest);
         if (rest.Length > LongestName || !IsDomain(domain) || !IsPath(path))
-            return Refusal.Invalid(
+            return ClusterError.Invalid(
                 $"image '{text}' is not an image reference: write [registry/]name[:tag], the name in lower case, such as lab/web:1");
         return new ImageReference(domain, path, tag is null && digest is null ? DefaultTag : tag, digest);
     }

@@ -5,16 +5,18 @@ namespace Cluster.Model.Parsing;
 /// <summary>Fields of the long flag syntax, <c>key=value,key,"key=a,b"</c>: one line of comma-separated values, with quotes as in CSV.</summary>
 internal static class KeyValueFields
 {
-    /// <summary>Keys in lower case, in order of appearance; the value is null where there is no <c>=</c>.</summary>
+    /// <summary>
+    /// Returns the fields in order, with lower-case keys. The value is null if the field has no <c>=</c>.
+    /// </summary>
     public static Result<IReadOnlyList<(string Key, string? Value)>> Parse(string text)
     {
         List<(string, string?)> fields = [];
         foreach (string? field in Split(text))
         {
-            if (field is null) return Refusal.Invalid($"'{text}' has a quote that is not closed");
+            if (field is null) return ClusterError.Invalid($"'{text}' has a quote that is not closed");
             int equals = field.IndexOf('=', StringComparison.Ordinal);
             string key = (equals < 0 ? field : field[..equals]).Trim().ToLowerInvariant();
-            if (key.Length == 0) return Refusal.Invalid($"'{text}' has an empty field: write key=value, separated by commas");
+            if (key.Length == 0) return ClusterError.Invalid($"'{text}' has an empty field: write key=value, separated by commas");
             fields.Add((key, equals < 0 ? null : field[(equals + 1)..]));
         }
 
@@ -26,7 +28,7 @@ internal static class KeyValueFields
     {
         null or "true" or "1" => true,
         "false" or "0" => false,
-        _ => Refusal.Invalid($"'{key}={value}': allowed are true and false"),
+        _ => ClusterError.Invalid($"'{key}={value}': you can use true and false"),
     };
 
     private static IEnumerable<string?> Split(string text)

@@ -1,6 +1,8 @@
 namespace Cluster.Model.Parsing;
 
-/// <summary>The values of <c>--label</c> and its kind: <c>key=value</c>, or <c>key</c> for an empty value.</summary>
+/// <summary>
+/// Parses the values of <c>--label</c> and similar flags: <c>key=value</c>, or <c>key</c> for an empty value.
+/// </summary>
 public static class LabelSyntax
 {
     public static Result<Labels> Parse(IEnumerable<string> entries)
@@ -10,7 +12,7 @@ public static class LabelSyntax
         {
             int equals = entry.IndexOf('=', StringComparison.Ordinal);
             string key = (equals < 0 ? entry : entry[..equals]).Trim();
-            if (key.Length == 0) return Refusal.Invalid($"label '{entry}' has no key: write key=value");
+            if (key.Length == 0) return ClusterError.Invalid($"label '{entry}' has no key: write key=value");
             labels = labels.With(key, equals < 0 ? "" : entry[(equals + 1)..]);
         }
 

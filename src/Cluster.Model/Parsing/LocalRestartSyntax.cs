@@ -7,7 +7,7 @@ public static class LocalRestartSyntax
 {
     private const string OnFailure = "on-failure";
 
-    /// <returns>The policy, and how often a container that fails is started again; 0 is unlimited.</returns>
+    /// <returns>The policy, and the maximum number of restarts after a failure; 0 is unlimited.</returns>
     public static Result<(LocalRestart Restart, int Attempts)> Parse(string text)
     {
         string[] parts = text.Split(':');
@@ -24,7 +24,7 @@ public static class LocalRestartSyntax
         };
         return isNumber && restart is { } known
             ? (known, attempts)
-            : Refusal.Invalid($"restart policy '{text}' is not known: allowed are no, {OnFailure}, {OnFailure}:5, always and unless-stopped");
+            : ClusterError.Invalid($"restart policy '{text}' is not known: you can use no, {OnFailure}, {OnFailure}:5, always and unless-stopped");
     }
 
     public static string Name(LocalRestart restart) => restart switch

@@ -2,16 +2,18 @@ using System.Text;
 
 namespace Cluster.Model.Parsing;
 
-/// <summary>What a line says of its container in a journal or at a syslog server: a text with some of Docker's placeholders.</summary>
+/// <summary>
+/// The tag that identifies a container's lines in journald or syslog. It supports some of Docker's placeholders.
+/// </summary>
 public static class LogTag
 {
-    /// <summary>Docker's, too.</summary>
+    /// <summary>The default tag, as in Docker.</summary>
     public const string Usual = "{{.ID}}";
 
     public static readonly IReadOnlyList<string> Names = [".ID", ".FullID", ".Name", ".ImageName", ".DaemonName"];
 
     /// <param name="text">The tag.</param>
-    /// <param name="valueOf">Is asked for each of <see cref="Names"/> that is there.</param>
+    /// <param name="valueOf">Called for each of <see cref="Names"/> that occurs in the tag.</param>
     public static Result<string> Expand(string text, Func<string, string> valueOf)
     {
         StringBuilder expanded = new();
@@ -21,7 +23,8 @@ public static class LogTag
             int close = text.IndexOf("}}", open, StringComparison.Ordinal);
             string name = close < 0 ? "" : text[(open + 2)..close].Trim();
             if (!Names.Contains(name, StringComparer.Ordinal))
-                return Refusal.Invalid($"log option tag='{text}': a placeholder is not known: allowed are {string.Join(", ", Names)}, in {{{{ }}}}");
+                return ClusterError.Invalid(
+                    $"log option tag='{text}': a placeholder is not known: you can use {string.Join(", ", Names)}, in {{{{ }}}}");
             expanded.Append(text, from, open - from).Append(valueOf(name));
             from = close + 2;
         }

@@ -1,11 +1,13 @@
 namespace Cluster.Model.Parsing;
 
-/// <summary>What somebody may have meant who made a typing mistake.</summary>
+/// <summary>Suggests the name that the user may have meant after a typo.</summary>
 public static class NearestName
 {
     private const int LongestName = 64, MostNames = 1_000;
 
-    /// <summary>The name that takes the fewest changes of single letters, if these are few for its length; else null.</summary>
+    /// <summary>
+    /// Returns the name with the smallest edit distance, or null if that distance is too large for its length.
+    /// </summary>
     public static string? Of(string typed, IEnumerable<string> names)
     {
         if (typed.Length > LongestName) return null;
@@ -15,7 +17,10 @@ public static class NearestName
         return name is not null && changes <= Math.Max(1, typed.Length / 3) ? name : null;
     }
 
-    /// <summary>Letters that are inserted, left out, exchanged for another or, side by side, for each other (Damerau and Levenshtein).</summary>
+    /// <summary>
+    /// Returns the Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and adjacent
+    /// transpositions.
+    /// </summary>
     private static int Distance(string a, string b)
     {
         int[,] changes = new int[a.Length + 1, b.Length + 1];

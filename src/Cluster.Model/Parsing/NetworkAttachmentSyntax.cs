@@ -1,8 +1,8 @@
 namespace Cluster.Model.Parsing;
 
 /// <summary>
-/// The values of <c>--network</c>: short, the network's name, or long <c>name=backend,alias=db,alias=database</c>. What a name alone may mean beside
-/// networks (<c>host</c>, <c>none</c>, <c>bridge</c>) is for the caller.
+/// Parses the values of <c>--network</c>: a network name, or the long form <c>name=backend,alias=db,alias=database</c>.
+/// The caller handles the special names <c>host</c>, <c>none</c> and <c>bridge</c>.
 /// </summary>
 public static class NetworkAttachmentSyntax
 {
@@ -10,7 +10,7 @@ public static class NetworkAttachmentSyntax
     {
         if (!text.Contains('=', StringComparison.Ordinal) && !text.Contains(',', StringComparison.Ordinal)) return Named(text.Trim(), [], text);
         Result<IReadOnlyList<(string Key, string? Value)>> fields = KeyValueFields.Parse(text);
-        if (fields.Refusal is { } badFields) return badFields;
+        if (fields.Error is { } badFields) return badFields;
         string name = "";
         List<string> aliases = [];
         foreach ((string key, string? value) in fields.Value)
@@ -24,11 +24,11 @@ public static class NetworkAttachmentSyntax
                     aliases.Add(value ?? "");
                     break;
                 case "driver-opt":
-                    return Refusal.Unsupported(
-                        $"network '{text}': driver-opt is not needed: networks have one driver, whose options are for all who are on one "
-                            + "('cluster network create --opt'); known are name and alias");
+                    return ClusterError.Unsupported(
+                        $"network '{text}': driver-opt is not needed: networks have one driver, whose options apply to the whole network "
+                            + "('cluster network create --opt'); you can use name and alias");
                 default:
-                    return Refusal.Invalid($"network '{text}': '{key}' is not known; known are name and alias");
+                    return ClusterError.Invalid($"network '{text}': '{key}' is not known; you can use name and alias");
             }
         }
 
@@ -37,5 +37,5 @@ public static class NetworkAttachmentSyntax
 
     private static Result<NetworkAttachment> Named(string name, ValueList<string> aliases, string text) => name.Length > 0
         ? new NetworkAttachment(name, default, aliases)
-        : Refusal.Invalid($"network '{text}' has no name: write it alone, or name=NAME,alias=OTHER-NAME");
+        : ClusterError.Invalid($"network '{text}' has no name: write it alone, or name=NAME,alias=OTHER-NAME");
 }

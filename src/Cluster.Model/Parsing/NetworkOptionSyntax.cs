@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Cluster.Model.Parsing;
 
 /// <summary>
-/// Options of the network's driver: <c>--opt name=value</c>, and <c>driver_opts</c> in Compose files. A new one is a line in the table, with what it
-/// does to the spec; whether its value is allowed is for the validator.
+/// Parses network driver options: <c>--opt name=value</c>, and <c>driver_opts</c> in Compose files. To add an option,
+/// add a table entry that applies it to the spec. The validator checks its value.
 /// </summary>
 public static class NetworkOptionSyntax
 {
@@ -15,8 +15,8 @@ public static class NetworkOptionSyntax
         ["mtu"] = WithMtu,
     };
 
-    /// <param name="spec">Gets the options.</param>
-    /// <param name="options">Each <c>name=value</c>, or <c>name</c> for an empty value.</param>
+    /// <param name="spec">The spec to apply the options to.</param>
+    /// <param name="options">Each is <c>name=value</c>, or <c>name</c> for an empty value.</param>
     public static Result<NetworkSpec> Apply(NetworkSpec spec, IEnumerable<string> options)
     {
         foreach (string option in options)
@@ -33,18 +33,18 @@ public static class NetworkOptionSyntax
     public static Result<NetworkSpec> Apply(NetworkSpec spec, string name, string value) =>
         Known.TryGetValue(name.Trim(), out Func<NetworkSpec, string, Result<NetworkSpec>>? apply)
             ? apply(spec, value.Trim())
-            : Refusal.Invalid($"the option '{name}' is not known; known are {string.Join(", ", Known.Keys)}");
+            : ClusterError.Invalid($"the option '{name}' is not known; you can use {string.Join(", ", Known.Keys)}");
 
-    /// <summary>Docker's has no value, but in Compose files, where each key has one.</summary>
+    /// <summary>Docker's option has no value, except in Compose files, where every key has one.</summary>
     private static Result<NetworkSpec> WithEncryption(NetworkSpec spec, string value) => value.ToLowerInvariant() switch
     {
         "" or "true" or "1" => spec with { IsEncrypted = true },
         "false" or "0" => spec with { IsEncrypted = false },
-        _ => Refusal.Invalid($"encrypted '{value}' is not allowed: true or false"),
+        _ => ClusterError.Invalid($"encrypted '{value}' is not allowed: true or false"),
     };
 
     private static Result<NetworkSpec> WithMtu(NetworkSpec spec, string value) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out int mtu) && mtu > 0
             ? spec with { Mtu = mtu }
-            : Refusal.Invalid($"mtu '{value}' is not a number of bytes, such as 1400");
+            : ClusterError.Invalid($"mtu '{value}' is not a number of bytes, such as 1400");
 }

@@ -1,6 +1,8 @@
+using System.Globalization;
+
 namespace Cluster.Model.Parsing;
 
-/// <summary>The words of flags and Compose files for the choices that a service has, and back.</summary>
+/// <summary>Converts a service's policy values to and from the names used in flags and Compose files.</summary>
 public static class PolicyNames
 {
     public static Result<ServiceMode> ParseMode(string text) => text switch
@@ -9,7 +11,7 @@ public static class PolicyNames
         "global" => ServiceMode.Global,
         "replicated-job" => ServiceMode.ReplicatedJob,
         "global-job" => ServiceMode.GlobalJob,
-        _ => Refusal.Invalid($"mode '{text}' is not known: allowed are replicated, global, replicated-job and global-job"),
+        _ => ClusterError.Invalid($"mode '{text}' is not known: you can use replicated, global, replicated-job and global-job"),
     };
 
     public static Result<DependencyCondition> ParseDependency(string text) => text switch
@@ -17,44 +19,67 @@ public static class PolicyNames
         "service_started" => DependencyCondition.Started,
         "service_healthy" => DependencyCondition.Healthy,
         "service_completed_successfully" => DependencyCondition.Completed,
-        _ => Refusal.Invalid(
-            $"condition '{text}' is not known: allowed are service_started, service_healthy and service_completed_successfully"),
+        _ => ClusterError.Invalid(
+            $"condition '{text}' is not known: you can use service_started, service_healthy and service_completed_successfully"),
     };
 
     public static Result<OverlapPolicy> ParseOverlap(string text) => text switch
     {
         "skip" => OverlapPolicy.Skip,
         "replace" => OverlapPolicy.Replace,
-        _ => Refusal.Invalid($"overlap '{text}' is not known: allowed are skip and replace"),
+        _ => ClusterError.Invalid($"overlap '{text}' is not known: you can use skip and replace"),
     };
 
     public static Result<MissedRunPolicy> ParseMissedRun(string text) => text switch
     {
         "run" => MissedRunPolicy.Run,
         "skip" => MissedRunPolicy.Skip,
-        _ => Refusal.Invalid($"missed run '{text}' is not known: allowed are run and skip"),
+        _ => ClusterError.Invalid($"missed run '{text}' is not known: you can use run and skip"),
     };
 
     public static Result<UpdateOrder> ParseOrder(string text) => text switch
     {
         "stop-first" => UpdateOrder.StopFirst,
         "start-first" => UpdateOrder.StartFirst,
-        _ => Refusal.Invalid($"order '{text}' is not known: allowed are stop-first and start-first"),
+        _ => ClusterError.Invalid($"order '{text}' is not known: you can use stop-first and start-first"),
     };
+
+    public static Result<UpdateStrategy> ParseStrategy(string text) => text switch
+    {
+        "rolling" => UpdateStrategy.Rolling,
+        "canary" => UpdateStrategy.Canary,
+        "blue-green" => UpdateStrategy.BlueGreen,
+        _ => ClusterError.Invalid($"strategy '{text}' is not known: you can use rolling, canary and blue-green"),
+    };
+
+    /// <summary>Reads a canary's steps, such as <c>5%,25%,100%</c>.</summary>
+    public static Result<ValueList<int>> ParseSteps(string text)
+    {
+        List<int> steps = [];
+        foreach (string step in text.Split(',', StringSplitOptions.TrimEntries))
+        {
+            if (step is not [.. var digits, '%']
+                || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int percent))
+                return ClusterError.Invalid($"step '{step}' is not a whole percentage: write steps like 5%,25%,100%");
+            steps.Add(percent);
+        }
+
+        return steps.ToValueList();
+    }
 
     public static Result<UpdateFailureAction> ParseFailureAction(string text) => text switch
     {
         "pause" => UpdateFailureAction.Pause,
         "continue" => UpdateFailureAction.Continue,
         "rollback" => UpdateFailureAction.Rollback,
-        _ => Refusal.Invalid($"failure action '{text}' is not known: allowed are pause, continue and rollback"),
+        _ => ClusterError.Invalid($"failure action '{text}' is not known: you can use pause, continue and rollback"),
     };
 
     public static Result<EndpointMode> ParseEndpointMode(string text) => text switch
     {
         "vip" => EndpointMode.Vip,
         "dnsrr" => EndpointMode.Dnsrr,
-        _ => Refusal.Invalid($"endpoint mode '{text}' is not known: allowed are vip and dnsrr"),
+        _ => ClusterError.Invalid($"endpoint mode '{text}' is not known: you can use vip and dnsrr"),
     };
 
     public static Result<RestartCondition> ParseRestartCondition(string text) => text switch
@@ -62,7 +87,7 @@ public static class PolicyNames
         "none" => RestartCondition.None,
         "on-failure" => RestartCondition.OnFailure,
         "any" => RestartCondition.Any,
-        _ => Refusal.Invalid($"restart condition '{text}' is not known: allowed are any, on-failure and none"),
+        _ => ClusterError.Invalid($"restart condition '{text}' is not known: you can use any, on-failure and none"),
     };
 
     public static string Of(ServiceMode mode) => mode switch
@@ -86,6 +111,15 @@ public static class PolicyNames
 
     public static string Of(UpdateOrder order) => order == UpdateOrder.StopFirst ? "stop-first" : "start-first";
 
+    public static string Of(UpdateStrategy strategy) => strategy switch
+    {
+        UpdateStrategy.Rolling => "rolling",
+        UpdateStrategy.Canary => "canary",
+        _ => "blue-green",
+    };
+
+    public static string OfSteps(ValueList<int> steps) => string.Join(',', steps.Select(static step => $"{step}%"));
+
     public static string Of(UpdateFailureAction action) => action switch
     {
         UpdateFailureAction.Pause => "pause",
@@ -102,7 +136,7 @@ public static class PolicyNames
         _ => "any",
     };
 
-    /// <summary>As Docker's API has it: <c>rollback_completed</c>.</summary>
+    /// <summary>Returns the name used in Docker's API, such as <c>rollback_completed</c>.</summary>
     public static string Of(UpdateState state) => state switch
     {
         UpdateState.Updating => "updating",

@@ -12,24 +12,30 @@ public static class PortSyntax
     public const int FirstPort = 1;
     public const int LastPort = 65535;
 
-    /// <summary>Whether a client's connections go to one task: <c>client</c>, or <c>none</c>.</summary>
+    /// <summary>Selects whether all connections of a client go to one task: <c>client</c> or <c>none</c>.</summary>
     public const string Affinity = "affinity", ClientAffinity = "client";
 
-    /// <summary>Whose tasks a node sends connections to: its own (<c>local</c>), or those of the <c>cluster</c>.</summary>
+    /// <summary>
+    /// Selects the tasks that a node sends connections to: its own (<c>local</c>) or all (<c>cluster</c>).
+    /// </summary>
     public const string Policy = "policy", LocalPolicy = "local";
+
+    /// <summary>The only address that a service's port can be limited to: every node has it.</summary>
+    public const string Loopback = "127.0.0.1";
 
     private const string Advice = "write [published:]target[/tcp|udp|sctp], such as 8080:80, or published=8080,target=80,protocol=tcp,mode=host";
 
     public static Result<ValueList<PortSpec>> Parse(string text) => text.Contains('=', StringComparison.Ordinal) ? ParseLong(text) : ParseShort(text);
 
-    /// <summary>As <c>service ls</c> shows a port: <c>*:8080->80/tcp</c>.</summary>
+    /// <summary>Formats a port as <c>service ls</c> does: <c>*:8080->80/tcp</c>.</summary>
     public static string Format(PortSpec port)
     {
         string published = port.PublishedPort == 0 ? "" : port.PublishedPort.ToString(CultureInfo.InvariantCulture);
-        return $"*:{published}->{port.TargetPort.ToString(CultureInfo.InvariantCulture)}/{Name(port.Protocol)}";
+        return $"{(port.IsLoopbackOnly ? Loopback : "*")}:{published}->"
+            + $"{port.TargetPort.ToString(CultureInfo.InvariantCulture)}/{Name(port.Protocol)}";
     }
 
-    /// <summary>As <see cref="Parse"/> reads it again.</summary>
+    /// <summary>Formats a port so that <see cref="Parse"/> can read it back.</summary>
     public static string Write(PortSpec port)
     {
         string protocol = Name(port.Protocol);
@@ -43,7 +49,8 @@ public static class PortSyntax
             CultureInfo.InvariantCulture,
             $"{(port.PublishedPort == 0 ? "" : $"published={port.PublishedPort},")}target={port.TargetPort},protocol={protocol}"
                 + $"{(port.Mode == PublishMode.Host ? ",mode=host" : "")}{(port.KeepsClients ? $",{Affinity}={ClientAffinity}" : "")}"
-                + $"{(port.IsLocalOnly ? $",{Policy}={LocalPolicy}" : "")}");
+                + $"{(port.IsLocalOnly ? $",{Policy}={LocalPolicy}" : "")}"
+                + $"{(port.IsLoopbackOnly ? $",address={Loopback}" : "")}");
     }
 
     public static string Name(PortProtocol protocol) => protocol switch
@@ -55,27 +62,36 @@ public static class PortSyntax
 
     private static Result<ValueList<PortSpec>> ParseShort(string text)
     {
+        if (text.StartsWith(Loopback + ":", StringComparison.Ordinal) && text.Count(static c => c == ':') == 2)
+        {
+            Result<ValueList<PortSpec>> ports = ParseShort(text[(Loopback.Length + 1)..]);
+            return ports.IsOk
+                ? ports.Value.Select(static port => port with { IsLoopbackOnly = true }).ToValueList()
+                : ports;
+        }
+
         string[] protocolParts = text.Split('/');
         Result<PortProtocol> protocol = protocolParts.Length switch
         {
             1 => PortProtocol.Tcp,
             2 => ParseProtocol(protocolParts[1]),
-            _ => Refusal.Invalid($"'{text}' is not a port: {Advice}"),
+            _ => ClusterError.Invalid($"'{text}' is not a port: {Advice}"),
         };
-        if (protocol.Refusal is { } badProtocol) return badProtocol;
+        if (protocol.Error is { } badProtocol) return badProtocol;
 
         string[] sides = protocolParts[0].Split(':');
         if (sides.Length > 2)
-            return Refusal.Unsupported($"'{text}': publishing on one address of a node is not possible; {Advice}");
-        if (!TryParseRange(sides[^1], out int targetFirst, out int targetLast)) return Refusal.Invalid($"'{text}' is not a port: {Advice}");
+            return ClusterError.Unsupported(
+                $"'{text}': publishing on one address of a node is not possible, except on {Loopback}; {Advice}");
+        if (!TryParseRange(sides[^1], out int targetFirst, out int targetLast)) return ClusterError.Invalid($"'{text}' is not a port: {Advice}");
         int publishedFirst = 0, publishedLast = 0;
         if (sides.Length == 2 && sides[0].Length > 0 && !TryParseRange(sides[0], out publishedFirst, out publishedLast))
-            return Refusal.Invalid($"'{text}' is not a port: {Advice}");
+            return ClusterError.Invalid($"'{text}' is not a port: {Advice}");
 
-        // As with Docker's services, several ports can lead to one.
+        // As with Docker's services, several published ports can map to one target port.
         int targets = targetLast - targetFirst + 1, published = publishedLast - publishedFirst + 1;
         if (publishedFirst > 0 && published != targets && targets > 1)
-            return Refusal.Invalid($"'{text}': the two ranges of ports have different lengths");
+            return ClusterError.Invalid($"'{text}': the two ranges of ports have different lengths");
 
         return Enumerable.Range(0, Math.Max(targets, published))
             .Select(i => new PortSpec(
@@ -83,15 +99,15 @@ public static class PortSyntax
             .ToValueList();
     }
 
-    /// <summary>A port, or the first and the last of a range.</summary>
+    /// <summary>Parses a single port or a range into its first and last port.</summary>
     public static Result<(int First, int Last)> ParseRange(string text) => TryParseRange(text, out int first, out int last)
         ? (first, last)
-        : Refusal.Invalid($"'{text}' is not a port from {FirstPort} to {LastPort}, or a range such as 8080-8090");
+        : ClusterError.Invalid($"'{text}' is not a port from {FirstPort} to {LastPort}, or a range such as 8080-8090");
 
     private static Result<ValueList<PortSpec>> ParseLong(string text)
     {
         Result<IReadOnlyList<(string Key, string? Value)>> fields = KeyValueFields.Parse(text);
-        if (fields.Refusal is { } badFields) return badFields;
+        if (fields.Error is { } badFields) return badFields;
         PortSpec port = new(PortProtocol.Tcp, 0, 0, PublishMode.Ingress);
         foreach ((string key, string? value) in fields.Value)
         {
@@ -99,34 +115,41 @@ public static class PortSyntax
             {
                 case "published" or "target":
                     if (!TryParsePort(value, out int number))
-                        return Refusal.Invalid($"'{key}={value}' in '{text}' is not a port from {FirstPort} to {LastPort}");
+                        return ClusterError.Invalid($"'{key}={value}' in '{text}' is not a port from {FirstPort} to {LastPort}");
                     port = key == "target" ? port with { TargetPort = number } : port with { PublishedPort = number };
                     break;
                 case "protocol":
                     Result<PortProtocol> protocol = ParseProtocol(value ?? "");
-                    if (protocol.Refusal is { } badProtocol) return badProtocol;
+                    if (protocol.Error is { } badProtocol) return badProtocol;
                     port = port with { Protocol = protocol.Value };
                     break;
                 case "mode":
-                    if (value is not ("host" or "ingress")) return Refusal.Invalid($"'mode={value}' in '{text}': allowed are host and ingress");
+                    if (value is not ("host" or "ingress")) return ClusterError.Invalid($"'mode={value}' in '{text}': you can use host and ingress");
                     port = port with { Mode = value == "host" ? PublishMode.Host : PublishMode.Ingress };
                     break;
                 case Affinity:
                     if (value is not (ClientAffinity or "none"))
-                        return Refusal.Invalid($"'{key}={value}' in '{text}': allowed are {ClientAffinity} and none");
+                        return ClusterError.Invalid($"'{key}={value}' in '{text}': you can use {ClientAffinity} and none");
                     port = port with { KeepsClients = value == ClientAffinity };
                     break;
                 case Policy:
                     if (value is not (LocalPolicy or "cluster"))
-                        return Refusal.Invalid($"'{key}={value}' in '{text}': allowed are {LocalPolicy} and cluster");
+                        return ClusterError.Invalid($"'{key}={value}' in '{text}': you can use {LocalPolicy} and cluster");
                     port = port with { IsLocalOnly = value == LocalPolicy };
                     break;
+                case "address":
+                    if (value != Loopback)
+                        return ClusterError.Invalid($"'{key}={value}' in '{text}': allowed is {Loopback}");
+                    port = port with { IsLoopbackOnly = true };
+                    break;
                 default:
-                    return Refusal.Invalid($"'{key}' in '{text}' is not known: allowed are published, target, protocol, mode, affinity and policy");
+                    return ClusterError.Invalid(
+                        $"'{key}' in '{text}' is not known: you can use published, target, protocol, mode, "
+                            + "address, affinity and policy");
             }
         }
 
-        if (port.TargetPort == 0) return Refusal.Invalid($"'{text}' names no target port: {Advice}");
+        if (port.TargetPort == 0) return ClusterError.Invalid($"'{text}' names no target port: {Advice}");
         return ValueList.Create<PortSpec>([port]);
     }
 
@@ -135,7 +158,7 @@ public static class PortSyntax
         "tcp" => PortProtocol.Tcp,
         "udp" => PortProtocol.Udp,
         "sctp" => PortProtocol.Sctp,
-        _ => Refusal.Invalid($"protocol '{text}' is not known: allowed are tcp, udp and sctp"),
+        _ => ClusterError.Invalid($"protocol '{text}' is not known: you can use tcp, udp and sctp"),
     };
 
     private static bool TryParseRange(string text, out int first, out int last)

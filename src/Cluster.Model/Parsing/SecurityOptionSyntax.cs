@@ -2,16 +2,20 @@ using Cluster.Model.SystemCalls;
 
 namespace Cluster.Model.Parsing;
 
-/// <summary>Docker's <c>--security-opt</c>, <c>security_opt</c> in Compose files: <c>NAME=VALUE</c>, or with a colon as older ones have it.</summary>
+/// <summary>
+/// Parses Docker's <c>--security-opt</c> and Compose's <c>security_opt</c>: <c>NAME=VALUE</c>, or the older form with a
+/// colon.
+/// </summary>
 public static class SecurityOptionSyntax
 {
-    /// <summary>Before a profile's file, or its text.</summary>
+    /// <summary>The option whose value is a profile's path or its text.</summary>
     public const string Seccomp = "seccomp";
 
     private const string Unconfined = "unconfined";
 
-    /// <summary>The privileges with one more option.</summary>
-    /// <param name="readFile">The text of a profile; null: there is none, and whoever was asked has said why.</param>
+    /// <summary>Returns the privileges with the option applied.</summary>
+    /// <param name="readFile">Returns a profile's text, or null if there is none, in which case the callback has
+    /// already reported why.</param>
     public static Result<Privileges> Apply(Privileges privileges, string option, Func<string, string?> readFile)
     {
         (string name, string value) = Split(option);
@@ -30,21 +34,21 @@ public static class SecurityOptionSyntax
             case (Seccomp, { Length: > 0 }):
                 if ((IsText(value) ? value : readFile(value)) is not { } text) return privileges;
                 Result<string> profile = SeccompProfileReader.Compact(text);
-                return profile.IsOk ? privileges with { IsUnconfined = false, SeccompProfile = profile.Value } : profile.Refusal!;
+                return profile.IsOk ? privileges with { IsUnconfined = false, SeccompProfile = profile.Value } : profile.Error!;
             case ("apparmor", { Length: > 0 }):
                 return privileges with { AppArmorProfile = value == Unconfined ? "" : value };
             default:
-                return Refusal.Unsupported(
-                    $"security option '{option}' is not possible: allowed are no-new-privileges, seccomp=FILE, seccomp=unconfined, apparmor=PROFILE "
+                return ClusterError.Unsupported(
+                    $"security option '{option}' is not possible: you can use no-new-privileges, seccomp=FILE, seccomp=unconfined, apparmor=PROFILE "
                         + "and apparmor=unconfined");
         }
     }
 
-    /// <summary>The file that an option names; null: none.</summary>
+    /// <summary>Returns the file that the option names, or null if there is none.</summary>
     public static string? FileOf(string option) =>
         Split(option) is (Seccomp, { Length: > 0 } value) && value is not ("builtin" or Unconfined) && !IsText(value) ? value : null;
 
-    /// <summary>An option may have the profile itself, as Docker's API wants it.</summary>
+    /// <summary>Whether the value is an inline profile, as Docker's API requires.</summary>
     private static bool IsText(string value) => value.StartsWith('{');
 
     private static (string Name, string Value) Split(string option)

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Cluster.Model.Parsing;
 
-/// <summary>A command as words, by the quoting rules of a POSIX shell: <c>sh -c 'echo "$HOME"'</c> is three. Nothing is expanded.</summary>
+/// <summary>
+/// Splits a command into words by POSIX shell quoting rules: <c>sh -c 'echo "$HOME"'</c> is three words. Nothing is
+/// expanded.
+/// </summary>
 public static class ShellWords
 {
     public static Result<ValueList<string>> Split(string text)
@@ -17,7 +20,7 @@ public static class ShellWords
             char escaped = c == '\\' && quote != '\'' && i + 1 < text.Length ? text[i + 1] : '\0';
             if (escaped == '\n')
             {
-                // A line that goes on: neither of the two counts, nor do they begin a word.
+                // A line continuation: skip both characters without starting a word.
                 i++;
                 continue;
             }
@@ -37,7 +40,7 @@ public static class ShellWords
             isWord = true;
         }
 
-        if (quote != '\0') return Refusal.Invalid($"'{text}' has a quote that is not closed");
+        if (quote != '\0') return ClusterError.Invalid($"'{text}' has a quote that is not closed");
         if (isWord) words.Add(word.ToString());
         return words.ToValueList();
     }

@@ -1,11 +1,11 @@
 namespace Cluster.Model.Parsing;
 
-/// <summary>Docker counts memory and swap together.</summary>
+/// <summary>Converts Docker's combined memory and swap limit to a swap limit.</summary>
 public static class SwapSize
 {
-    /// <param name="both">Negative: swap is unlimited.</param>
-    /// <param name="memory">Of these.</param>
-    /// <returns>What <see cref="ResourceRequirements.SwapBytes"/> says.</returns>
-    public static Result<long> Beyond(long both, long memory) => both < 0 ? -1 : both >= memory ? both - memory : Refusal.Invalid(
+    /// <param name="both">The combined limit. Negative if swap is unlimited.</param>
+    /// <param name="memory">The memory limit, which is part of the combined limit.</param>
+    /// <returns>The value for <see cref="ResourceRequirements.SwapBytes"/>.</returns>
+    public static Result<long> Beyond(long both, long memory) => both < 0 ? -1 : both >= memory ? both - memory : ClusterError.Invalid(
         $"memory and swap together are {both} bytes, less than the memory alone ({memory}): give more, or a new memory limit, too");
 }

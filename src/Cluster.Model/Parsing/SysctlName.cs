@@ -1,6 +1,6 @@
 namespace Cluster.Model.Parsing;
 
-/// <summary>Kernel settings (sysctl) by name.</summary>
+/// <summary>Classifies kernel parameters (sysctls) by name.</summary>
 public static class SysctlName
 {
     private static readonly string[] OfIpcAndUts =
@@ -9,11 +9,13 @@ public static class SysctlName
         "kernel.shm_rmid_forced",
     ];
 
-    /// <summary>Whether it belongs to a container's own namespaces; any other would change the node.</summary>
+    /// <summary>Whether the sysctl is namespaced per container. Any other would change the node.</summary>
     public static bool IsOfContainer(string name) =>
         name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-') && !name.Contains("..", StringComparison.Ordinal)
         && (IsOfNetwork(name) || name.StartsWith("fs.mqueue.", StringComparison.Ordinal) || OfIpcAndUts.Contains(name, StringComparer.Ordinal));
 
-    /// <summary>Whether it belongs to the network's namespace, which is the node's with network host.</summary>
+    /// <summary>
+    /// Whether the sysctl belongs to the network namespace, which is the node's in host network mode.
+    /// </summary>
     public static bool IsOfNetwork(string name) => name.StartsWith("net.", StringComparison.Ordinal);
 }

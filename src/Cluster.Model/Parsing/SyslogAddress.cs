@@ -3,16 +3,19 @@ using System.Net;
 
 namespace Cluster.Model.Parsing;
 
-/// <summary>Where a syslog server listens, as Docker writes it: <c>udp://HOST:PORT</c>, <c>tcp://HOST:PORT</c>, or the path of a socket.</summary>
+/// <summary>
+/// Where a syslog server listens, as Docker writes it: <c>udp</c>, <c>tcp</c> or <c>tcp+tls://HOST:PORT</c>, or a
+/// socket.
+/// </summary>
 /// <param name="Transport">How it is reached.</param>
 /// <param name="Place">A host's name or address, or the path of a socket.</param>
 /// <param name="Port">0 for a socket.</param>
 public sealed record SyslogAddress(SyslogTransport Transport, string Place, int Port)
 {
-    /// <summary>The node's own.</summary>
+    /// <summary>The node's local syslog socket.</summary>
     public static readonly SyslogAddress Local = new(SyslogTransport.LocalDatagrams, "/dev/log", 0);
 
-    private const int UsualPort = 514;
+    private const int UsualPort = 514, TlsPort = 6514;
 
     public static Result<SyslogAddress> Parse(string text)
     {
@@ -22,13 +25,16 @@ public sealed record SyslogAddress(SyslogTransport Transport, string Place, int 
         {
             "udp" => OfHost(SyslogTransport.Udp, rest),
             "tcp" => OfHost(SyslogTransport.Tcp, rest),
+            "tcp+tls" => OfHost(SyslogTransport.Tls, rest),
             "unix" => OfPath(SyslogTransport.LocalStream, rest),
             "unixgram" => OfPath(SyslogTransport.LocalDatagrams, rest),
             _ => null,
         };
         return address is not null
             ? address
-            : Refusal.Invalid($"'{text}' is no address of a syslog server: write udp://HOST:PORT, tcp://HOST:PORT, unix:///PATH or unixgram:///PATH");
+            : ClusterError.Invalid(
+                $"'{text}' is no address of a syslog server: write udp://HOST:PORT, tcp://HOST:PORT, "
+                    + "tcp+tls://HOST:PORT, unix:///PATH or unixgram:///PATH");
     }
 
     private static SyslogAddress? OfPath(SyslogTransport transport, string path) =>
@@ -37,10 +43,10 @@ public sealed record SyslogAddress(SyslogTransport Transport, string Place, int 
     private static SyslogAddress? OfHost(SyslogTransport transport, string text)
     {
         int colon = text.LastIndexOf(':');
-        // Colons belong to an IPv6 address, unless they follow its brackets.
+        // Colons are part of an IPv6 address, unless they follow its closing bracket.
         if (colon > 0 && text.IndexOf(':', StringComparison.Ordinal) < colon && text[colon - 1] != ']') colon = -1;
         string host = (colon < 0 ? text : text[..colon]).Trim('[', ']');
-        int port = UsualPort;
+        int port = transport == SyslogTransport.Tls ? TlsPort : UsualPort;
         bool isPort =
             colon < 0 || (int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is > 0 and < 65536);
         return isPort && (IPAddress.TryParse(host, out _) || Uri.CheckHostName(host) == UriHostNameType.Dns)
@@ -55,4 +61,5 @@ public enum SyslogTransport
     Tcp,
     LocalStream,
     LocalDatagrams,
+    Tls,
 }

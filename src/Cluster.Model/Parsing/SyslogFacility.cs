@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Model.Parsing;
 
-/// <summary>The names of syslog's facilities, by their numbers (RFC 5424, with the usual words for them).</summary>
+/// <summary>The usual names of the syslog facilities, indexed by number (RFC 5424).</summary>
 public static class SyslogFacility
 {
     public const int Daemon = 3;
@@ -17,7 +17,7 @@ public static class SyslogFacility
     {
         int number = text.Length == 0 ? -1 : Array.IndexOf(Names, text);
         if (number >= 0 || (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < Names.Length)) return number;
-        return Refusal.Invalid(
-            $"'{text}' is no syslog facility: allowed are {string.Join(", ", Names.Where(name => name.Length > 0))}, and their numbers");
+        return ClusterError.Invalid(
+            $"'{text}' is not a syslog facility: you can use {string.Join(", ", Names.Where(name => name.Length > 0))}, and their numbers");
     }
 }

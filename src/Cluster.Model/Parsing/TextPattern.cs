@@ -3,13 +3,13 @@ using System.Text.RegularExpressions;
 namespace Cluster.Model.Parsing;
 
 /// <summary>
-/// A value of a filter that Docker takes for a regular expression, which any part of a text may fit. Whatever somebody writes, it takes little time.
+/// A filter value that Docker treats as an unanchored regular expression. Matching is fast for any pattern.
 /// </summary>
 public sealed class TextPattern
 {
     private const int MostCharacters = 200;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private readonly Regex _pattern;
 
@@ -17,18 +17,18 @@ public sealed class TextPattern
 
     public static Result<TextPattern> Parse(string text)
     {
-        if (text.Length > MostCharacters) return Refusal.Invalid($"a pattern has up to {MostCharacters} characters");
+        if (text.Length > MostCharacters) return ClusterError.Invalid($"a pattern can have at most {MostCharacters} characters");
         try
         {
-            return new TextPattern(new Regex(text, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking, Patience));
+            return new TextPattern(new Regex(text, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking, Timeout));
         }
         catch (Exception e) when (e is ArgumentException or NotSupportedException)
         {
-            return Refusal.Invalid($"this is no pattern: {e.Message}");
+            return ClusterError.Invalid($"invalid pattern: {e.Message}");
         }
     }
 
-    /// <summary>Whether it fits one of the texts.</summary>
+    /// <summary>Whether the pattern matches any of the strings.</summary>
     public Result<bool> Fits(params string[] texts)
     {
         try
@@ -37,7 +37,7 @@ public sealed class TextPattern
         }
         catch (RegexMatchTimeoutException)
         {
-            return Refusal.Invalid("it takes too long, write a simpler pattern");
+            return ClusterError.Invalid("it takes too long, write a simpler pattern");
         }
     }
 }

@@ -10,7 +10,7 @@ public static class UlimitSyntax
         int equals = text.IndexOf('=', StringComparison.Ordinal);
         string[] limits = equals > 0 ? text[(equals + 1)..].Split(':') : [];
         if (limits.Length is 0 or > 2 || !TryParseLimit(limits[0], out long soft) || !TryParseLimit(limits[^1], out long hard))
-            return Refusal.Invalid($"'{text}' is not a ulimit: write name=soft[:hard], such as nofile=1024:2048 (-1 is unlimited)");
+            return ClusterError.Invalid($"'{text}' is not a ulimit: write name=soft[:hard], such as nofile=1024:2048 (-1 is unlimited)");
         return new Ulimit(text[..equals].Trim().ToLowerInvariant(), soft, hard);
     }
 

@@ -1,8 +1,9 @@
 namespace Cluster.Model.Parsing;
 
 /// <summary>
-/// Docker's short form of a mount, <c>[SOURCE:]TARGET[:OPTIONS]</c>: <c>data:/var/lib/data</c>, <c>/srv/www:/www:ro</c>. A source that is a path is a
-/// directory of the node, which is made there when it is missing (but not a socket), else a volume; without a source it is a volume without a name.
+/// Parses Docker's short mount syntax, <c>[SOURCE:]TARGET[:OPTIONS]</c>: <c>data:/var/lib/data</c>,
+/// <c>/srv/www:/www:ro</c>. If the source is a path, it is a directory on the node and is created when missing (unless
+/// it is a socket). Any other source is a volume name. Without a source the volume is anonymous.
 /// </summary>
 public static class VolumeSyntax
 {
@@ -11,7 +12,7 @@ public static class VolumeSyntax
     public static Result<Mount> Parse(string text)
     {
         string[] parts = text.Split(':');
-        if (parts.Length > 3 || parts.Contains("")) return Refusal.Invalid($"'{text}' is not a volume: {Advice}");
+        if (parts.Length > 3 || parts.Contains("")) return ClusterError.Invalid($"'{text}' is not a volume: {Advice}");
         if (parts.Length == 1) return new Mount { Type = MountType.Volume, Target = parts[0] };
         bool isPath = IsPath(parts[0]);
         Result<Mount> mount =
@@ -29,7 +30,7 @@ public static class VolumeSyntax
 
     public static bool IsPath(string source) => source[0] is '/' or '.' or '~';
 
-    /// <summary>Only its program makes it, and cannot where a directory has taken its place.</summary>
+    /// <summary>Only its server creates a socket, and cannot do so if a directory has taken its path.</summary>
     public static bool IsSocket(string path) => path.EndsWith(".sock", StringComparison.Ordinal);
 
     public static Result<Mount> WithOption(Mount mount, string option) => option switch
@@ -38,9 +39,10 @@ public static class VolumeSyntax
         "nocopy" => mount with { NoCopy = true },
         "private" or "rprivate" or "shared" or "rshared" or "slave" or "rslave" => mount with { Propagation = option },
 
-        // The last three are about machines that run containers in a virtual one; z and Z about SELinux, whose labels containers here do not have.
+        // consistent, cached and delegated apply to hosts that run containers in a VM. z and Z set SELinux labels,
+        // which containers here do not have.
         "rw" or "consistent" or "cached" or "delegated" or "z" or "Z" => mount,
-        _ => Refusal.Invalid(
-            $"option '{option}' is not known: allowed are ro, rw, nocopy and the propagations rprivate, private, rshared, shared, rslave and slave"),
+        _ => ClusterError.Invalid(
+            $"option '{option}' is not known: you can use ro, rw, nocopy and the propagations rprivate, private, rshared, shared, rslave and slave"),
     };
 }

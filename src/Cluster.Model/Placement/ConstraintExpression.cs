@@ -4,10 +4,11 @@ using System.Net;
 namespace Cluster.Model.Placement;
 
 /// <summary>
-/// One placement constraint in Swarm's syntax, <c>key==value</c> or <c>key!=value</c>, case-insensitive, and beyond it <c>in</c> and comparisons of
-/// numbers. Keys: <c>node.id</c>, <c>node.hostname</c>, <c>node.ip</c> (address or CIDR), <c>node.role</c>, <c>node.platform.os</c>,
-/// <c>node.platform.arch</c>, <c>node.labels.X</c>, <c>engine.labels.X</c>, and <c>node.service</c>: a service that runs there. A missing label
-/// equals the empty text, and is no number. Unlike in Swarm, where it never matches, an unknown key is refused.
+/// One placement constraint in Swarm's syntax, <c>key==value</c> or <c>key!=value</c>, case-insensitive, extended with
+/// <c>in</c> and numeric comparisons. Keys: <c>node.id</c>, <c>node.hostname</c>, <c>node.ip</c> (address or CIDR),
+/// <c>node.role</c>, <c>node.platform.os</c>, <c>node.platform.arch</c>, <c>node.labels.X</c>, <c>engine.labels.X</c>,
+/// and <c>node.service</c> (a service that runs on the node). A missing label equals the empty string and is not a
+/// number. An unknown key is rejected, whereas in Swarm it never matches.
 /// </summary>
 public sealed class ConstraintExpression
 {
@@ -29,10 +30,10 @@ public sealed class ConstraintExpression
             : [value];
     }
 
-    /// <summary>As the user wrote it.</summary>
+    /// <summary>The constraint as the user wrote it.</summary>
     public string Text { get; }
 
-    /// <summary>The part before the operator in lower case; the name of a label as written.</summary>
+    /// <summary>The part before the operator, in lower case. A label name keeps its case.</summary>
     public string Key { get; }
 
     /// <summary>Such as <c>==</c>.</summary>
@@ -41,37 +42,38 @@ public sealed class ConstraintExpression
     public string Value { get; }
 
     /// <summary>
-    /// Whether it is about what else runs on the node, which the node's row does not say: <see cref="Matches"/> lets all pass then.
+    /// Whether the constraint is about other services on the node. The node record does not list them, so
+    /// <see cref="Matches"/> accepts every node.
     /// </summary>
     public bool IsAboutService => Key == ServiceKey;
 
-    /// <summary>Whether what it names is wanted, or not wanted.</summary>
+    /// <summary>Whether the constraint requires its values rather than excluding them.</summary>
     public bool IsPositive => Operator is not (ConstraintOperator.IsNot or ConstraintOperator.NotIn);
 
-    /// <summary>The single values of a list.</summary>
+    /// <summary>The individual values of a list.</summary>
     public IReadOnlyList<string> Values { get; }
 
     public static Result<ConstraintExpression> Parse(string text)
     {
         if (ConstraintOperator.Split(text) is not ({ Length: > 0 } key, { } sign, { } value))
-            return Refusal.Invalid($"constraint '{text}' is none: write {ConstraintOperator.Form}; keys are {Keys}");
-        if (value.Length == 0) return Refusal.Invalid($"constraint '{text}' has no value: write {ConstraintOperator.Form}");
-        if (value[0] is '=' or '!' or '<' or '>') return Refusal.Invalid($"constraint '{text}' is none: write {ConstraintOperator.Form}");
+            return ClusterError.Invalid($"constraint '{text}' is not valid: write {ConstraintOperator.Form}; keys are {Keys}");
+        if (value.Length == 0) return ClusterError.Invalid($"constraint '{text}' has no value: write {ConstraintOperator.Form}");
+        if (value[0] is '=' or '!' or '<' or '>') return ClusterError.Invalid($"constraint '{text}' is not valid: write {ConstraintOperator.Form}");
         ConstraintExpression expression = new(text, Normalised(key), sign, value, static _ => true);
         Result<Func<NodeRecord, bool>> holds = expression.Comparison(key);
-        return holds.Refusal is { } refusal
-            ? refusal with { Message = $"constraint '{text}': {refusal.Message}" }
+        return holds.Error is { } error
+            ? error with { Message = $"constraint '{text}': {error.Message}" }
             : new ConstraintExpression(text, expression.Key, sign, value, holds.Value);
     }
 
-    /// <summary>All of a service's constraints; the first that is wrong is the refusal.</summary>
+    /// <summary>Parses all constraints of a service, or returns the error for the first invalid one.</summary>
     public static Result<IReadOnlyList<ConstraintExpression>> ParseAll(IEnumerable<string> texts)
     {
         List<ConstraintExpression> expressions = [];
         foreach (string text in texts)
         {
             Result<ConstraintExpression> expression = Parse(text);
-            if (expression.Refusal is { } refusal) return refusal;
+            if (expression.Error is { } error) return error;
             expressions.Add(expression.Value);
         }
 
@@ -87,7 +89,7 @@ public sealed class ConstraintExpression
 
     public bool Matches(NodeRecord node) => _holds(node);
 
-    /// <summary>The same with other values, as a text.</summary>
+    /// <summary>Returns the constraint's text with its values mapped.</summary>
     public string WithValues(Func<string, string> change)
     {
         string values = string.Join(',', Values.Select(change));
@@ -96,7 +98,9 @@ public sealed class ConstraintExpression
 
     public override string ToString() => Text;
 
-    /// <summary>What the node has under the key, as a person would want to see it; null for what else runs there.</summary>
+    /// <summary>
+    /// Returns the node's value for the key, formatted for display. Null for a constraint about other services.
+    /// </summary>
     public string? ValueOn(NodeRecord node) => TextOf(Key)?.Invoke(node);
 
     private Result<Func<NodeRecord, bool>> Comparison(string key)
@@ -111,11 +115,11 @@ public sealed class ConstraintExpression
             ways[i] = equals.Value;
         }
 
-        if (ways.Length == 0) return Refusal.Invalid("the list is empty");
+        if (ways.Length == 0) return ClusterError.Invalid("the list is empty");
         bool isPositive = IsPositive;
         return (Func<NodeRecord, bool>)(node =>
         {
-            // Asked for thousands of nodes at a time: without a closure for each.
+            // This runs for thousands of nodes at a time, so avoid a closure per node.
             foreach (Func<NodeRecord, bool> matches in ways)
                 if (matches(node)) return isPositive;
             return !isPositive;
@@ -125,8 +129,8 @@ public sealed class ConstraintExpression
     private Result<Func<NodeRecord, bool>> NumberComparison()
     {
         bool isLabel = LabelName(Key, NodeLabelPrefix) is not null || LabelName(Key, EngineLabelPrefix) is not null;
-        if (!isLabel) return Refusal.Invalid($"only labels are compared as numbers, and {Key} is none");
-        if (!TryNumber(Value, out decimal limit)) return Refusal.Invalid($"'{Value}' is not a number");
+        if (!isLabel) return ClusterError.Invalid($"only labels are compared as numbers, and {Key} is not a label");
+        if (!TryNumber(Value, out decimal limit)) return ClusterError.Invalid($"'{Value}' is not a number");
         (Func<NodeRecord, string> read, string sign) = (TextOf(Key)!, Operator);
         return (Func<NodeRecord, bool>)(node => TryNumber(read(node), out decimal number) && ConstraintOperator.Holds(sign, number, limit));
     }
@@ -159,7 +163,7 @@ public sealed class ConstraintExpression
                 break;
             case "node.role":
                 if (!Enum.TryParse(value, ignoreCase: true, out NodeRole role) || char.IsAsciiDigit(value[0]))
-                    return Refusal.Invalid($"'{value}' is not a role: allowed are worker and manager");
+                    return ClusterError.Invalid($"'{value}' is not a role: you can use worker and manager");
                 return (Func<NodeRecord, bool>)(node => node.Certificate.Role == role);
             case "node.ip":
                 return Address(value);
@@ -167,7 +171,7 @@ public sealed class ConstraintExpression
 
         return TextOf(key) is { } read
             ? (Func<NodeRecord, bool>)(node => string.Equals(read(node), value, StringComparison.OrdinalIgnoreCase))
-            : Refusal.Invalid($"key '{key}' is not known; keys are {Keys}");
+            : ClusterError.Invalid($"key '{key}' is not known; keys are {Keys}");
     }
 
     private static Result<Func<NodeRecord, bool>> Address(string value)
@@ -176,7 +180,7 @@ public sealed class ConstraintExpression
             return (Func<NodeRecord, bool>)(node => IPAddress.TryParse(node.Status.Address, out IPAddress? own) && own.Equals(address));
         if (value.Contains('/', StringComparison.Ordinal) && IPNetwork.TryParse(value, out IPNetwork network))
             return (Func<NodeRecord, bool>)(node => IPAddress.TryParse(node.Status.Address, out IPAddress? own) && network.Contains(own));
-        return Refusal.Invalid($"'{value}' is neither an address nor a network such as 10.0.0.0/8 (host bits zero)");
+        return ClusterError.Invalid($"'{value}' is neither an address nor a network such as 10.0.0.0/8 (host bits zero)");
     }
 
     private static string? LabelName(string key, string prefix) =>

@@ -1,6 +1,6 @@
 namespace Cluster.Model.Placement;
 
-/// <summary>How a constraint compares: Swarm's two ways, and what people asked for beside them.</summary>
+/// <summary>The constraint operators: Swarm's two, and extensions that users have asked for.</summary>
 internal static class ConstraintOperator
 {
     public const string Is = "==", IsNot = "!=", In = "in", NotIn = "not in", Less = "<", More = ">", AtMost = "<=", AtLeast = ">=";
@@ -12,7 +12,7 @@ internal static class ConstraintOperator
 
     public static bool IsNumeric(string sign) => sign is Less or More or AtMost or AtLeast;
 
-    /// <summary>The first one in the text, with what stands before and behind it; null: there is none.</summary>
+    /// <summary>Splits the text at its first operator. Returns null if there is none.</summary>
     public static (string Key, string Operator, string Value)? Split(string text)
     {
         int at = text.AsSpan().IndexOfAny("=!<>");

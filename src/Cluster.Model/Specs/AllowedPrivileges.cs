@@ -1,7 +1,7 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>What a node may allow containers, which none does by itself.</summary>
-public static class NodeGrants
+/// <summary>The privileges that a node can allow containers. None is allowed by default.</summary>
+public static class AllowedPrivileges
 {
     public const string Privileged = "privileged", Devices = "devices";
 

@@ -1,31 +1,35 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>What a container of one machine may say of its cgroup beyond <see cref="ResourceRequirements"/>. 0 and empty: nothing.</summary>
+/// <summary>
+/// The cgroup settings of a standalone container beyond <see cref="ResourceRequirements"/>. 0 and empty mean unset.
+/// </summary>
 public sealed record CgroupLimits
 {
     public static readonly CgroupLimits None = new();
 
-    /// <summary>Its part of the CPUs where others want them, too: 1024 is that of who says nothing.</summary>
+    /// <summary>The relative CPU weight under contention. The default is 1024.</summary>
     public long CpuShares { get; init; }
 
-    /// <summary>In microseconds; with a quota, what <see cref="Resources.NanoCpus"/> says in one number.</summary>
+    /// <summary>
+    /// The period in microseconds. With a quota, it expresses the same limit as <see cref="Resources.NanoCpus"/>.
+    /// </summary>
     public long CpuPeriod { get; init; }
 
-    /// <summary>How much of each period, in microseconds.</summary>
+    /// <summary>The CPU time per period, in microseconds.</summary>
     public long CpuQuota { get; init; }
 
-    /// <summary>The CPUs that it may run on, such as <c>0-2,4</c>.</summary>
+    /// <summary>The CPUs that the container may run on, such as <c>0-2,4</c>.</summary>
     public string Cpus { get; init; } = "";
 
-    /// <summary>Nodes of the machine's memory, in the same form.</summary>
+    /// <summary>The memory (NUMA) nodes that the container may use, in the same form as <see cref="Cpus"/>.</summary>
     public string MemoryNodes { get; init; } = "";
 
-    /// <summary>Its part of the disks: 10 to 1000.</summary>
+    /// <summary>The relative block I/O weight, from 10 to 1000.</summary>
     public int IoWeight { get; init; }
 
     public ValueList<DeviceRate> DeviceRates { get; init; } = [];
 
-    /// <summary>These, and what they say nothing of as it is.</summary>
+    /// <summary>Returns these limits, with unset fields taken from <paramref name="before"/>.</summary>
     public CgroupLimits Over(CgroupLimits before) => new()
     {
         CpuShares = CpuShares != 0 ? CpuShares : before.CpuShares,
@@ -38,9 +42,9 @@ public sealed record CgroupLimits
     };
 }
 
-/// <param name="Kind">What is limited.</param>
-/// <param name="Device">Of the machine, such as <c>/dev/sda</c>.</param>
-/// <param name="Rate">Bytes or operations a second; of a weight 10 to 1000.</param>
+/// <param name="Kind">The kind of limit.</param>
+/// <param name="Device">A host device, such as <c>/dev/sda</c>.</param>
+/// <param name="Rate">Bytes or operations per second, or a weight from 10 to 1000.</param>
 public readonly record struct DeviceRate(DeviceRateKind Kind, string Device, long Rate);
 
 public enum DeviceRateKind { Weight, ReadBytes, WriteBytes, ReadOperations, WriteOperations }

@@ -3,21 +3,34 @@ namespace Cluster.Model.Specs;
 /// <summary>Settings of the whole cluster, with Swarm's defaults.</summary>
 public sealed record ClusterSpec
 {
-    /// <summary>Ended tasks that are kept for each slot; negative keeps all.</summary>
+    /// <summary>The number of terminated tasks kept for each slot. A negative value keeps all.</summary>
     public int TaskHistoryLimit { get; init; } = 5;
 
     public TimeSpan HeartbeatPeriod { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeSpan CertificateExpiry { get; init; } = TimeSpan.FromDays(90);
 
-    /// <summary>After this time a task of a node that is down is given up.</summary>
+    /// <summary>How long a node may be down before its tasks are orphaned.</summary>
     public TimeSpan OrphanAfter { get; init; } = TimeSpan.FromHours(24);
 
-    /// <summary>Managers keep their keys sealed under the cluster's unlock key.</summary>
+    /// <summary>Whether managers seal their keys with the cluster's unlock key.</summary>
     public bool Autolock { get; init; }
 
-    /// <summary>Who signs certificates instead of the managers, in the order in which they are tried; empty: the managers do.</summary>
+    /// <summary>
+    /// External CAs that sign certificates, in the order in which they are tried. Empty if the managers sign.
+    /// </summary>
     public ValueList<ExternalAuthority> ExternalAuthorities { get; init; } = [];
 
     public OverlaySettings Overlays { get; init; } = OverlaySettings.Default;
+
+    /// <summary>
+    /// The number of tasks that the managers move at a time, automatically, to where the scheduler would place them
+    /// now. 0 turns this off.
+    /// </summary>
+    public int AutoRebalance { get; init; }
+
+    /// <summary>
+    /// The copies of volumes of replicated services, unless the volume or a mount has its own settings.
+    /// </summary>
+    public Volumes.CopyPolicy VolumeCopies { get; init; }
 }

@@ -1,11 +1,12 @@
+using System.Text.Json.Nodes;
 using Cluster.Model.SystemCalls;
 
 namespace Cluster.Model.Specs;
 
-/// <summary>What runs in a task's container. Null or empty means "as the image says".</summary>
+/// <summary>The configuration of a task's container. A null or empty field uses the image's value.</summary>
 public sealed record ContainerSpec
 {
-    /// <summary>Docker's word for the address at which a container finds its node.</summary>
+    /// <summary>Docker's keyword for the address at which a container reaches its node.</summary>
     public const string HostGateway = "host-gateway";
 
     /// <summary>An image reference as the user gave it, such as <c>lab/web:1</c>.</summary>
@@ -39,16 +40,23 @@ public sealed record ContainerSpec
 
     public bool Tty { get; init; }
 
-    /// <summary>Standard input never ends, though nobody writes to it: a program that reads goes on. With a terminal it is so anyway.</summary>
+    /// <summary>
+    /// Keeps stdin open although nothing writes to it, so that a program that reads it keeps running. A TTY implies
+    /// this.
+    /// </summary>
     public bool OpenStdin { get; init; }
 
-    /// <summary>A signal name or number, such as <c>SIGTERM</c>; null: as the image says, else SIGTERM.</summary>
+    /// <summary>
+    /// A signal name or number, such as <c>SIGTERM</c>. Null means the image's signal, or else SIGTERM.
+    /// </summary>
     public string? StopSignal { get; init; }
 
-    /// <summary>Null: 10 s.</summary>
+    /// <summary>Null means 10 s.</summary>
     public TimeSpan? StopGracePeriod { get; init; }
 
-    /// <summary>How long the connections of others may take to end before the container is asked to stop. Null: 2 s.</summary>
+    /// <summary>
+    /// How long incoming connections may drain before the container is asked to stop. Null means 2 s.
+    /// </summary>
     public TimeSpan? DrainPeriod { get; init; }
 
     public ValueList<string> CapabilityAdd { get; init; } = [];
@@ -69,16 +77,26 @@ public sealed record ContainerSpec
     public int OomScoreAdj { get; init; }
 
     /// <summary>Secrets and configs.</summary>
-    public ValueList<FileReference> Files { get; init; } = [];
+    public ValueList<SecretReference> Secrets { get; init; } = [];
 
-    /// <summary>Null: as the image says.</summary>
+    /// <summary>Null means the image's health check.</summary>
     public HealthCheck? HealthCheck { get; init; }
 
-    /// <summary>All images that a node needs for it: its own first, then those that it mounts.</summary>
+    /// <summary>
+    /// The single values that were added after the first release, where they differ from their defaults. An entry here
+    /// puts a field into the template hash, the validation, the check of the feature level and <c>inspect</c>; see
+    /// "Add a field" in the README of Cluster.Api. Names and order are part of stored hashes: only append.
+    /// </summary>
+    public IEnumerable<AddedField> AddedFields()
+    {
+        yield break;
+    }
+
+    /// <summary>Returns all images that the container needs: its own first, then those it mounts.</summary>
     public IEnumerable<string> Images() =>
         Mounts.Where(static mount => mount.Type == MountType.Image).Select(static mount => mount.Source).Prepend(Image).Distinct();
 
-    /// <summary>The same with what the names of its images stand for.</summary>
+    /// <summary>Returns the spec with its image names replaced by pinned references.</summary>
     internal ContainerSpec WithImages(IReadOnlyDictionary<string, PinnedImage> pins) => this with
     {
         Image = pins.GetValueOrDefault(Image)?.Reference ?? Image,
@@ -87,18 +105,22 @@ public sealed record ContainerSpec
             : mount).ToValueList(),
     };
 
-    /// <summary>What a node has to allow for the container.</summary>
-    public IEnumerable<string> Grants() => Mounts.Any(static mount => mount.Storage?.IsOfNode == true) || OpenedCalls().Count > 0
-        ? Privileges.Grants().Append(NodeGrants.Privileged).Distinct()
-        : Privileges.Grants();
+    /// <summary>Returns the privileges that a node must allow to run the container.</summary>
+    public IEnumerable<string> NeededPrivileges() => Mounts.Any(static mount => mount.Storage?.IsOfNode == true) || ExtraSystemCalls().Count > 0
+        || Csi.CsiDriver.IsDriver(this)
+        ? Privileges.Needed().Append(AllowedPrivileges.Privileged).Distinct()
+        : Privileges.Needed();
 
-    /// <summary>All that may have placeholders, which are filled in for each task.</summary>
+    /// <summary>Returns all fields that may contain placeholders, which are expanded for each task.</summary>
     public IEnumerable<string> Templates() => [Hostname ?? "", .. Env, .. Mounts.SelectMany(static mount => mount.Texts())];
 
-    /// <summary>System calls that its own profile lets pass and the default one forbids: that is like having no filter.</summary>
-    public IReadOnlyList<string> OpenedCalls() =>
+    /// <summary>
+    /// Returns the system calls that the container's profile allows and the default one blocks. Allowing any counts as
+    /// running unconfined.
+    /// </summary>
+    public IReadOnlyList<string> ExtraSystemCalls() =>
         Privileges.SeccompProfile.Length > 0 && SeccompProfileReader.Read(Privileges.SeccompProfile) is { IsOk: true, Value: var profile }
-            ? SystemCalls.OpenedCalls.Of(profile, this)
+            ? SystemCalls.ExtraSystemCalls.Of(profile, this)
             : [];
 }
 
@@ -113,3 +135,25 @@ public sealed record DnsSpec
 
 /// <summary>A resource limit of the process, such as <c>nofile</c>; -1 is unlimited.</summary>
 public sealed record Ulimit(string Name, long Soft, long Hard);
+
+/// <summary>A field of <see cref="ContainerSpec"/> that older versions do not know, with its value.</summary>
+/// <param name="Name">The name in <c>inspect</c> and in errors.</param>
+/// <param name="Value">A text, a number or a truth value.</param>
+/// <param name="FeatureLevel">The first level at which managers may store the field.</param>
+/// <param name="Problem">The reason why the value is not allowed; null if it is allowed.</param>
+public sealed record AddedField(string Name, JsonValue Value, int FeatureLevel, string? Problem = null)
+{
+    /// <summary>The error for the first field whose value is not allowed.</summary>
+    public static ClusterError? Validate(IEnumerable<AddedField> fields) =>
+        fields.FirstOrDefault(static added => added.Problem is not null) is { } wrong
+            ? ClusterError.Invalid($"{wrong.Name} '{wrong.Value}' is not allowed: {wrong.Problem}")
+            : null;
+
+    /// <summary>The error for the first field that a cluster at this feature level cannot store.</summary>
+    public static ClusterError? CheckLevel(IEnumerable<AddedField> fields, int level) =>
+        fields.FirstOrDefault(added => added.FeatureLevel > level) is { } early
+            ? ClusterError.FailedPrecondition(
+                $"{early.Name} needs feature level {early.FeatureLevel}, and the cluster is at level {level}: "
+                + "upgrade all managers first")
+            : null;
+}

@@ -2,12 +2,13 @@ using System.Collections.Immutable;
 
 namespace Cluster.Model.Specs;
 
-/// <summary>A signing server that the managers ask for certificates.</summary>
-/// <param name="Url">https, as <c>https://host/api/v1/cfssl/sign</c>.</param>
-/// <param name="RootCertificateDer">The root that it signs for; empty: whichever the cluster has.</param>
+/// <summary>An external CA from which the managers request certificates.</summary>
+/// <param name="Url">An HTTPS URL, such as <c>https://host/api/v1/cfssl/sign</c>.</param>
+/// <param name="RootCertificateDer">The root that the CA signs for. Empty means the cluster's root, whichever it
+/// is.</param>
 public sealed record ExternalAuthority(string Url, ImmutableArray<byte> RootCertificateDer)
 {
-    /// <summary>The only protocol there is.</summary>
+    /// <summary>The only supported protocol.</summary>
     public const string Protocol = "cfssl";
 
     public bool SignsFor(ImmutableArray<byte> rootCertificateDer) =>

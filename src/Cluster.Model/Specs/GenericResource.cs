@@ -3,12 +3,12 @@ using System.Globalization;
 namespace Cluster.Model.Specs;
 
 /// <summary>
-/// Something that nodes have and their kernels do not count, such as GPUs or licences. A node has an amount of it, or things with names; a service
-/// reserves an amount; a task is given what its service reserves.
+/// A node resource that the kernel does not account for, such as GPUs or licences. A node has either an amount or a
+/// list of named items. A service reserves an amount, which is allocated to each of its tasks.
 /// </summary>
-/// <param name="Kind">As the nodes' operators call it, such as <c>gpu</c>.</param>
-/// <param name="Amount">Of things without names.</param>
-/// <param name="Names">Of each thing, such as a GPU's UUID; empty: they have none.</param>
+/// <param name="Kind">A name chosen by the nodes' operators, such as <c>gpu</c>.</param>
+/// <param name="Amount">The number of unnamed items.</param>
+/// <param name="Names">The name of each item, such as a GPU's UUID. Empty for unnamed items.</param>
 public sealed record GenericResource(string Kind, long Amount, ValueList<string> Names)
 {
     public GenericResource(string kind, long amount)
@@ -18,11 +18,11 @@ public sealed record GenericResource(string Kind, long Amount, ValueList<string>
 
     public long Count => Names.IsEmpty ? Amount : Names.Count;
 
-    /// <summary>The variable by which a container knows what it was given (Swarm's name for it).</summary>
+    /// <summary>The environment variable that tells a container its allocation, named as in Swarm.</summary>
     public string Variable =>
         $"DOCKER_RESOURCE_{Kind.ToUpperInvariant()}={(Names.IsEmpty ? Amount.ToString(CultureInfo.InvariantCulture) : string.Join(',', Names))}";
 
-    /// <summary>As in <c>--generic-resource</c>.</summary>
+    /// <summary>Formats the resource as in <c>--generic-resource</c>.</summary>
     public override string ToString() => Names.IsEmpty
         ? string.Create(CultureInfo.InvariantCulture, $"{Kind}={Amount}")
         : string.Join(',', Names.Select(name => $"{Kind}={name}"));

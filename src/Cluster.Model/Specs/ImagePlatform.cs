@@ -1,6 +1,6 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>What an image was built for, as the image says it. An empty text stands for any.</summary>
+/// <summary>The platform that an image declares. An empty string matches any.</summary>
 /// <param name="Os">Such as <c>linux</c>.</param>
 /// <param name="Architecture">Such as <c>arm64</c>.</param>
 public sealed record ImagePlatform(string Os, string Architecture)

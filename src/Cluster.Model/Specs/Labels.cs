@@ -13,7 +13,7 @@ public sealed class Labels : IEquatable<Labels>
 
     public string? Get(string key) => Items.GetValueOrDefault(key);
 
-    /// <summary>Whether they hold what a filter asks for: a key, or <c>key=value</c>.</summary>
+    /// <summary>Whether the labels match a filter: a key, or <c>key=value</c>.</summary>
     public bool Match(string filter)
     {
         int equals = filter.IndexOf('=', StringComparison.Ordinal);

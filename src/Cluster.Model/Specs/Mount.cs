@@ -1,6 +1,6 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>A bind, a local volume, a tmpfs, or the files of an image in the container.</summary>
+/// <summary>A mount in a container: a bind mount, a local or cluster volume, a tmpfs or an image's files.</summary>
 public sealed record Mount
 {
     public required MountType Type { get; init; }
@@ -16,25 +16,30 @@ public sealed record Mount
     /// <summary>Bind only: <c>rprivate</c> (default), <c>private</c>, <c>rshared</c>, <c>shared</c>, <c>rslave</c>, <c>slave</c>.</summary>
     public string? Propagation { get; init; }
 
-    /// <summary>Bind only: where the node has nothing at the source, a directory is made there.</summary>
+    /// <summary>Bind only: creates a directory at the source if the path does not exist on the node.</summary>
     public bool CreatesSource { get; init; }
 
-    /// <summary>Volume only: it is made by somebody else, so tasks go to nodes that have it, and wait for one.</summary>
+    /// <summary>
+    /// Volume only: the volume is created externally, so tasks are scheduled only on nodes that have it, and wait until
+    /// one does.
+    /// </summary>
     public bool IsExternal { get; init; }
 
-    /// <summary>Volume only: do not copy what the image has at the target into a new volume.</summary>
+    /// <summary>Volume only: do not copy the image's files at the target into a new volume.</summary>
     public bool NoCopy { get; init; }
 
-    /// <summary>Volume only; null: a directory of the node.</summary>
+    /// <summary>Volume only. Null means a directory on the node.</summary>
     public VolumeStorage? Storage { get; init; }
 
-    /// <summary>Volume only: of the volume, where a node makes it for this mount.</summary>
+    /// <summary>Volume only: the labels that the volume gets if a node creates it for this mount.</summary>
     public Labels VolumeLabels { get; init; } = Labels.Empty;
 
-    /// <summary>Volume and image only: the part that the container sees, as a path within it; empty: all.</summary>
+    /// <summary>
+    /// Volume and image only: the path within the source that the container sees. Empty mounts all of it.
+    /// </summary>
     public string Subpath { get; init; } = "";
 
-    /// <summary>All that somebody may have written at length.</summary>
+    /// <summary>Returns all free-form strings of the mount.</summary>
     public IEnumerable<string> Texts() =>
     [
         Source, Target, Subpath, Storage?.Device ?? "", Storage?.Options ?? "",
@@ -46,4 +51,7 @@ public sealed record Mount
 
     /// <summary>Tmpfs only; permission bits, null is 1777 octal.</summary>
     public int? TmpfsMode { get; init; }
+
+    /// <summary>Tmpfs only; further options in alphabetical order, such as <c>exec</c>, <c>uid=1</c>.</summary>
+    public ValueList<string> TmpfsOptions { get; init; } = [];
 }

@@ -1,11 +1,11 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>What a user wants of a node.</summary>
+/// <summary>The user's configuration of a node.</summary>
 public sealed record NodeSpec
 {
     /// <summary>
-    /// What the cluster calls the node: its host name when it joined, until an operator changes it. One node's alone, whichever the case of
-    /// its letters. Empty only in rows that the kernel has yet to name.
+    /// The node's name in the cluster: its host name at join time, until an operator changes it. Unique, ignoring case.
+    /// Empty only in records that the control loops have not named yet.
     /// </summary>
     public string Name { get; init; } = "";
 

@@ -3,28 +3,28 @@ using Cluster.Model.Addresses;
 namespace Cluster.Model.Specs;
 
 /// <summary>
-/// Where overlay networks get their addresses, and by which port their packets travel. Chosen with the cluster and the same ever after: networks and
-/// nodes go by it.
+/// The address pools and the data path port of overlay networks. They are chosen when the cluster is created and never
+/// change, because networks and nodes depend on them.
 /// </summary>
 public sealed record OverlaySettings
 {
     public static readonly OverlaySettings Default = new();
 
-    /// <summary>What is kept for published ports, where the pool is large enough.</summary>
+    /// <summary>The prefix length of the ingress subnet, if the pool is large enough.</summary>
     private const int UsualIngressPrefix = 16;
 
-    /// <summary>Networks that name no subnet get a part of one of these; of the first while that has one. Swarm's.</summary>
+    /// <summary>The pools for networks that specify no subnet, used in order. The default is Swarm's.</summary>
     public ValueList<Subnet> AddressPools { get; init; } = [Subnet.Parse("10.0.0.0/8")];
 
-    /// <summary>Of the prefix of such a part.</summary>
+    /// <summary>The prefix length of subnets allocated from the pools.</summary>
     public int SubnetPrefixLength { get; init; } = 24;
 
-    /// <summary>Where every node takes packets of overlay networks (UDP).</summary>
+    /// <summary>The UDP port on which every node receives overlay traffic.</summary>
     public int DataPathPort { get; init; } = ClusterPorts.Tunnel;
 
     /// <summary>
-    /// Of the ingress network, whose row comes with the first published port only: the end of the largest pool, an eighth of it or less, but as
-    /// large as any other network.
+    /// The subnet of the ingress network, whose record is created only with the first published port. It is at the end
+    /// of the largest pool and takes at most an eighth of it, but is at least as large as any other network.
     /// </summary>
     public Subnet Ingress
     {

@@ -1,6 +1,6 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>What the name of an image stands for at one moment.</summary>
-/// <param name="Reference">With its digest, where that is known.</param>
-/// <param name="Platforms">Where it runs; empty: nobody knows.</param>
+/// <summary>The image that a name resolved to at one point in time.</summary>
+/// <param name="Reference">The reference, with its digest if that is known.</param>
+/// <param name="Platforms">The platforms that the image runs on. Empty if unknown.</param>
 public sealed record PinnedImage(string Reference, ValueList<ImagePlatform> Platforms);

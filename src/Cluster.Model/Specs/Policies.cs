@@ -1,6 +1,9 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>Swarm's defaults: restart always, after 5 s, without limit (swarmkit api/defaults/service.go).</summary>
+/// <summary>
+/// A service's restart policy. The defaults are Swarm's: restart always, after 5 s, without limit (swarmkit
+/// api/defaults/service.go).
+/// </summary>
 public sealed record RestartPolicy
 {
     public static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(5);
@@ -27,9 +30,12 @@ public sealed record Placement
     /// <summary>0 is unlimited.</summary>
     public int MaxReplicasPerNode { get; init; }
 
-    /// <summary>Those of the container's image, which are learned with its digest; empty: any.</summary>
+    /// <summary>The platforms of the container's image, resolved together with its digest. Empty means any.</summary>
     public ValueList<ImagePlatform> Platforms { get; init; } = [];
 }
 
-/// <summary>How a container reaches the world: over the node's NATed bridge (beside overlay networks), as the host does, or not at all.</summary>
+/// <summary>
+/// How a container reaches the outside: through the node's NAT bridge (alongside overlay networks), through the host's
+/// network, or not at all.
+/// </summary>
 public enum NetworkMode { Bridge, Host, None }

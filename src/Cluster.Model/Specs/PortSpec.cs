@@ -7,9 +7,13 @@ namespace Cluster.Model.Specs;
 /// <param name="Mode">On which nodes.</param>
 /// <param name="KeepsClients">A client's connections go to one task as long as that takes any, whichever node they come through.</param>
 /// <param name="IsLocalOnly">A node sends connections to its own tasks only, and refuses them where it has none.</param>
+/// <param name="IsLoopbackOnly">A node answers on its loopback addresses only, and so only to its own programs.</param>
 public sealed record PortSpec(
-    PortProtocol Protocol, int TargetPort, int PublishedPort, PublishMode Mode, bool KeepsClients = false, bool IsLocalOnly = false)
+    PortProtocol Protocol, int TargetPort, int PublishedPort, PublishMode Mode, bool KeepsClients = false,
+    bool IsLocalOnly = false, bool IsLoopbackOnly = false)
 {
-    /// <summary>How connections are spread does not concern the container.</summary>
-    public PortSpec ForContainer => KeepsClients || IsLocalOnly ? this with { KeepsClients = false, IsLocalOnly = false } : this;
+    /// <summary>The port without its load balancing options, which do not affect the container.</summary>
+    public PortSpec ForContainer => KeepsClients || IsLocalOnly || IsLoopbackOnly
+        ? new(Protocol, TargetPort, PublishedPort, Mode)
+        : this;
 }

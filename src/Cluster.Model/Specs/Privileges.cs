@@ -1,40 +1,44 @@
 namespace Cluster.Model.Specs;
 
 /// <summary>
-/// What a container may do beside its capabilities. What leads out of the container needs the word of its node: <see cref="Grants"/>.
+/// A container's privileges beyond its capabilities. The node must allow those that break container isolation; see
+/// <see cref="Needed"/>.
 /// </summary>
 public sealed record Privileges
 {
-    /// <summary>All: every capability and device, and no filter of system calls.</summary>
+    /// <summary>Privileged mode: every capability and device, and no seccomp filter.</summary>
     public bool HasAll { get; init; }
 
-    /// <summary>Programs with a setuid bit give nobody more rights.</summary>
+    /// <summary>Prevents setuid programs from gaining privileges.</summary>
     public bool NoNewPrivileges { get; init; }
 
-    /// <summary>No filter of system calls.</summary>
+    /// <summary>Disables the seccomp filter.</summary>
     public bool IsUnconfined { get; init; }
 
     /// <summary>
-    /// A filter of system calls in place of the default one, in Docker's JSON. It holds for a container that has all, too. Empty: none.
+    /// A seccomp profile in Docker's JSON format that replaces the default one, even in a privileged container. Empty
+    /// if there is none.
     /// </summary>
     public string SeccompProfile { get; init; } = "";
 
-    /// <summary>Of AppArmor; its node has to have it. Empty: none, as without this.</summary>
+    /// <summary>
+    /// An AppArmor profile, which must exist on the node. Empty means no profile, which is the default.
+    /// </summary>
     public string AppArmorProfile { get; init; } = "";
 
-    /// <summary>Sees and signals the node's processes.</summary>
+    /// <summary>Whether the container can see and signal the node's processes.</summary>
     public bool HasHostProcesses { get; init; }
 
-    /// <summary>Shares memory and queues with the node's processes.</summary>
+    /// <summary>Whether the container shares memory and queues (IPC) with the node's processes.</summary>
     public bool HasHostIpc { get; init; }
 
-    /// <summary>Devices of the node, as <see cref="Parsing.DeviceSyntax"/> has them.</summary>
+    /// <summary>Host devices, in <see cref="Parsing.DeviceSyntax"/>.</summary>
     public ValueList<string> Devices { get; init; } = [];
 
-    /// <summary>What a node has to allow for it.</summary>
-    internal IEnumerable<string> Grants()
+    /// <summary>Returns the privileges that a node must allow for these settings.</summary>
+    internal IEnumerable<string> Needed()
     {
-        if (HasAll || IsUnconfined || HasHostProcesses || HasHostIpc) yield return NodeGrants.Privileged;
-        if (!Devices.IsEmpty) yield return NodeGrants.Devices;
+        if (HasAll || IsUnconfined || HasHostProcesses || HasHostIpc) yield return AllowedPrivileges.Privileged;
+        if (!Devices.IsEmpty) yield return AllowedPrivileges.Devices;
     }
 }

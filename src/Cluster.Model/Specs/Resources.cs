@@ -14,12 +14,12 @@ public sealed record ResourceRequirements
 
     public Resources Reservations { get; init; }
 
-    /// <summary>What else each task is to have of its node, by amount.</summary>
+    /// <summary>The amounts of generic resources that each task reserves on its node.</summary>
     public ValueList<GenericResource> Generic { get; init; } = [];
 
-    /// <summary>Most processes in the container; 0 is unlimited.</summary>
+    /// <summary>The maximum number of processes in the container; 0 is unlimited.</summary>
     public long PidsLimit { get; init; }
 
-    /// <summary>Swap beyond the memory limit; -1 is unlimited. Null: none.</summary>
+    /// <summary>Swap beyond the memory limit; -1 is unlimited. Null means no swap.</summary>
     public long? SwapBytes { get; init; }
 }

@@ -2,28 +2,30 @@ using System.Collections.Immutable;
 
 namespace Cluster.Model.Specs;
 
-/// <summary>A secret or a config that is to be kept. Never printed.</summary>
-public sealed record FileSpec
+/// <summary>The specification of a secret or config to store. Never printed.</summary>
+public sealed record SecretSpec
 {
-    /// <summary>What Docker calls the only syntax of placeholders that there is.</summary>
+    /// <summary>Docker's name for the only supported template syntax.</summary>
     public const string TemplateDriver = "golang";
 
-    /// <summary>What templates have beyond those of services: <c>{{secret "NAME"}}</c> and the like.</summary>
+    /// <summary>
+    /// The functions available in addition to those of service templates, such as <c>{{secret "NAME"}}</c>.
+    /// </summary>
     public static readonly IReadOnlyList<string> TemplateFunctions = ["config", "env", "secret"];
 
-    public required FileKind Kind { get; init; }
+    public required SecretKind Kind { get; init; }
 
-    /// <summary>Unique among those of its kind.</summary>
+    /// <summary>A name that is unique among objects of its kind.</summary>
     public required string Name { get; init; }
 
     public Labels Labels { get; init; } = Labels.Empty;
 
     public required ImmutableArray<byte> Content { get; init; }
 
-    /// <summary>Its placeholders are filled in for each task.</summary>
+    /// <summary>Whether placeholders in the content are expanded for each task.</summary>
     public bool IsTemplate { get; init; }
 
-    public bool Equals(FileSpec? other) =>
+    public bool Equals(SecretSpec? other) =>
         other is not null && Kind == other.Kind && Name == other.Name && Labels.Equals(other.Labels) && IsTemplate == other.IsTemplate
             && Content.AsSpan().SequenceEqual(other.Content.AsSpan());
 

@@ -1,11 +1,15 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>What a service waits for before it starts, is updated, and ends before when both are removed.</summary>
-/// <param name="Service">The name of the other one. Nobody waits for one that is not there.</param>
+/// <summary>
+/// A dependency on another service. The dependent service waits for it before starting or updating, and stops first
+/// when both are removed.
+/// </summary>
+/// <param name="Service">The other service's name. A dependency on a service that does not exist is ignored.</param>
 public sealed record ServiceDependency(string Service, DependencyCondition Condition)
 {
     /// <summary>
-    /// The names from a service to one that it waits for, be it by way of others; to its own name it is a circle. Null: it does not wait for it.
+    /// Returns the chain of service names from a service to a direct or transitive dependency, or null if there is
+    /// none. A chain to the service's own name is a cycle.
     /// </summary>
     public static IReadOnlyList<string>? WayTo(string name, ServiceSpec from, Func<string, ServiceSpec?> find)
     {

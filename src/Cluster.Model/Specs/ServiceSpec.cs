@@ -1,6 +1,9 @@
+using Cluster.Model.Routes;
+using Cluster.Model.Scaling;
+
 namespace Cluster.Model.Specs;
 
-/// <summary>What a user wants of a service.</summary>
+/// <summary>The user's configuration of a service.</summary>
 public sealed record ServiceSpec
 {
     /// <summary>A DNS label of up to 63 characters; unique.</summary>
@@ -10,13 +13,16 @@ public sealed record ServiceSpec
 
     public ServiceMode Mode { get; init; } = ServiceMode.Replicated;
 
-    /// <summary>Of a job: how many tasks are to succeed in a run.</summary>
+    /// <summary>For a job, the number of tasks that must succeed in a run.</summary>
     public int Replicas { get; init; } = 1;
 
-    /// <summary>How many tasks of a replicated job run at the same time; 0: all.</summary>
+    /// <summary>Null if the replica count is fixed.</summary>
+    public ScalingPolicy? Scaling { get; init; }
+
+    /// <summary>The number of tasks of a replicated job that run at the same time; 0 means all.</summary>
     public int MaxConcurrent { get; init; }
 
-    /// <summary>Null: a job runs when it is created and changed, and nothing else has one.</summary>
+    /// <summary>Only jobs have a schedule. Without one, a job runs when it is created or changed.</summary>
     public JobSchedule? Schedule { get; init; }
 
     public ValueList<ServiceDependency> DependsOn { get; init; } = [];
@@ -33,27 +39,31 @@ public sealed record ServiceSpec
 
     public ValueList<PortSpec> Ports { get; init; } = [];
 
+    public ValueList<RouteSpec> Routes { get; init; } = [];
+
     public LogDriver? LogDriver { get; init; }
 
-    /// <summary>Raised to replace all tasks without another change.</summary>
+    /// <summary>Incremented to replace all tasks without any other change.</summary>
     public long ForceUpdate { get; init; }
 
-    /// <summary>Overlay networks that the containers are on, beside the node's bridge.</summary>
+    /// <summary>The overlay networks that the containers attach to, in addition to the node's bridge.</summary>
     public ValueList<NetworkAttachment> Networks { get; init; } = [];
 
-    /// <summary>Whether the service's name stands for an address of its own, or for those of its tasks.</summary>
+    /// <summary>Whether the service's name resolves to a virtual IP or to its tasks' addresses.</summary>
     public EndpointMode EndpointMode { get; init; } = EndpointMode.Vip;
 
     public UpdatePolicy Update { get; init; } = new();
 
-    /// <summary>For going back to the spec of before.</summary>
+    /// <summary>The policy for rolling back to the previous spec.</summary>
     public UpdatePolicy Rollback { get; init; } = new();
 
-    /// <summary>The same with another image, of which nothing is known yet.</summary>
+    /// <summary>Returns the spec with another image, which is not resolved yet.</summary>
     public ServiceSpec WithImage(string image) =>
         this with { Container = Container with { Image = image }, Placement = Placement with { Platforms = [] } };
 
-    /// <summary>The same with what the names of its images stand for, and on the nodes that its container's image suits.</summary>
+    /// <summary>
+    /// Returns the spec with its images pinned, and its placement limited to the platforms of the container's image.
+    /// </summary>
     public ServiceSpec WithImages(IReadOnlyDictionary<string, PinnedImage> pins) => this with
     {
         Container = Container.WithImages(pins),

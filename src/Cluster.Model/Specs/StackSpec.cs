@@ -1,18 +1,21 @@
 namespace Cluster.Model.Specs;
 
 /// <summary>
-/// What is deployed together under one name. Services refer to networks, secrets and configs by name; what is not among those of the stack is
-/// external: it must be there already, and stays when the stack goes.
+/// A group of objects deployed under one name. Services refer to networks, secrets and configs by name. Any that the
+/// stack does not define is external: it must already exist, and is kept when the stack is removed.
 /// </summary>
 public sealed record StackSpec
 {
-    /// <summary>Unique. The label <see cref="Objects.StackRecord.Label"/> of all members has it.</summary>
+    /// <summary>A unique name, which all members carry in the label <see cref="Objects.StackRecord.Label"/>.</summary>
     public required string Name { get; init; }
 
     public ValueList<NetworkSpec> Networks { get; init; } = [];
 
     /// <summary>Secrets and configs.</summary>
-    public ValueList<FileSpec> Files { get; init; } = [];
+    public ValueList<SecretSpec> Secrets { get; init; } = [];
 
     public ValueList<ServiceSpec> Services { get; init; } = [];
+
+    /// <summary>Cluster volumes. Like local volumes they stay when the stack is removed or rolled back.</summary>
+    public ValueList<Csi.CsiVolumeSpec> CsiVolumes { get; init; } = [];
 }

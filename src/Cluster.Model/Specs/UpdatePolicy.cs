@@ -1,26 +1,51 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>How the tasks of a service are exchanged when it changes; Swarm's defaults.</summary>
+/// <summary>Controls how a service's tasks are replaced when it changes. The defaults are Swarm's.</summary>
 public sealed record UpdatePolicy
 {
     public static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
 
-    /// <summary>Slots that are exchanged at the same time; 0: all.</summary>
+    public static readonly TimeSpan DefaultPause = TimeSpan.FromMinutes(5);
+
+    public static readonly ValueList<int> DefaultSteps = [5, 25, 100];
+
+    /// <summary>The number of slots updated at the same time; 0 means all.</summary>
     public int Parallelism { get; init; } = 1;
 
-    /// <summary>Between one exchanged slot and the next.</summary>
+    /// <summary>The delay between updating one slot and the next.</summary>
     public TimeSpan Delay { get; init; }
 
     public UpdateFailureAction FailureAction { get; init; } = UpdateFailureAction.Pause;
 
-    /// <summary>A new task that ends within this time after it began to run has failed.</summary>
+    /// <summary>A new task counts as failed if it exits within this time after it started running.</summary>
     public TimeSpan Monitor { get; init; } = DefaultMonitor;
 
-    /// <summary>The part of the slots that may fail before <see cref="FailureAction"/> is taken; 0: none.</summary>
+    /// <summary>
+    /// The fraction of slots that may fail before <see cref="FailureAction"/> is taken; 0 tolerates no failure.
+    /// </summary>
     public double MaxFailureRatio { get; init; }
 
-    /// <summary>A new task that has not come to run within this time has failed; null: the cluster's own, which is 10 minutes.</summary>
+    /// <summary>
+    /// A new task counts as failed if it is not running within this time. Null means the cluster's default of 10
+    /// minutes.
+    /// </summary>
     public TimeSpan? ProgressDeadline { get; init; }
 
     public UpdateOrder Order { get; init; } = UpdateOrder.StopFirst;
+
+    /// <summary>Canary and blue-green updates begin with an <see cref="Objects.UpdateTrial"/>.</summary>
+    public UpdateStrategy Strategy { get; init; }
+
+    /// <summary>A canary's shares of the requests in percent, ascending. Empty means the default.</summary>
+    public ValueList<int> Steps { get; init; } = [];
+
+    /// <summary>
+    /// How long a canary stays at a step, or old tasks stay after the switch of blue-green. Null means the default.
+    /// </summary>
+    public TimeSpan? Pause { get; init; }
+
+    /// <summary>Returns the steps in effect. The last one is always 100.</summary>
+    public ValueList<int> StepsOrDefault() => Steps.IsEmpty ? DefaultSteps : Steps[^1] == 100 ? Steps : [.. Steps, 100];
+
+    public TimeSpan PauseOrDefault() => Pause ?? DefaultPause;
 }

@@ -1,49 +1,52 @@
 namespace Cluster.Model.States;
 
 /// <summary>
-/// The life of a task, with Swarm's values (moby/swarmkit api/types.proto). The observed state only ever grows. Managers write
-/// up to <see cref="Assigned"/>, and <see cref="Orphaned"/>; the agent writes <see cref="Accepted"/> to <see cref="Rejected"/>.
+/// The lifecycle states of a task, with Swarm's values (moby/swarmkit api/types.proto). The observed state only
+/// increases. Managers write the states up to <see cref="Assigned"/>, and <see cref="Orphaned"/>; the agent writes
+/// <see cref="Accepted"/> to <see cref="Rejected"/>.
 /// </summary>
 public enum TaskState
 {
-    /// <summary>Made by an orchestrator; what it needs from the cluster is not allocated yet.</summary>
+    /// <summary>An orchestrator created the task. Its cluster resources are not allocated yet.</summary>
     New = 0,
 
-    /// <summary>Allocated; waits for a node.</summary>
+    /// <summary>The task is allocated and waits for a node.</summary>
     Pending = 64,
 
-    /// <summary>A node was chosen; it is final.</summary>
+    /// <summary>The scheduler chose a node. The choice is final.</summary>
     Assigned = 192,
 
     /// <summary>The agent stored the task.</summary>
     Accepted = 256,
 
-    /// <summary>Networks, mounts, image and container are being made.</summary>
+    /// <summary>The agent is preparing the networks, mounts, image and container.</summary>
     Preparing = 320,
 
-    /// <summary>Could be started; waits for the desired state Running.</summary>
+    /// <summary>The task can start, and waits for the desired state Running.</summary>
     Ready = 384,
 
     Starting = 448,
 
     Running = 512,
 
-    /// <summary>Ended by itself with exit code 0.</summary>
+    /// <summary>The container exited on its own with code 0.</summary>
     Complete = 576,
 
-    /// <summary>Ended because it was asked to.</summary>
+    /// <summary>The task was stopped on request.</summary>
     Shutdown = 640,
 
-    /// <summary>Ended with an error.</summary>
+    /// <summary>The task terminated with an error.</summary>
     Failed = 704,
 
-    /// <summary>Could not run on its node.</summary>
+    /// <summary>The task could not run on its node.</summary>
     Rejected = 768,
 
-    /// <summary>Only desired: delete the row once the task has ended.</summary>
+    /// <summary>A desired state only: delete the record once the task has terminated.</summary>
     Remove = 800,
 
-    /// <summary>Its node was removed or has been down for too long; nobody will report about it again.</summary>
+    /// <summary>
+    /// The task's node was removed or has been down for too long. No further status updates will arrive.
+    /// </summary>
     Orphaned = 832,
 }
 

@@ -2,10 +2,12 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Model.SystemCalls;
 
-/// <summary>Docker's default set, and what a service adds to and drops from it.</summary>
+/// <summary>
+/// Computes a container's capabilities from Docker's default set and the service's additions and drops.
+/// </summary>
 public static class ContainerCapabilities
 {
-    /// <summary>In the order of their bits (linux/capability.h).</summary>
+    /// <summary>All capabilities, in the order of their bits (linux/capability.h).</summary>
     public static readonly IReadOnlyList<string> All =
     [
         "CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_DAC_READ_SEARCH", "CAP_FOWNER", "CAP_FSETID", "CAP_KILL", "CAP_SETGID", "CAP_SETUID",
@@ -24,7 +26,8 @@ public static class ContainerCapabilities
     ];
 
     /// <summary>
-    /// As Docker: drop ALL starts from nothing, add ALL from all, single names are applied after that. Names that are none do not count.
+    /// Applies Docker's rules: drop ALL starts from the empty set, add ALL from the full set, and individual names are
+    /// applied after that. Unknown names are ignored.
     /// </summary>
     public static IReadOnlyList<string> Of(ContainerSpec container)
     {

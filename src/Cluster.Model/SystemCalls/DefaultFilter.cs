@@ -1,9 +1,10 @@
 namespace Cluster.Model.SystemCalls;
 
 /// <summary>
-/// What Docker's documentation says its default profile blocks, written as the list of what is denied. Docker writes what is allowed, some
-/// 374 names, which costs about 25 ms at each start of a container; the difference is in calls that neither list knows (new ones of newer
-/// kernels), which are allowed here. As with Docker, an added capability opens the calls that it is for.
+/// The default seccomp filter: a deny list of the calls that Docker's documentation lists as blocked. Docker uses an
+/// allow list of some 374 names, which costs about 25 ms at each container start. The two differ only in calls that
+/// neither list knows (those of newer kernels), which are allowed here. As in Docker, adding a capability allows the
+/// calls that it governs.
 /// </summary>
 public static class DefaultFilter
 {
@@ -14,7 +15,7 @@ public static class DefaultFilter
     /// <summary>CLONE_NEW{NS,CGROUP,UTS,IPC,USER,PID,NET}.</summary>
     private static readonly ulong[] CloneNamespaceFlags = [0x00020000, 0x02000000, 0x04000000, 0x08000000, 0x10000000, 0x20000000, 0x40000000];
 
-    /// <summary>Bits of an execution domain (linux/personality.h) that a container may choose: UNAME26 and PER_LINUX32's.</summary>
+    /// <summary>The personality bits (linux/personality.h) that a container may set: UNAME26 and PER_LINUX32.</summary>
     private static readonly int[] FreePersonalityBits = [3, 17];
 
     private static readonly string[] DeniedAlways =
@@ -50,7 +51,7 @@ public static class DefaultFilter
         List<string> denied = [.. DeniedAlways];
         foreach ((string capability, string[] calls) in DeniedWithout)
         {
-            // As Docker: SYS_ADMIN includes what was split off from it.
+            // As in Docker, SYS_ADMIN includes the capabilities that were split off from it.
             bool isOpened = target.Has(capability) || capability is "CAP_BPF" or "CAP_PERFMON" or "CAP_SYSLOG" && target.Has("CAP_SYS_ADMIN");
             if (!isOpened) denied.AddRange(calls);
         }
@@ -59,7 +60,8 @@ public static class DefaultFilter
         List<SystemCallRule> rules = [new(denied, Errno, NotPermitted, [])];
         if (!target.Has("CAP_SYS_ADMIN"))
         {
-            // clone3 hides its flags in memory; "no such call" makes C libraries use clone, whose flags can be checked.
+            // clone3 passes its flags in memory. ENOSYS makes C libraries fall back to clone, whose flags can be
+            // checked.
             rules.Add(new SystemCallRule(["clone3"], Errno, NoSuchCall, []));
             foreach (ulong flag in CloneNamespaceFlags)
             {
@@ -73,8 +75,9 @@ public static class DefaultFilter
     }
 
     /// <summary>
-    /// Leaves the five values that Docker leaves: any of the free bits alone, or all 32, which only asks. A rule can say no more than "this bit
-    /// without that one", so each bit that is not free demands the next such one, in a ring, and the last of them the free ones too.
+    /// Allows the same five values as Docker: any combination of the free bits, or all 32 bits, which only queries. A
+    /// rule can only match "this bit without that one", so each restricted bit requires the next one, in a ring, and
+    /// the last also requires the free bits.
     /// </summary>
     private static IEnumerable<SystemCallRule> Personality()
     {

@@ -3,11 +3,12 @@ using System.Globalization;
 namespace Cluster.Model.SystemCalls;
 
 /// <summary>
-/// What a filter lets pass of what the default one forbids: only that makes it weaker. Where it cannot be told for sure, a call counts as let pass.
+/// Finds the system calls that a profile allows and the default filter blocks, since only those weaken it. In case of
+/// doubt, a call counts as allowed.
 /// </summary>
-public static class OpenedCalls
+public static class ExtraSystemCalls
 {
-    /// <summary>Of a container on any node, sorted.</summary>
+    /// <summary>Returns the opened calls of a container on any node, sorted.</summary>
     public static IReadOnlyList<string> Of(SeccompProfile profile, ContainerSpec container)
     {
         IReadOnlyList<string> capabilities = ContainerCapabilities.Of(container);
@@ -16,11 +17,14 @@ public static class OpenedCalls
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>The end of a sentence for those who wonder what a service needs privileges for; empty: not for its profile.</summary>
+    /// <summary>
+    /// Returns the end of a sentence that explains why a service needs privileges. Empty if its profile is not the
+    /// reason.
+    /// </summary>
     public static string Explain(ContainerSpec container)
     {
         const int Named = 3;
-        IReadOnlyList<string> calls = container.OpenedCalls();
+        IReadOnlyList<string> calls = container.ExtraSystemCalls();
         string rest = calls.Count > Named ? string.Create(CultureInfo.InvariantCulture, $" and {calls.Count - Named} more") : "";
         return calls.Count > 0
             ? $", and the service's seccomp profile allows {string.Join(", ", calls.Take(Named))}{rest}, which the default one forbids"
@@ -36,9 +40,9 @@ public static class OpenedCalls
             .SelectMany(rule => rule.Names.Where(name => MayPass(rules[name], rule.Arguments is [var only] ? only : null, isOpen)));
     }
 
-    /// <param name="rules">About the call.</param>
-    /// <param name="forbidden">The arguments that the default filter forbids; null: all.</param>
-    /// <param name="isOpen">Whether it passes where no rule holds.</param>
+    /// <param name="rules">The rules for the call.</param>
+    /// <param name="forbidden">The arguments that the default filter blocks. Null means all.</param>
+    /// <param name="isOpen">Whether the call is allowed if no rule matches.</param>
     private static bool MayPass(IEnumerable<SystemCallRule> rules, ArgumentCondition? forbidden, bool isOpen)
     {
         foreach (SystemCallRule rule in rules)
@@ -50,7 +54,10 @@ public static class OpenedCalls
         return isOpen;
     }
 
-    /// <summary>Whether a condition holds for all calls that another one is about (true), for none (false), or for some (null).</summary>
+    /// <summary>
+    /// Whether a condition holds for all (true), none (false) or some (null) of the calls that another condition
+    /// matches.
+    /// </summary>
     private static bool? Holds(ArgumentCondition condition, ArgumentCondition? known)
     {
         if (condition.Index != known?.Index) return null;
@@ -73,7 +80,7 @@ public static class OpenedCalls
         };
     }
 
-    /// <summary>Of a comparison for equality: the bits that count, and what they are.</summary>
+    /// <summary>Returns the mask and the expected value of an equality comparison.</summary>
     private static (ulong Bits, ulong Value) Bits(ArgumentCondition condition) =>
         condition.Comparison == ArgumentCondition.MaskedEqual ? (condition.Value, condition.ValueTwo) : (ulong.MaxValue, condition.Value);
 }

@@ -3,15 +3,18 @@ using System.Text.Json;
 
 namespace Cluster.Model.SystemCalls;
 
-/// <summary>What is wrong with a profile: the first thing that was found.</summary>
+/// <summary>Holds the first error found in a profile.</summary>
 internal sealed class ProfileProblem
 {
-    public Refusal? First { get; private set; }
+    public ClusterError? First { get; private set; }
 
-    public void Note(string path, string message) => First ??= Refusal.Invalid($"seccomp profile: {path}: {message}");
+    public void Note(string path, string message) => First ??= ClusterError.Invalid($"seccomp profile: {path}: {message}");
 }
 
-/// <summary>One object of a profile. Reading goes on after an error, with what does no harm. Absent and null are the same.</summary>
+/// <summary>
+/// Reads one JSON object of a profile. After an error, reading continues with harmless values. Absent and null are the
+/// same.
+/// </summary>
 internal sealed class ProfileObject
 {
     private readonly Dictionary<string, JsonElement> _fields = new(StringComparer.Ordinal);
@@ -34,11 +37,11 @@ internal sealed class ProfileObject
     {
         if (Take(name) is not { } value) return null;
         if (value.ValueKind == JsonValueKind.String) return value.GetString();
-        Wrong(name, "a text is needed");
+        Wrong(name, "a string is needed");
         return null;
     }
 
-    /// <summary>One of the words that are allowed there.</summary>
+    /// <summary>Reads a string that must be one of the allowed values.</summary>
     public string Word(string name, IReadOnlyList<string> allowed)
     {
         string? text = Text(name);
@@ -64,7 +67,7 @@ internal sealed class ProfileObject
 
     public IReadOnlyList<string> Texts(string name) => [.. List(name).Select(item =>
     {
-        if (item.ValueKind != JsonValueKind.String) Wrong(name, "a list of texts is needed");
+        if (item.ValueKind != JsonValueKind.String) Wrong(name, "a list of strings is needed");
         return item.ValueKind == JsonValueKind.String ? item.GetString()! : "";
     })];
 
@@ -73,11 +76,11 @@ internal sealed class ProfileObject
     public IReadOnlyList<ProfileObject> Objects(string name) =>
         [.. List(name).Select((item, i) => new ProfileObject(item, string.Create(CultureInfo.InvariantCulture, $"{PathOf(name)}[{i}]"), _problem))];
 
-    /// <summary>To be called when all was read that can be there.</summary>
+    /// <summary>Must be called after all known fields have been read.</summary>
     public void Done()
     {
         foreach (string name in _fields.Keys.Except(_known, StringComparer.Ordinal))
-            Wrong(name, $"this is not known here; allowed are {string.Join(", ", _known)}");
+            Wrong(name, $"this is not known here; you can use {string.Join(", ", _known)}");
     }
 
     private string PathOf(string name) => _path.Length == 0 ? name : $"{_path}.{name}";

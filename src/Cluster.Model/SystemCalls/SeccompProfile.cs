@@ -1,7 +1,7 @@
 namespace Cluster.Model.SystemCalls;
 
 /// <summary>
-/// A seccomp profile of somebody's own, as Docker has them: a filter whose rules depend on the container's capabilities, and on its node's
+/// A custom seccomp profile in Docker's format. Its rules can depend on the container's capabilities and on the node's
 /// architecture and kernel.
 /// </summary>
 public sealed record SeccompProfile
@@ -10,10 +10,10 @@ public sealed record SeccompProfile
 
     public uint? DefaultErrno { get; init; }
 
-    /// <summary>For every node, in place of <see cref="ArchitectureMap"/>.</summary>
+    /// <summary>The architectures for every node, as an alternative to <see cref="ArchitectureMap"/>.</summary>
     public IReadOnlyList<string> Architectures { get; init; } = [];
 
-    /// <summary>What else a processor takes, by its own architecture.</summary>
+    /// <summary>The additional architectures for each native architecture.</summary>
     public IReadOnlyList<(string Native, IReadOnlyList<string> Others)> ArchitectureMap { get; init; } = [];
 
     public IReadOnlyList<string> Flags { get; init; } = [];
@@ -32,12 +32,13 @@ public sealed record SeccompProfile
     }
 }
 
-/// <param name="Includes">All of it has to hold.</param>
-/// <param name="Excludes">None of it may hold.</param>
+/// <param name="Includes">Conditions that must all hold.</param>
+/// <param name="Excludes">Conditions of which none may hold.</param>
 public sealed record ConditionalRule(SystemCallRule Rule, RuleConditions Includes, RuleConditions Excludes)
 {
     /// <summary>
-    /// Where the kernel is not known, a rule that lets calls pass holds, and one that forbids them does not: nothing is taken for safer than it is.
+    /// If the kernel version is unknown, rules that allow calls apply and rules that block them do not, so that a
+    /// profile never looks safer than it is.
     /// </summary>
     public bool Holds(FilterTarget target)
     {
@@ -50,12 +51,12 @@ public sealed record ConditionalRule(SystemCallRule Rule, RuleConditions Include
             && !(Excludes.MinKernel is not null && (target.Kernel is { } version ? version >= Excludes.MinKernel : !passes));
     }
 
-    /// <summary>Container runtimes take several conditions on one argument for as many rules.</summary>
+    /// <summary>Container runtimes treat several conditions on one argument as separate rules.</summary>
     public IEnumerable<SystemCallRule> Split() => Rule.Arguments.DistinctBy(static argument => argument.Index).Count() == Rule.Arguments.Count
         ? [Rule]
         : Rule.Arguments.Select(argument => Rule with { Arguments = [argument] });
 }
 
-/// <param name="Architectures">As Go calls them.</param>
-/// <param name="Capabilities">As CAP_CHOWN.</param>
+/// <param name="Architectures">Architectures as Go names them.</param>
+/// <param name="Capabilities">Capabilities in the form CAP_CHOWN.</param>
 public sealed record RuleConditions(IReadOnlyList<string> Architectures, IReadOnlyList<string> Capabilities, Version? MinKernel);

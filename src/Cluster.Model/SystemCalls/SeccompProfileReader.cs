@@ -4,21 +4,24 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Model.SystemCalls;
 
-/// <summary>Reads Docker's form of a profile, strictly: what has no effect here is refused by its path, so that nobody trusts in it.</summary>
+/// <summary>
+/// Parses a seccomp profile in Docker's format strictly. A field that has no effect here is rejected with its path, so
+/// that the user does not rely on it.
+/// </summary>
 public static class SeccompProfileReader
 {
     private const ulong MaxErrno = 4095, MaxArgument = 5;
 
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
 
-    /// <summary>Of libseccomp, as the OCI runtime specification lists them.</summary>
+    /// <summary>libseccomp's architectures, as the OCI runtime specification lists them.</summary>
     private static readonly string[] Architectures = [.. ((string[])
     [
         "X86_64", "X86", "X32", "ARM", "AARCH64", "MIPS", "MIPS64", "MIPS64N32", "MIPSEL", "MIPSEL64", "MIPSEL64N32", "PPC", "PPC64", "PPC64LE",
         "S390", "S390X", "PARISC", "PARISC64", "RISCV64", "LOONGARCH64", "M68K", "SH", "SHEB",
     ]).Select(static name => "SCMP_ARCH_" + name)];
 
-    /// <summary>Go's, and names of older ones that profiles mention.</summary>
+    /// <summary>Go's architecture names, and older names that profiles mention.</summary>
     private static readonly string[] Platforms =
     [
         "amd64", "x86", "x32", "386", "arm", "arm64", "loong64", "mips", "mips64", "mips64le", "mips64n32", "mips64p32", "mips64p32le", "mipsle",
@@ -38,14 +41,17 @@ public static class SeccompProfileReader
         }
         catch (JsonException e)
         {
-            return Refusal.Invalid($"seccomp profile: this is not JSON: {e.Message}");
+            return ClusterError.Invalid($"seccomp profile: this is not JSON: {e.Message}");
         }
     }
 
-    /// <summary>The same without white space, which makes no other profile. What is wrong with it <see cref="Read"/> says.</summary>
+    /// <summary>
+    /// Returns the profile without white space, which does not change its meaning. <see cref="Read"/> reports its
+    /// errors.
+    /// </summary>
     public static Result<string> Compact(string text)
     {
-        if (Read(text).Refusal is { } refusal) return refusal;
+        if (Read(text).Error is { } error) return error;
         using JsonDocument document = JsonDocument.Parse(text, Strict);
         using MemoryStream compact = new();
         using (Utf8JsonWriter writer = new(compact)) document.WriteTo(writer);
@@ -65,7 +71,7 @@ public static class SeccompProfileReader
             Rules = [.. json.Objects("syscalls").Select(Rule)],
         };
         if (profile is { Architectures.Count: > 0, ArchitectureMap.Count: > 0 })
-            json.Wrong("archMap", "architectures says the same: give one of them");
+            json.Wrong("archMap", "this duplicates architectures: give one of them");
         json.Done();
         return profile;
     }
@@ -82,14 +88,14 @@ public static class SeccompProfileReader
         IReadOnlyList<string> names = json.Texts("names");
         if (json.Text("name") is { } only)
         {
-            if (names.Count > 0) json.Wrong("name", "names says the same: give one of them");
+            if (names.Count > 0) json.Wrong("name", "this duplicates names: give one of them");
             names = [only];
         }
 
         if (names.Count == 0) json.Wrong("names", "it is missing: the system calls that the rule is for");
         foreach (string name in names)
             if (name.Length == 0 || !name.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_'))
-                json.Wrong("names", $"'{name}' is no name of a system call, such as mkdirat");
+                json.Wrong("names", $"'{name}' is not a system call name, such as mkdirat");
         string action = json.Word("action", FilterAction.All);
         SystemCallRule rule = new(names, action, Errno(json, "errnoRet", "errno", action), [.. json.Objects("args").Select(Argument)]);
         json.Text("comment");
@@ -98,7 +104,7 @@ public static class SeccompProfileReader
         return conditional;
     }
 
-    /// <param name="word">Where some programs write the number's name, too.</param>
+    /// <param name="word">The field in which some tools also write the errno's name.</param>
     private static uint? Errno(ProfileObject json, string number, string word, string action)
     {
         uint? errno = (uint?)json.Number(number, MaxErrno);

@@ -6,11 +6,13 @@ namespace Cluster.Model.Templates;
 
 internal delegate JsonNode? TemplateExpression(TemplateScope scope);
 
-/// <summary>Reads what is between two pairs of braces: words, values, functions, pipes.</summary>
-/// <param name="text">Without the braces.</param>
-/// <param name="functions">The names that there are.</param>
-/// <param name="uses">Takes the fields that it names, from the top.</param>
-/// <param name="isMoved"><c>.</c> is not the top here.</param>
+/// <summary>
+/// Parses one template action (the text between double braces): keywords, values, functions and pipelines.
+/// </summary>
+/// <param name="text">The action without its braces.</param>
+/// <param name="functions">The known function names.</param>
+/// <param name="uses">Collects the fields that the action references, as paths from the root.</param>
+/// <param name="isMoved">Whether <c>.</c> is something other than the root here.</param>
 internal sealed class ActionReader(string text, IReadOnlySet<string> functions, ICollection<string[]> uses, bool isMoved)
 {
     private const int MaxCommands = 64;
@@ -19,7 +21,7 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
     private int _at;
     private int _commands;
 
-    /// <summary>Goes over the word, if it comes next.</summary>
+    /// <summary>Consumes the word if it comes next.</summary>
     public bool Take(string word)
     {
         int from = _at;
@@ -36,9 +38,9 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
         if (_at < text.Length) throw new TemplateException("this is not understood here", text[_at..]);
     }
 
-    /// <summary><c>$name :=</c> and the like.</summary>
-    /// <param name="sign">What follows the names.</param>
-    /// <returns>None: something else comes next, which is still to be read.</returns>
+    /// <summary>Parses a declaration such as <c>$name :=</c>.</summary>
+    /// <param name="sign">The operator that follows the names.</param>
+    /// <returns>The names. Empty if something else comes next, which is left unread.</returns>
     public string[] Variables(string sign)
     {
         int from = _at;
@@ -61,7 +63,7 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
         return value;
     }
 
-    /// <param name="piped">Is the function's last value.</param>
+    /// <param name="piped">The piped value, passed as the function's last argument.</param>
     private TemplateExpression Command(TemplateExpression? piped)
     {
         if (++_commands > MaxCommands) throw new TemplateException($"more than {MaxCommands} functions in one place are not allowed");
@@ -73,7 +75,7 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
         while (Next() is { } operand) operands.Add(operand);
         if (name.Length == 0 && (operands.Count != 1 || piped is not null))
             throw new TemplateException(
-                operands.Count == 0 ? "a value is missing: a field such as .Name, a text in quotes, or a function" : "this is no function", text);
+                operands.Count == 0 ? "a value is missing: a field such as .Name, a quoted string, or a function" : "this is not a function", text);
         for (int i = 0; i < operands.Count; i++)
         {
             if (operands[i].Path is not { } path) continue;
@@ -112,12 +114,12 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
         while (end < text.Length && (IsOfName(text[end]) || text[end] == '.')) end++;
         string word = text[_at..end];
         if (!decimal.TryParse(word, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number))
-            throw new TemplateException("this is not understood; texts stand in quotes, and fields begin with a dot", word);
+            throw new TemplateException("this is not understood; strings need quotes, and fields begin with a dot", word);
         _at = end;
         return new(_ => number);
     }
 
-    /// <summary>The fields that follow a value without a space, if any do.</summary>
+    /// <summary>Parses any field accesses that directly follow a value.</summary>
     private Operand Path(bool isTop, TemplateExpression value)
     {
         int from = _at;
@@ -138,7 +140,7 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
             else if (++_at < text.Length) value.Append(text[_at] switch { 'n' => '\n', 't' => '\t', 'r' => '\r', var other => other });
         }
 
-        if (_at++ >= text.Length) throw new TemplateException("a quoted text is not closed", text);
+        if (_at++ >= text.Length) throw new TemplateException("a quoted string is not closed", text);
         string read = value.ToString();
         return new(_ => read, Text: read);
     }
@@ -165,8 +167,8 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
 
     private static bool IsOfName(char c) => char.IsLetterOrDigit(c) || c == '_';
 
-    /// <param name="Value">Gives it.</param>
-    /// <param name="Path">The fields that it names from the top.</param>
-    /// <param name="Text">What stands in quotes.</param>
+    /// <param name="Value">Evaluates the operand.</param>
+    /// <param name="Path">The field path that it references, from the root.</param>
+    /// <param name="Text">The value of a string literal.</param>
     private sealed record Operand(TemplateExpression Value, string[]? Path = null, string? Text = null);
 }

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Cluster.Model.Templates;
 
-/// <summary>Go's own functions, and those that Docker adds to them.</summary>
+/// <summary>Go's built-in template functions, and those that Docker adds.</summary>
 internal static class TemplateFunctions
 {
     public static readonly string[] Names =
@@ -35,14 +35,14 @@ internal static class TemplateFunctions
         ("split", [var text, var separator]) => new JsonArray(
             [.. TemplateText.Of(text).Split(TemplateText.Of(separator)).Select(static part => (JsonNode?)part)]),
 
-        // Docker's takes a list, which may be missing, Swarm's takes texts.
+        // Docker's join takes a list, which may be missing; Swarm's takes strings.
         ("join", [null, _]) => "",
         ("join", [JsonArray list, var separator]) => string.Join(TemplateText.Of(separator), list.Select(TemplateText.Of)),
         ("join", [var separator, .. var texts]) => string.Join(TemplateText.Of(separator), texts.Select(TemplateText.Of)),
-        _ => throw new TemplateException("a function has too few values, or too many", name),
+        _ => throw new TemplateException("a function has too few or too many arguments", name),
     };
 
-    /// <summary>What is empty or zero is not.</summary>
+    /// <summary>Empty and zero values are false.</summary>
     public static bool IsTrue(JsonNode? value) => value switch
     {
         null => false,
@@ -62,7 +62,7 @@ internal static class TemplateFunctions
         if (one is null || other is null) return (one is null ? 0 : 1) - (other is null ? 0 : 1);
         bool isText = one.GetValueKind() == JsonValueKind.String;
         if (isText != (other.GetValueKind() == JsonValueKind.String) || one is not JsonValue || other is not JsonValue)
-            throw new TemplateException("only texts can be compared with texts, and numbers with numbers; .Task.Slot is a text, such as \"1\"");
+            throw new TemplateException("strings can be compared only with strings, and numbers with numbers; .Task.Slot is a string, such as \"1\"");
         return !isText && TemplateText.NumberOf(one) is { } a && TemplateText.NumberOf(other) is { } b
             ? a.CompareTo(b)
             : string.CompareOrdinal(one.ToString(), other.ToString());

@@ -1,11 +1,13 @@
 namespace Cluster.Model.Templates;
 
-/// <summary>A part of a template: text that stays as it is, or what is between two pairs of braces.</summary>
+/// <summary>A part of a template: either literal text or an action between double braces.</summary>
 internal readonly record struct TemplatePiece(string Text, int Line, bool IsAction)
 {
     private const string Open = "{{", Close = "}}", BeginComment = "/*", EndComment = "*/";
 
-    /// <summary>With the space taken away that <c>{{-</c> and <c>-}}</c> stand beside, and without comments.</summary>
+    /// <summary>
+    /// Splits a template, trimming white space next to <c>{{-</c> and <c>-}}</c> and dropping comments.
+    /// </summary>
     public static IEnumerable<TemplatePiece> Split(string text)
     {
         int from = 0, line = 1;
@@ -36,7 +38,7 @@ internal readonly record struct TemplatePiece(string Text, int Line, bool IsActi
         return trimsEnd ? text.TrimEnd() : text;
     }
 
-    /// <summary>Braces within a comment or a quoted text close nothing.</summary>
+    /// <summary>Braces inside a comment or a quoted string do not close the action.</summary>
     private static int EndOf(string text, int from)
     {
         if (text.AsSpan(from).TrimStart("- \t\r\n").StartsWith(BeginComment, StringComparison.Ordinal))

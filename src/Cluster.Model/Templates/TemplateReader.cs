@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Cluster.Model.Templates;
 
-/// <summary>Reads a whole template: its text, its actions, and the blocks that end with <c>{{end}}</c>.</summary>
+/// <summary>Parses a whole template: its text, its actions, and the blocks that end with <c>{{end}}</c>.</summary>
 internal sealed class TemplateReader(string text, IReadOnlySet<string> functions, ICollection<string[]> uses)
 {
     private const int MaxDepth = 32;
@@ -16,7 +16,9 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
     private int _depth;
     private int _moved;
 
-    /// <summary>What ended the part that was read last, and what follows that word; empty: the text.</summary>
+    /// <summary>
+    /// The keyword that ended the last parsed part, and the rest of its action. Empty at the end of the text.
+    /// </summary>
     private (string Word, ActionReader? After) _end = ("", null);
 
     public TemplatePart Read()
@@ -62,7 +64,7 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
     private TemplatePart Action(ActionReader action)
     {
         if (Array.Find(Others, action.Take) is { } other)
-            throw new TemplateException("not supported; allowed are fields, functions, pipes, variables, if, with, range, else and end", other);
+            throw new TemplateException("not supported; you can use fields, functions, pipes, variables, if, with, range, else and end", other);
         if (Block(action) is { } block) return block;
         if (action.Take("range")) return Range(action);
         string[] declared = action.Variables(":="), assigned = declared.Length > 0 ? [] : action.Variables("=");
@@ -77,7 +79,7 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
         };
     }
 
-    /// <summary>What begins with a condition; null: something else does.</summary>
+    /// <summary>Parses an <c>if</c> or <c>with</c> block. Returns null for any other action.</summary>
     private TemplatePart? Block(ActionReader action) =>
         action.Take("if") ? Condition(action, isWith: false) : action.Take("with") ? Condition(action, isWith: true) : null;
 
@@ -119,7 +121,7 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
         };
     }
 
-    /// <summary>Maps in the order of their keys, as Go has them.</summary>
+    /// <summary>Maps are iterated in key order, as in Go.</summary>
     private static (JsonNode? Key, JsonNode? Value)[] ItemsOf(JsonNode? value) => value switch
     {
         null => [],
@@ -129,10 +131,10 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
         _ => throw new TemplateException("range needs a list or a map, and this is a single value"),
     };
 
-    /// <summary>What is between the condition and <c>else</c>, and what is between that and the end.</summary>
+    /// <summary>Parses the bodies before and after <c>else</c>.</summary>
     private (TemplatePart First, TemplatePart Second) Bodies(bool isMoved)
     {
-        if (++_depth > MaxDepth) throw new TemplateException($"more than {MaxDepth} conditions and loops within each other are not allowed");
+        if (++_depth > MaxDepth) throw new TemplateException($"more than {MaxDepth} nested conditions and loops are not allowed");
         _moved += isMoved ? 1 : 0;
         TemplatePart first = Part();
         _moved -= isMoved ? 1 : 0;
@@ -141,7 +143,7 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
         return (first, second);
     }
 
-    /// <summary>What follows <c>else</c>, up to the end of the block.</summary>
+    /// <summary>Parses from <c>else</c> to the end of the block.</summary>
     private TemplatePart Otherwise()
     {
         if (_end is (Else, { } rest))
@@ -164,7 +166,7 @@ internal sealed class TemplateReader(string text, IReadOnlySet<string> functions
         _end = ("", null);
     }
 
-    /// <summary>Says in which line it went wrong.</summary>
+    /// <summary>Adds the line number to errors from the part.</summary>
     private static TemplatePart At(int line, TemplatePart part) => scope =>
     {
         try

@@ -4,14 +4,15 @@ using System.Text.Json.Nodes;
 namespace Cluster.Model.Templates;
 
 /// <summary>
-/// What a template sees and has written while it is filled in, and how much it may still do: nobody's template keeps a program busy.
+/// The state of one template execution: its variables, its output and its remaining work budget, which keeps any
+/// template from running for long.
 /// </summary>
 internal sealed class TemplateScope(TemplateData data)
 {
-    /// <summary>In characters that are read or made; a step counts as some.</summary>
-    private const int MaxWork = 16 << 20, Step = 16;
+    /// <summary>A step counts as so many characters of <see cref="TemplateData.MaxWork"/>.</summary>
+    private const int Step = 16;
 
-    /// <summary>What Go prints for nothing.</summary>
+    /// <summary>The text that Go prints for nil.</summary>
     private const string Nothing = "<no value>";
 
     private readonly StringBuilder _output = new();
@@ -32,7 +33,9 @@ internal sealed class TemplateScope(TemplateData data)
 
     public void Print(JsonNode? value) => Write(value is null && data.Optional is not null ? Nothing : data.Show(TemplateText.Of(value)));
 
-    /// <summary>Runs a part of the template with another <c>.</c>; its variables end with it.</summary>
+    /// <summary>
+    /// Runs a part of the template with another <c>.</c>. Variables declared in the part go out of scope afterwards.
+    /// </summary>
     public void Within(JsonNode? dot, TemplatePart part)
     {
         Work(0);
@@ -47,7 +50,7 @@ internal sealed class TemplateScope(TemplateData data)
 
     public void Assign(string name, JsonNode? value) => _variables[IndexOf(name)] = (name, value);
 
-    /// <summary>The one without a name is what the template began with.</summary>
+    /// <summary>The unnamed variable is the template's root value.</summary>
     public JsonNode? Variable(string name) => name.Length == 0 ? data.Value : _variables[IndexOf(name)].Value;
 
     public JsonNode? Field(JsonNode? holder, string[] path)
@@ -81,22 +84,22 @@ internal sealed class TemplateScope(TemplateData data)
             : TemplateFunctions.Call(function, arguments);
         Work(TemplateText.LengthOf(result));
 
-        // A name that the map lacks is empty, however it is asked for.
+        // A missing map key yields an empty string, however it is accessed.
         return result is null && function == "index" && IsOfTexts(arguments[0]) ? "" : result;
     }
 
     private bool MayLack(JsonNode holder, string field) =>
         data.Optional is { } optional && (holder != data.Value || optional.Contains(field));
 
-    /// <summary>Go knows what a map is of, also where it has nothing in it.</summary>
+    /// <summary>Whether this is a map of strings. Go knows a map's element type even when the map is empty.</summary>
     private bool IsOfTexts(JsonNode? holder) => data.Optional is null
         ? holder is not null && holder == data.Map
         : holder is null || (holder is JsonObject map && map.All(static field => field.Value is JsonValue));
 
     private void Work(int characters)
     {
-        _work += Math.Min(characters, MaxWork) + Step;
-        if (_work > MaxWork) throw new TemplateException("it takes too long to fill in");
+        _work += Math.Min(characters, data.MaxWork) + Step;
+        if (_work > data.MaxWork) throw new TemplateException("it takes too long to fill in");
     }
 
     private int IndexOf(string name) => _variables.FindLastIndex(variable => variable.Name == name) is >= 0 and var at

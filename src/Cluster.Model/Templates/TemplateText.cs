@@ -6,12 +6,14 @@ using System.Text.RegularExpressions;
 
 namespace Cluster.Model.Templates;
 
-/// <summary>Values as Go prints them.</summary>
+/// <summary>Formats values as Go prints them.</summary>
 internal static partial class TemplateText
 {
     private const int MaxWidth = 1_000;
 
-    /// <summary>Texts bare, lists as <c>[a b]</c>, maps as <c>map[a:b]</c>; nothing is empty.</summary>
+    /// <summary>
+    /// Formats strings unquoted, lists as <c>[a b]</c>, maps as <c>map[a:b]</c>, and nil as an empty string.
+    /// </summary>
     public static string Of(JsonNode? value) => value switch
     {
         null => "",
@@ -20,10 +22,10 @@ internal static partial class TemplateText
         _ => value.ToString(),
     };
 
-    /// <summary>Of a text; anything else has none.</summary>
+    /// <summary>Returns the length of a string, and 0 for any other value.</summary>
     public static int LengthOf(JsonNode? value) => value is JsonValue text && text.TryGetValue(out string? characters) ? characters.Length : 0;
 
-    /// <summary>A number, also one that is written as a text, as a task's slot is.</summary>
+    /// <summary>Returns the value as a number, even if it is stored as a string, as a task's slot is.</summary>
     public static decimal? NumberOf(JsonNode? value) =>
         value is JsonValue && decimal.TryParse(value.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number)
             ? number
@@ -32,15 +34,15 @@ internal static partial class TemplateText
     public static string Format(JsonNode?[] arguments)
     {
         if (arguments is not [JsonValue first, ..] || !first.TryGetValue(out string? format))
-            throw new TemplateException("printf needs a text first, such as \"%s-%s\"");
+            throw new TemplateException("printf needs a format string first, such as \"%s-%s\"");
         int next = 1;
         string text = Verb().Replace(format, match =>
         {
             if (match.Value == "%%") return "%";
-            if (next == arguments.Length) throw new TemplateException("printf has fewer values than its text asks for");
+            if (next == arguments.Length) throw new TemplateException("printf has fewer values than its format needs");
             return Format(match, arguments[next++]);
         });
-        return next == arguments.Length ? text : throw new TemplateException("printf has more values than its text asks for");
+        return next == arguments.Length ? text : throw new TemplateException("printf has more values than its format needs");
     }
 
     private static string Format(Match match, JsonNode? value)
@@ -54,8 +56,8 @@ internal static partial class TemplateText
             "t" when value?.GetValueKind() is JsonValueKind.True or JsonValueKind.False => Of(value),
             "d" when NumberOf(value) is { } number && decimal.IsInteger(number) => number.ToString("0", CultureInfo.InvariantCulture),
             "f" when NumberOf(value) is { } number => number.ToString($"F{digits ?? 6}", CultureInfo.InvariantCulture),
-            "d" or "f" or "t" => throw new TemplateException("printf has a value of another kind than its text asks for", match.Value),
-            _ => throw new TemplateException("printf does not know this; allowed are %s, %v, %q, %d, %f, %t and %%", match.Value),
+            "d" or "f" or "t" => throw new TemplateException("printf has a value whose type does not match its format", match.Value),
+            _ => throw new TemplateException("printf does not support this verb; you can use %s, %v, %q, %d, %f, %t and %%", match.Value),
         };
         int width = match.Groups["width"] is { Length: > 0 } wanted ? Size(wanted.Value) : 0;
         if (flags.Contains('-', StringComparison.Ordinal)) return text.PadRight(width);

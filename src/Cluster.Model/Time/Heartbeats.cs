@@ -1,8 +1,11 @@
 namespace Cluster.Model.Time;
 
-/// <summary>What silence means between agents and managers.</summary>
+/// <summary>The heartbeat timeout between agents and managers.</summary>
 public static class Heartbeats
 {
-    /// <summary>Who was not heard of for three periods is given up: by the agent, by the manager of the session, and by the leader.</summary>
-    public static TimeSpan PatienceFor(TimeSpan period) => period * 3;
+    /// <summary>
+    /// A peer that is silent for three periods times out. The agent, the session's manager and the leader all use this
+    /// rule.
+    /// </summary>
+    public static TimeSpan TimeoutFor(TimeSpan period) => period * 3;
 }

@@ -7,15 +7,15 @@ using System.Security.Cryptography;
 namespace Cluster.Model.Tokens;
 
 /// <summary>
-/// A join token in Swarm's format, <c>SWMTKN-1-</c>, the SHA-256 of the root certificate's DER in 50 base-36 digits, a hyphen and a
-/// secret of 128 bits in 25: with the first half a new node knows the cluster, with the second the cluster knows the node's right
-/// to join. Prints <c>***</c>; only <see cref="Reveal"/> gives the text.
+/// A join token in Swarm's format: <c>SWMTKN-1-</c>, the SHA-256 of the root certificate's DER in 50 base-36 digits, a
+/// hyphen, and a 128-bit secret in 25 digits. The digest lets a new node authenticate the cluster, and the secret
+/// proves its right to join. Prints as <c>***</c>; only <see cref="Reveal"/> returns the text.
 /// </summary>
 public sealed class JoinToken : IEquatable<JoinToken>
 {
-    /// <summary>What the holder of such a token is told, by the manager and by its own node.</summary>
+    /// <summary>The error for a token of a former root. Both the manager and the joining node report it.</summary>
     public const string OfFormerRoot =
-        "the join token is from before the cluster's root certificate was exchanged: ask a manager for the present one, cluster node join-token";
+        "the join token predates the rotation of the cluster's root certificate: get the current one on a manager with 'cluster node join-token'";
 
     private const string Prefix = "SWMTKN-1-";
     private const int DigestDigits = 50;
@@ -33,7 +33,7 @@ public sealed class JoinToken : IEquatable<JoinToken>
     public static Result<JoinToken> Parse(string? text) =>
         TryParse(text, out JoinToken? token)
             ? token
-            : Refusal.Invalid(
+            : ClusterError.Invalid(
                 "this is not a join token: it starts with SWMTKN-1- and has 50 and 25 characters of 0-9 and a-z; "
                     + "get one with 'cluster node join-token worker' on a manager");
 
@@ -55,7 +55,7 @@ public sealed class JoinToken : IEquatable<JoinToken>
 
     public bool HasSecret(UInt128 secret) => SecretsEqual(Secret, secret);
 
-    /// <summary>Whether two secrets are equal, in a time that tells nothing about where they differ.</summary>
+    /// <summary>Compares two secrets in constant time.</summary>
     public static bool SecretsEqual(UInt128 a, UInt128 b)
     {
         Span<byte> left = stackalloc byte[16];
@@ -65,7 +65,7 @@ public sealed class JoinToken : IEquatable<JoinToken>
         return CryptographicOperations.FixedTimeEquals(left, right);
     }
 
-    /// <summary>The token itself: for whoever asked for it, and for the call that joins. Never for a log.</summary>
+    /// <summary>Returns the token's text, for the user who requested it and for the join call. Never log it.</summary>
     public string Reveal() => $"{Prefix}{FormatDigest()}-{Base36.Format(Secret)}";
 
     public bool Equals(JoinToken? other) =>

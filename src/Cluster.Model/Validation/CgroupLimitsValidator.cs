@@ -2,28 +2,32 @@ using System.Globalization;
 
 namespace Cluster.Model.Validation;
 
-/// <summary>What the kernel takes, so that nobody hears of it only at the start. Whether a CPU or a device is there, the machine says then.</summary>
+/// <summary>
+/// Validates cgroup limits against the kernel's ranges, so that errors appear before the container starts. The machine
+/// checks at start whether a CPU or device exists.
+/// </summary>
 internal static class CgroupLimitsValidator
 {
     private const int LeastShares = 2, MostShares = 262_144, LeastPeriod = 1_000, MostPeriod = 1_000_000, LeastWeight = 10, MostWeight = 1_000;
 
-    public static Refusal? Validate(CgroupLimits limits, Resources others)
+    public static ClusterError? Validate(CgroupLimits limits, Resources others)
     {
         if (limits.CpuShares != 0 && limits.CpuShares is < LeastShares or > MostShares)
-            return Refusal.Invalid($"cpu shares {limits.CpuShares}: allowed are {LeastShares} to {MostShares}, and 1024 is usual");
+            return ClusterError.Invalid($"cpu shares {limits.CpuShares}: you can use {LeastShares} to {MostShares}, and 1024 is usual");
         if ((limits.CpuPeriod != 0 || limits.CpuQuota != 0) && others.NanoCpus != 0)
-            return Refusal.Invalid("Conflicting options: Nano CPUs and CPU quota or period cannot both be set: --cpus says both in one number");
+            return ClusterError.Invalid("Conflicting options: Nano CPUs and CPU quota or period cannot both be set: --cpus sets both");
         if (limits.CpuPeriod != 0 && limits.CpuPeriod is < LeastPeriod or > MostPeriod)
-            return Refusal.Invalid($"cpu period {limits.CpuPeriod}: allowed are {LeastPeriod} to {MostPeriod} microseconds");
+            return ClusterError.Invalid($"cpu period {limits.CpuPeriod}: you can use {LeastPeriod} to {MostPeriod} microseconds");
         if (limits.CpuQuota is not (0 or -1) && limits.CpuQuota < LeastPeriod)
-            return Refusal.Invalid($"cpu quota {limits.CpuQuota}: allowed are {LeastPeriod} microseconds and more, or -1 for no limit");
+            return ClusterError.Invalid($"cpu quota {limits.CpuQuota}: you can use {LeastPeriod} microseconds and more, or -1 for no limit");
         if (limits.IoWeight != 0 && !IsWeight(limits.IoWeight))
-            return Refusal.Invalid($"blkio weight {limits.IoWeight}: allowed are {LeastWeight} to {MostWeight}");
+            return ClusterError.Invalid($"blkio weight {limits.IoWeight}: you can use {LeastWeight} to {MostWeight}");
         return Set("cpuset cpus", limits.Cpus) ?? Set("cpuset mems", limits.MemoryNodes) ?? Rates(limits.DeviceRates);
     }
 
-    private static Refusal? Set(string name, string text) =>
-        text.Length == 0 || text.Split(',').All(IsRange) ? null : Refusal.Invalid($"{name} '{text}': numbers and ranges are needed, such as 0-2,4");
+    private static ClusterError? Set(string name, string text) =>
+        text.Length == 0 || text.Split(',').All(IsRange)
+            ? null : ClusterError.Invalid($"{name} '{text}': numbers and ranges are needed, such as 0-2,4");
 
     private static bool IsRange(string text)
     {
@@ -33,15 +37,16 @@ internal static class CgroupLimitsValidator
                 && last >= first));
     }
 
-    private static Refusal? Rates(ValueList<DeviceRate> rates)
+    private static ClusterError? Rates(ValueList<DeviceRate> rates)
     {
         if (rates.Count > SpecLimits.MaxItems)
-            return Refusal.Invalid($"{rates.Count} limits for devices are too many (at most {SpecLimits.MaxItems})");
+            return ClusterError.Invalid($"{rates.Count} limits for devices are too many (at most {SpecLimits.MaxItems})");
         foreach (DeviceRate rate in rates)
         {
-            if (!TextRules.IsAbsolutePath(rate.Device)) return Refusal.Invalid($"'{rate.Device}' is no device of the machine, such as /dev/sda");
+            if (!TextRules.IsAbsolutePath(rate.Device)) return ClusterError.Invalid($"'{rate.Device}' is not a device path, such as /dev/sda");
             if (rate.Kind == DeviceRateKind.Weight ? !IsWeight(rate.Rate) : rate.Rate <= 0)
-                return Refusal.Invalid($"{rate.Rate} for {rate.Device}: allowed is a weight from {LeastWeight} to {MostWeight}, or a rate above 0");
+                return ClusterError.Invalid(
+                    $"{rate.Rate} for {rate.Device}: use a weight from {LeastWeight} to {MostWeight}, or a rate above 0");
         }
 
         return null;

@@ -2,14 +2,20 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Model.Validation;
 
-/// <summary>Whether the cluster's settings make sense.</summary>
+/// <summary>Validates the cluster's settings.</summary>
 public static class ClusterSpecValidator
 {
     /// <summary>Swarm's minimum for certificates.</summary>
     public static readonly TimeSpan MinCertificateExpiry = TimeSpan.FromHours(1);
 
-    /// <summary>Of a root's certificate or key: every node is sent several roots in one answer, and keeps them.</summary>
+    /// <summary>
+    /// The maximum size of a root's certificate or key. Every node receives several roots in one response and stores
+    /// them.
+    /// </summary>
     public const int MaxRootBytes = 16 << 10;
+
+    /// <summary>The maximum of <see cref="ClusterSpec.AutoRebalance"/>.</summary>
+    public const int MaxMoves = 100;
 
     private const int MaxExternalAuthorities = 5;
     private const int MaxUrlLength = 2048;
@@ -19,31 +25,35 @@ public static class ClusterSpecValidator
     private static readonly TimeSpan MinOrphanAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxOrphanAfter = TimeSpan.FromDays(365);
 
-    public static Refusal? Validate(ClusterSpec spec) =>
+    public static ClusterError? Validate(ClusterSpec spec) =>
         Between("certificate expiry", spec.CertificateExpiry, MinCertificateExpiry, MaxCertificateExpiry)
         ?? Between("dispatcher heartbeat", spec.HeartbeatPeriod, MinHeartbeat, MaxHeartbeat)
         ?? Between("time until tasks of a lost node are given up", spec.OrphanAfter, MinOrphanAfter, MaxOrphanAfter)
+        ?? (spec.AutoRebalance is < 0 or > MaxMoves
+        ? ClusterError.Invalid($"auto-rebalance {spec.AutoRebalance} is not allowed: 0 to {MaxMoves}") : null)
+        ?? spec.VolumeCopies.Validate()
         ?? CheckExternal(spec.ExternalAuthorities)
         ?? OverlaySettingsValidator.Validate(spec.Overlays);
 
-    private static Refusal? CheckExternal(ValueList<ExternalAuthority> authorities)
+    private static ClusterError? CheckExternal(ValueList<ExternalAuthority> authorities)
     {
         if (authorities.Count > MaxExternalAuthorities)
-            return Refusal.Invalid($"{authorities.Count} external authorities are too many: up to {MaxExternalAuthorities} are allowed");
+            return ClusterError.Invalid($"{authorities.Count} external authorities are too many: up to {MaxExternalAuthorities} are allowed");
         foreach (ExternalAuthority authority in authorities)
         {
             bool isFit = authority.Url.Length <= MaxUrlLength && Uri.TryCreate(authority.Url, UriKind.Absolute, out Uri? url)
                 && url.Scheme == Uri.UriSchemeHttps && url.UserInfo.Length == 0;
             if (!authority.RootCertificateDer.IsDefault && authority.RootCertificateDer.Length > MaxRootBytes)
-                return Refusal.Invalid(
+                return ClusterError.Invalid(
                     $"external authority '{authority.Url}': its root's certificate is too large: up to {MaxRootBytes} bytes are allowed");
-            if (!isFit) return Refusal.Invalid($"external authority '{authority.Url}': its url must be https://host[:port]/path, without a password");
+            if (!isFit)
+                return ClusterError.Invalid($"external authority '{authority.Url}': its url must be https://host[:port]/path, without a password");
         }
 
         return null;
     }
 
-    private static Refusal? Between(string what, TimeSpan value, TimeSpan shortest, TimeSpan longest) => value < shortest || value > longest
-        ? Refusal.Invalid($"{what} {GoDuration.Format(value)} is not allowed: {GoDuration.Format(shortest)} to {GoDuration.Format(longest)}")
+    private static ClusterError? Between(string what, TimeSpan value, TimeSpan shortest, TimeSpan longest) => value < shortest || value > longest
+        ? ClusterError.Invalid($"{what} {GoDuration.Format(value)} is not allowed: {GoDuration.Format(shortest)} to {GoDuration.Format(longest)}")
         : null;
 }

@@ -1,19 +1,20 @@
 namespace Cluster.Model.Validation;
 
-/// <summary>Whether containers of a node can be on networks of the cluster as it says.</summary>
+/// <summary>Validates a node's requests to attach standalone containers to networks of the cluster.</summary>
 public static class ContainerAttachmentValidator
 {
-    public static Refusal? Validate(ValueList<ContainerAttachment> attachments)
+    public static ClusterError? Validate(ValueList<ContainerAttachment> attachments)
     {
         if (attachments.Sum(static one => one.Length) > ContainerAttachment.MaxLength)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 "too many containers of one machine are on networks of the cluster: stop some, or run them as services");
         HashSet<TaskId> seen = [];
         foreach (ContainerAttachment one in attachments)
         {
-            if (!seen.Add(one.Id)) return Refusal.Invalid($"container {one.Id} is there twice");
-            if (!TextRules.IsObjectName(one.Name)) return Refusal.Invalid($"container name '{one.Name}' is not allowed: {TextRules.ObjectNameForm}");
-            if (EndpointValidator.Networks(one.Networks, NetworkMode.Bridge) is { } refusal) return refusal;
+            if (!seen.Add(one.Id)) return ClusterError.Invalid($"container {one.Id} is given twice");
+            if (!TextRules.IsObjectName(one.Name))
+                return ClusterError.Invalid($"container name '{one.Name}' is not allowed: {TextRules.ObjectNameForm}");
+            if (EndpointValidator.Networks(one.Networks, NetworkMode.Bridge) is { } error) return error;
         }
 
         return null;

@@ -1,33 +1,37 @@
 namespace Cluster.Model.Validation;
 
-/// <summary>How a service is reached: its networks with its names there, and what its own name stands for.</summary>
+/// <summary>Validates how a service is reached: its networks, its aliases on them, and its endpoint mode.</summary>
 internal static class EndpointValidator
 {
-    public static Refusal? Validate(ServiceSpec spec)
+    public static ClusterError? Validate(ServiceSpec spec)
     {
-        if (!Enum.IsDefined(spec.EndpointMode)) return Refusal.Invalid($"endpoint mode {spec.EndpointMode} is not known: allowed are vip and dnsrr");
+        if (!Enum.IsDefined(spec.EndpointMode))
+            return ClusterError.Invalid($"endpoint mode {spec.EndpointMode} is not known: you can use vip and dnsrr");
         if (spec.EndpointMode == EndpointMode.Dnsrr && spec.Ports.FirstOrDefault(port => port.Mode == PublishMode.Ingress) is { } port)
-            return Refusal.Invalid(
+            return ClusterError.Invalid(
                 $"port {port.TargetPort} cannot be published on every node with endpoint mode dnsrr: publish it with mode=host, "
                     + "or use endpoint mode vip");
         return Networks(spec.Networks, spec.Network);
     }
 
-    internal static Refusal? Networks(ValueList<NetworkAttachment> networks, NetworkMode mode)
+    internal static ClusterError? Networks(ValueList<NetworkAttachment> networks, NetworkMode mode)
     {
-        if (networks.Count > SpecLimits.MaxItems) return Refusal.Invalid($"{networks.Count} networks are too many (at most {SpecLimits.MaxItems})");
+        if (networks.Count > SpecLimits.MaxItems)
+            return ClusterError.Invalid($"{networks.Count} networks are too many (at most {SpecLimits.MaxItems})");
         HashSet<string> names = new(StringComparer.Ordinal);
         foreach (NetworkAttachment network in networks)
         {
             if (mode != NetworkMode.Bridge)
-                return Refusal.Invalid(
+                return ClusterError.Invalid(
                     $"network '{network.Name}' cannot be combined with network {mode.ToString().ToLowerInvariant()}: leave out one of them");
-            if (!TextRules.IsObjectName(network.Name)) return Refusal.Invalid($"network '{network.Name}' is not a name: {TextRules.ObjectNameForm}");
-            if (!names.Add(network.Name)) return Refusal.Invalid($"network '{network.Name}' is given twice: once with all its aliases is enough");
+            if (!TextRules.IsObjectName(network.Name))
+                return ClusterError.Invalid($"network '{network.Name}' is not a name: {TextRules.ObjectNameForm}");
+            if (!names.Add(network.Name))
+                return ClusterError.Invalid($"network '{network.Name}' is given twice: once with all its aliases is enough");
             if (TextRules.Texts("aliases", network.Aliases) is { } size) return size;
             foreach (string alias in network.Aliases)
                 if (!TextRules.IsHostname(alias) && !TextRules.IsDnsLabel(alias))
-                    return Refusal.Invalid($"alias '{alias}' on network '{network.Name}' is not a host name");
+                    return ClusterError.Invalid($"alias '{alias}' on network '{network.Name}' is not a host name");
         }
 
         return null;

@@ -1,38 +1,39 @@
 namespace Cluster.Model.Validation;
 
-/// <summary>Whether generic resources make sense: each kind once, and amounts that can be counted.</summary>
+/// <summary>Validates generic resources: each kind appears once, and amounts are in range.</summary>
 public static class GenericResourceValidator
 {
-    /// <summary>Of one node or service.</summary>
+    /// <summary>The maximum number of kinds for one node or service.</summary>
     public const int MaxKinds = 40;
 
     private const long MaxAmount = int.MaxValue;
 
     private const int MaxName = 128;
 
-    /// <summary>What each task of a service is to have.</summary>
-    public static Refusal? ValidateWanted(ValueList<GenericResource> resources) =>
+    /// <summary>Handles the generic resources that each task of a service reserves.</summary>
+    public static ClusterError? ValidateWanted(ValueList<GenericResource> resources) =>
         resources.FirstOrDefault(static one => !one.Names.IsEmpty) is { } named
-            ? Refusal.Invalid($"generic resource '{named}' has names: a service reserves an amount, such as {named.Kind}=1")
+            ? ClusterError.Invalid($"generic resource '{named}' has names: a service reserves an amount, such as {named.Kind}=1")
             : Validate(resources);
 
-    public static Refusal? Validate(ValueList<GenericResource> resources)
+    public static ClusterError? Validate(ValueList<GenericResource> resources)
     {
-        if (resources.Count > MaxKinds) return Refusal.Invalid($"{resources.Count} kinds of generic resources are too many (at most {MaxKinds})");
+        if (resources.Count > MaxKinds)
+            return ClusterError.Invalid($"{resources.Count} kinds of generic resources are too many (at most {MaxKinds})");
         HashSet<string> kinds = new(StringComparer.OrdinalIgnoreCase);
         foreach (GenericResource one in resources)
         {
             if (!TextRules.IsObjectName(one.Kind))
-                return Refusal.Invalid($"generic resource '{one.Kind}' is not allowed: {TextRules.ObjectNameForm}");
-            if (!kinds.Add(one.Kind)) return Refusal.Invalid($"generic resource '{one.Kind}' is there twice: give one amount of it");
+                return ClusterError.Invalid($"generic resource '{one.Kind}' is not allowed: {TextRules.ObjectNameForm}");
+            if (!kinds.Add(one.Kind)) return ClusterError.Invalid($"generic resource '{one.Kind}' is given twice: give one amount of it");
             if ((one.Names.IsEmpty && one.Amount is < 1 or > MaxAmount) || one.Names.Count > SpecLimits.MaxItems)
-                return Refusal.Invalid(
+                return ClusterError.Invalid(
                     $"generic resource '{one.Kind}': an amount is from 1 to {MaxAmount}, and at most {SpecLimits.MaxItems} have names");
             if (one.Names.FirstOrDefault(static name => !IsName(name)) is { } wrong)
-                return Refusal.Invalid(
-                    $"generic resource '{one.Kind}': '{wrong}' is no name of one: 1 to {MaxName} characters without white space, ',' and '='");
+                return ClusterError.Invalid(
+                    $"generic resource '{one.Kind}': '{wrong}' is not a valid name: 1 to {MaxName} characters without white space, ',' and '='");
             if (one.Names.Distinct(StringComparer.Ordinal).Count() != one.Names.Count)
-                return Refusal.Invalid($"generic resource '{one.Kind}' has two of the same name");
+                return ClusterError.Invalid($"generic resource '{one.Kind}' has two of the same name");
         }
 
         return null;

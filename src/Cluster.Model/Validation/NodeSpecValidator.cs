@@ -1,17 +1,19 @@
 namespace Cluster.Model.Validation;
 
-/// <summary>Whether a node spec makes sense by itself. Whether a role may change is for the command that changes it.</summary>
+/// <summary>Validates a node spec in isolation. The update command checks whether the role may change.</summary>
 public static class NodeSpecValidator
 {
     public const int MaxName = TextRules.MaxObjectName;
 
-    public static Refusal? Validate(NodeSpec spec) =>
+    public static ClusterError? Validate(NodeSpec spec) =>
         spec.Name.Length > 0 && !IsName(spec.Name)
-            ? Refusal.Invalid($"node name '{spec.Name}' is not allowed: {TextRules.ObjectNameForm}, and not 'self'; give another one with --name")
-        : !Enum.IsDefined(spec.Role) ? Refusal.Invalid($"role {spec.Role} is not known: allowed are worker and manager")
-        : !Enum.IsDefined(spec.Availability) ? Refusal.Invalid($"availability {spec.Availability} is not known: allowed are active, pause and drain")
+            ? ClusterError.Invalid(
+                $"node name '{spec.Name}' is not allowed: {TextRules.ObjectNameForm}, and not 'self'; give another one with --name")
+        : !Enum.IsDefined(spec.Role) ? ClusterError.Invalid($"role {spec.Role} is not known: you can use worker and manager")
+        : !Enum.IsDefined(spec.Availability)
+            ? ClusterError.Invalid($"availability {spec.Availability} is not known: you can use active, pause and drain")
         : TextRules.Labels("node labels", spec.Labels);
 
-    /// <summary>'self' is the node that is asked.</summary>
+    /// <summary>'self' is reserved for the node that receives the request.</summary>
     public static bool IsName(string text) => TextRules.IsObjectName(text) && !text.Equals("self", StringComparison.OrdinalIgnoreCase);
 }

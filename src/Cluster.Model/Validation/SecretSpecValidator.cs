@@ -5,40 +5,44 @@ using Cluster.Model.Templates;
 
 namespace Cluster.Model.Validation;
 
-/// <summary>Whether a secret or a config makes sense by itself; Swarm's rules and sizes (swarmkit manager/controlapi/secret.go, config.go).</summary>
-public static class FileSpecValidator
+/// <summary>
+/// Validates a secret or config in isolation, with Swarm's rules and size limits (swarmkit
+/// manager/controlapi/secret.go, config.go).
+/// </summary>
+public static class SecretSpecValidator
 {
     public const int MaxSecretBytes = 500 << 10;
     public const int MaxConfigBytes = 1000 << 10;
 
     private const int MaxName = 64;
 
-    public static Refusal? Validate(FileSpec spec) =>
-        Name(spec) ?? TextRules.Labels($"labels of {FileReferenceSyntax.Name(spec.Kind)} {spec.Name}", spec.Labels) ?? Content(spec);
+    public static ClusterError? Validate(SecretSpec spec) =>
+        Name(spec) ?? TextRules.Labels($"labels of {SecretReferenceSyntax.Name(spec.Kind)} {spec.Name}", spec.Labels) ?? Content(spec);
 
-    public static int MaxBytes(FileKind kind) => kind == FileKind.Secret ? MaxSecretBytes : MaxConfigBytes;
+    public static int MaxBytes(SecretKind kind) => kind == SecretKind.Secret ? MaxSecretBytes : MaxConfigBytes;
 
-    private static Refusal? Name(FileSpec spec)
+    private static ClusterError? Name(SecretSpec spec)
     {
         string name = spec.Name;
         bool isName = name.Length is > 0 and <= MaxName && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             && char.IsAsciiLetterOrDigit(name[0]) && char.IsAsciiLetterOrDigit(name[^1]);
-        return isName ? null : Refusal.Invalid(
-            $"{FileReferenceSyntax.Name(spec.Kind)} name '{name}' is not allowed: 1 to {MaxName} letters, digits, '-', '_' and '.', "
+        return isName ? null : ClusterError.Invalid(
+            $"{SecretReferenceSyntax.Name(spec.Kind)} name '{name}' is not allowed: 1 to {MaxName} letters, digits, '-', '_' and '.', "
                 + "the first and the last a letter or digit");
     }
 
-    private static Refusal? Content(FileSpec spec)
+    private static ClusterError? Content(SecretSpec spec)
     {
         int bytes = spec.Content.IsDefault ? 0 : spec.Content.Length;
-        if (bytes == 0 && spec.Kind == FileKind.Secret) return Refusal.Invalid($"secret {spec.Name} is empty");
+        if (bytes == 0 && spec.Kind == SecretKind.Secret) return ClusterError.Invalid($"secret {spec.Name} is empty");
         if (spec.IsTemplate && !Utf8.IsValid(spec.Content.AsSpan()))
-            return Refusal.Invalid($"{FileReferenceSyntax.Name(spec.Kind)} {spec.Name} is a template, but not a text in UTF-8");
+            return ClusterError.Invalid($"{SecretReferenceSyntax.Name(spec.Kind)} {spec.Name} is a template, but not UTF-8 text");
         if (bytes > MaxBytes(spec.Kind))
-            return Refusal.Invalid($"{FileReferenceSyntax.Name(spec.Kind)} {spec.Name} has {bytes} bytes: at most {MaxBytes(spec.Kind)} are allowed");
+            return ClusterError.Invalid(
+                $"{SecretReferenceSyntax.Name(spec.Kind)} {spec.Name} has {bytes} bytes: at most {MaxBytes(spec.Kind)} are allowed");
         return spec.IsTemplate
-            && GoTemplate.Parse(Encoding.UTF8.GetString(spec.Content.AsSpan()), FileSpec.TemplateFunctions, isSecret: true).Refusal is { } wrong
-            ? wrong with { Message = $"{FileReferenceSyntax.Name(spec.Kind)} {spec.Name} is no template that can be filled in: {wrong.Message}" }
+            && GoTemplate.Parse(Encoding.UTF8.GetString(spec.Content.AsSpan()), SecretSpec.TemplateFunctions, isSecret: true).Error is { } wrong
+            ? wrong with { Message = $"{SecretReferenceSyntax.Name(spec.Kind)} {spec.Name} is not a valid template: {wrong.Message}" }
             : null;
     }
 }

@@ -1,21 +1,23 @@
 using Cluster.Model.Parsing;
 using Cluster.Model.Placement;
+using Cluster.Model.Routes;
 
 namespace Cluster.Model.Validation;
 
 /// <summary>
-/// Whether a service spec makes sense by itself, in any state of the cluster. What Swarm has and this version does not is refused
-/// as <see cref="RefusalKind.Unsupported"/>, never ignored.
+/// Validates a service spec independently of the cluster's state. Swarm features that this version lacks are rejected
+/// as <see cref="ErrorKind.Unsupported"/>, never ignored.
 /// </summary>
 public static class ServiceSpecValidator
 {
     private static readonly TimeSpan LongestSpan = TimeSpan.FromDays(365);
 
-    public static Refusal? Validate(ServiceSpec spec) =>
+    public static ClusterError? Validate(ServiceSpec spec) =>
         Name(spec.Name)
         ?? TextRules.Labels("service labels", spec.Labels)
         ?? Mode(spec)
         ?? JobValidator.Validate(spec)
+        ?? Scaling.ScalingValidator.Validate(spec)
         ?? DependsOn(spec)
         ?? ContainerSpecValidator.Validate(spec.Container, spec.Network)
         ?? Resources(spec.Resources)
@@ -23,50 +25,51 @@ public static class ServiceSpecValidator
         ?? PlacementOf(spec.Name, spec.Mode, spec.Placement)
         ?? PortSpecValidator.Validate(spec.Ports, spec.Network)
         ?? EndpointValidator.Validate(spec)
+        ?? RouteValidator.Validate(spec)
         ?? UpdatePolicyValidator.Validate(spec)
         ?? LogDriverValidator.Validate(spec.LogDriver)
         ?? Size(spec);
 
-    private static Refusal? Name(string name) => TextRules.IsDnsLabel(name)
+    private static ClusterError? Name(string name) => TextRules.IsDnsLabel(name)
         ? null
-        : Refusal.Invalid(
+        : ClusterError.Invalid(
             $"service name '{name}' is not allowed: 1 to {SpecLimits.MaxName} letters, digits, '-' and '_', "
                 + "the first and the last a letter or digit");
 
-    private static Refusal? Mode(ServiceSpec spec)
+    private static ClusterError? Mode(ServiceSpec spec)
     {
         if (spec.Mode.IsGlobal())
         {
             return spec is { Replicas: 1, Placement.MaxReplicasPerNode: 0 }
                 ? null
-                : Refusal.Invalid("a global service runs one task on each node: replicas, and replicas per node, are for mode replicated");
+                : ClusterError.Invalid("a global service runs one task on each node: replicas, and replicas per node, are for mode replicated");
         }
 
         return spec.Replicas is >= 0 and <= SpecLimits.MaxReplicas
             ? null
-            : Refusal.Invalid($"{spec.Replicas} replicas are not allowed: 0 to {SpecLimits.MaxReplicas}");
+            : ClusterError.Invalid($"{spec.Replicas} replicas are not allowed: 0 to {SpecLimits.MaxReplicas}");
     }
 
-    private static Refusal? DependsOn(ServiceSpec spec)
+    private static ClusterError? DependsOn(ServiceSpec spec)
     {
         if (spec.DependsOn.Count > SpecLimits.MaxItems)
-            return Refusal.Invalid($"{spec.DependsOn.Count} services to wait for are too many (at most {SpecLimits.MaxItems})");
+            return ClusterError.Invalid($"{spec.DependsOn.Count} services to wait for are too many (at most {SpecLimits.MaxItems})");
         foreach (ServiceDependency dependency in spec.DependsOn)
         {
-            if (dependency.Service == spec.Name) return Refusal.Invalid($"service {spec.Name} cannot wait for itself");
-            if (Name(dependency.Service) is { } refusal) return refusal;
-            if (!Enum.IsDefined(dependency.Condition)) return Refusal.Invalid($"the condition for service {dependency.Service} is not known");
+            if (dependency.Service == spec.Name) return ClusterError.Invalid($"service {spec.Name} cannot wait for itself");
+            if (Name(dependency.Service) is { } error) return error;
+            if (!Enum.IsDefined(dependency.Condition)) return ClusterError.Invalid($"the condition for service {dependency.Service} is not known");
         }
 
         return null;
     }
 
-    private static Refusal? Resources(ResourceRequirements resources)
+    private static ClusterError? Resources(ResourceRequirements resources)
     {
-        if (resources.PidsLimit < 0) return Refusal.Invalid($"pids limit {resources.PidsLimit} is negative: 0 is unlimited");
-        if (resources.SwapBytes is < -1) return Refusal.Invalid($"swap {resources.SwapBytes} is negative: -1 is unlimited");
+        if (resources.PidsLimit < 0) return ClusterError.Invalid($"pids limit {resources.PidsLimit} is negative: 0 is unlimited");
+        if (resources.SwapBytes is < -1) return ClusterError.Invalid($"swap {resources.SwapBytes} is negative: -1 is unlimited");
         if (resources is { SwapBytes: not null, Limits.MemoryBytes: 0 })
-            return Refusal.Invalid("swap is what a container gets beyond its memory limit: give that, too");
+            return ClusterError.Invalid("a swap limit needs a memory limit: set that too");
         return Amount("limit", resources.Limits)
             ?? Amount("reservation", resources.Reservations)
             ?? GenericResourceValidator.ValidateWanted(resources.Generic)
@@ -74,47 +77,48 @@ public static class ServiceSpecValidator
             ?? NotAbove("CPUs", resources.Reservations.NanoCpus, resources.Limits.NanoCpus, CpuCount.Format);
     }
 
-    private static Refusal? Amount(string what, Resources amount)
+    private static ClusterError? Amount(string what, Resources amount)
     {
         if (amount.NanoCpus is not 0 and < SpecLimits.MinNanoCpus)
-            return Refusal.Invalid(
+            return ClusterError.Invalid(
                 $"CPU {what} {CpuCount.Format(amount.NanoCpus)} is not allowed: at least {CpuCount.Format(SpecLimits.MinNanoCpus)}, or 0 for none");
         if (amount.MemoryBytes is not 0 and < SpecLimits.MinMemoryBytes)
-            return Refusal.Invalid(
+            return ClusterError.Invalid(
                 $"memory {what} {ByteSize.Format(amount.MemoryBytes)} is not allowed: "
                     + $"at least {ByteSize.Format(SpecLimits.MinMemoryBytes)}, or 0 for none");
         return null;
     }
 
-    private static Refusal? NotAbove(string what, long reservation, long limit, Func<long, string> format) =>
+    private static ClusterError? NotAbove(string what, long reservation, long limit, Func<long, string> format) =>
         limit > 0 && reservation > limit
-            ? Refusal.Invalid($"reservation of {format(reservation)} {what} is above the limit of {format(limit)}: lower it or raise the limit")
+            ? ClusterError.Invalid($"reservation of {format(reservation)} {what} is above the limit of {format(limit)}: lower it or raise the limit")
             : null;
 
-    private static Refusal? Restart(RestartPolicy restart)
+    private static ClusterError? Restart(RestartPolicy restart)
     {
-        if (restart.MaxAttempts < 0) return Refusal.Invalid($"restart attempts {restart.MaxAttempts} are negative: 0 is unlimited");
+        if (restart.MaxAttempts < 0) return ClusterError.Invalid($"restart attempts {restart.MaxAttempts} are negative: 0 is unlimited");
         return TextRules.Span("restart delay", restart.Delay, LongestSpan) ?? TextRules.Span("restart window", restart.Window, LongestSpan);
     }
 
-    private static Refusal? PlacementOf(string service, ServiceMode mode, Specs.Placement placement)
+    private static ClusterError? PlacementOf(string service, ServiceMode mode, Specs.Placement placement)
     {
         if (placement.MaxReplicasPerNode < 0)
-            return Refusal.Invalid($"{placement.MaxReplicasPerNode} replicas per node are not allowed: 0 is unlimited");
+            return ClusterError.Invalid($"{placement.MaxReplicasPerNode} replicas per node are not allowed: 0 is unlimited");
         if (TextRules.Texts("constraints", placement.Constraints) is { } size) return size;
         Result<IReadOnlyList<ConstraintExpression>> constraints = ConstraintExpression.ParseAll(placement.Constraints);
-        if (constraints.Refusal is { } wrong) return wrong;
+        if (constraints.Error is { } wrong) return wrong;
         ConstraintExpression[] neighbours = [.. constraints.Value.Where(static constraint => constraint.IsAboutService)];
         if (Array.Find(neighbours, constraint => constraint.Values.Contains(service)) is { } itself)
-            return Refusal.Invalid($"constraint '{itself.Text}' is about the service itself: for one task on each node allow 1 replica per node");
+            return ClusterError.Invalid(
+                $"constraint '{itself.Text}' is about the service itself: for one task on each node allow 1 replica per node");
         if (mode.IsGlobal() && neighbours is [var neighbour, ..])
-            return Refusal.Invalid(
-                $"constraint '{neighbour.Text}' is for replicated services: a global one goes by what nodes are, such as node.labels.NAME, "
-                    + "not by what runs there");
+            return ClusterError.Invalid(
+                $"constraint '{neighbour.Text}' is for replicated services: a global service can use only node attributes, "
+                    + "such as node.labels.NAME");
         foreach (string key in placement.SpreadOver)
         {
             bool known = IsLabelKey(key, ConstraintExpression.NodeLabelPrefix) || IsLabelKey(key, ConstraintExpression.EngineLabelPrefix);
-            if (!known) return Refusal.Invalid($"spread over '{key}' is not possible: allowed are node.labels.NAME and engine.labels.NAME");
+            if (!known) return ClusterError.Invalid($"spread over '{key}' is not possible: you can use node.labels.NAME and engine.labels.NAME");
         }
 
         return TextRules.Texts("spread preferences", placement.SpreadOver)
@@ -124,7 +128,7 @@ public static class ServiceSpecValidator
     private static bool IsLabelKey(string key, string prefix) =>
         key.Length > prefix.Length && key.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);
 
-    private static Refusal? Size(ServiceSpec spec)
+    private static ClusterError? Size(ServiceSpec spec)
     {
         long total = spec.Container.Command.Concat(spec.Container.Args).Concat(spec.Container.Env).Concat(spec.Placement.Constraints)
                 .Concat(spec.Placement.Platforms.Select(static platform => platform.ToString()))
@@ -134,7 +138,7 @@ public static class ServiceSpecValidator
             + spec.Container.Privileges.SeccompProfile.Length
             + spec.Labels.Items.Concat(spec.Container.Labels.Items).Sum(l => (long)l.Key.Length + l.Value.Length);
         return total > SpecLimits.MaxTotalText
-            ? Refusal.Invalid(
+            ? ClusterError.Invalid(
                 $"the service's texts have {total} characters (at most {SpecLimits.MaxTotalText}): keep large data in the image or a volume")
             : null;
     }

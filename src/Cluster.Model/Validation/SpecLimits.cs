@@ -1,6 +1,8 @@
 namespace Cluster.Model.Validation;
 
-/// <summary>How large a spec may be: far above what people write, low enough that a log entry can hold many.</summary>
+/// <summary>
+/// Size limits for specs: far above what users write, but low enough that one log entry can hold many specs.
+/// </summary>
 public static class SpecLimits
 {
     public const int MaxReplicas = 100_000;
@@ -10,19 +12,22 @@ public static class SpecLimits
 
     public const long MinNanoCpus = 1_000_000;
 
-    /// <summary>Entries of one list or map.</summary>
+    /// <summary>The maximum number of entries in one list or map.</summary>
     public const int MaxItems = 1_000;
 
-    /// <summary>Characters of one text.</summary>
+    /// <summary>Published ports of one service. Telephone and video servers publish ranges of thousands.</summary>
+    public const int MaxPorts = 4_096;
+
+    /// <summary>The maximum length of one string, in characters.</summary>
     public const int MaxText = 32 * 1024;
 
-    /// <summary>Characters of all texts of one spec.</summary>
+    /// <summary>The maximum total length of all strings in one spec, in characters.</summary>
     public const int MaxTotalText = 256 * 1024;
 
     public const int MaxLabelKey = 256;
 
     public const int MaxName = 63;
 
-    /// <summary>Bytes of all secrets and configs that are deployed with one stack.</summary>
-    public const int MaxStackFileBytes = 3 << 20;
+    /// <summary>The maximum total size of the secrets and configs deployed with one stack, in bytes.</summary>
+    public const int MaxStackSecretBytes = 3 << 20;
 }

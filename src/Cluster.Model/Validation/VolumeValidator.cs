@@ -1,24 +1,29 @@
 namespace Cluster.Model.Validation;
 
-/// <summary>What a volume is, and what is written on it: the same for one that somebody makes and for one that a mount does.</summary>
+/// <summary>
+/// Validates a volume's storage and labels. The same rules apply whether the user or a mount creates it.
+/// </summary>
 public static class VolumeValidator
 {
     private const int MaxOption = 4096;
 
-    public static Refusal? Validate(Labels labels, VolumeStorage? storage) =>
-        TextRules.Labels("volume labels", labels) ?? (storage is null ? null : Validate(storage));
+    public static bool IsName(string name) => name.Length > 0 && MountValidator.IsVolumeName(name);
 
-    private static Refusal? Validate(VolumeStorage storage)
+    public static ClusterError? Validate(Labels labels, VolumeStorage? storage) =>
+        TextRules.Labels("volume labels", labels) ?? Volumes.CopyPolicy.Of(labels).Error
+        ?? (storage is null ? null : Validate(storage));
+
+    private static ClusterError? Validate(VolumeStorage storage)
     {
         if (storage.Device.Length == 0)
-            return Refusal.Invalid("volume option device is missing: what is to be mounted, such as :/export, /dev/sdb1 or /srv/data");
+            return ClusterError.Invalid("volume option device is missing: give the source to mount, such as :/export, /dev/sdb1 or /srv/data");
         if (storage.Pairs().Any(static option => option.Value.Length > MaxOption || TextRules.HasControlCharacter(option.Value)))
-            return Refusal.Invalid("a volume option is too long, or has control characters");
+            return ClusterError.Invalid("a volume option is too long, or has control characters");
         if (!storage.IsDirectory) return null;
         if (!TextRules.IsAbsolutePath(storage.Device))
-            return Refusal.Invalid($"volume device '{storage.Device}' is not an absolute path: say its type, such as nfs");
+            return ClusterError.Invalid($"volume device '{storage.Device}' is not an absolute path: give its type, such as nfs");
         return storage.OptionList.Any(static option => option is "bind" or "rbind")
             ? null
-            : Refusal.Invalid($"volume device '{storage.Device}' has no type: for a directory of the node say o=bind");
+            : ClusterError.Invalid($"volume device '{storage.Device}' has no type: for a directory of the node use o=bind");
     }
 }

@@ -5,11 +5,13 @@ internal static class BridgeSubnets
 {
     private const int LongestPrefix = 28, ShortestPrefix = NodeDescription.ShortestBridgePrefix;
 
-    /// <summary>Far from what Docker (172.17-172.30, 192.168) and usual sites take first.</summary>
+    /// <summary>
+    /// These ranges stay clear of those that Docker (172.17-172.30, 192.168) and typical sites use first.
+    /// </summary>
     public static readonly string[] Candidates =
         ["172.31.240.0/20", "172.30.240.0/20", "10.213.240.0/20", "10.87.240.0/20", "192.168.240.0/20", "10.199.240.0/20", "100.127.240.0/20"];
 
-    /// <exception cref="FormatException">It is no IPv4 subnet of a sensible size.</exception>
+    /// <exception cref="FormatException">The text is not an IPv4 subnet of a sensible size.</exception>
     public static IPNetwork Parse(string text)
     {
         if (IPNetwork.TryParse(text, out IPNetwork subnet) && subnet.BaseAddress.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork
@@ -23,11 +25,11 @@ internal static class BridgeSubnets
         foreach (string candidate in Candidates)
         {
             IPNetwork subnet = IPNetwork.Parse(candidate);
-            if (!taken.Any(other => Subnet.Overlap(other, subnet))) return subnet;
+            if (!taken.Any(other => Ipv4Subnet.Overlap(other, subnet))) return subnet;
         }
 
         throw new IOException(
-            $"this node has routes into all of {string.Join(", ", Candidates)}: choose a free one for the bridge of its "
+            $"this node already has routes to all of {string.Join(", ", Candidates)}: choose a free one for the bridge of its "
                 + "containers with 'clusterd --bridge-subnet'");
     }
 }

@@ -2,10 +2,13 @@ using Cluster.Model.Addresses;
 
 namespace Cluster.Network.Bridge;
 
-/// <summary>The node's bridge with its subnet. Made when the first task needs it; its own address says which subnet it has.</summary>
+/// <summary>
+/// The node's bridge and its subnet. The bridge is created when the first task needs it, and its own address records
+/// its subnet.
+/// </summary>
 internal sealed class NodeBridge(NetworkOptions options)
 {
-    /// <summary>Null while there is none.</summary>
+    /// <summary>Returns null if the bridge does not exist.</summary>
     public (Link Link, IPNetwork Subnet)? Find(RouteSocket routes)
     {
         if (routes.FindLink(options.BridgeName) is not { } link) return null;
@@ -17,12 +20,15 @@ internal sealed class NodeBridge(NetworkOptions options)
         return null;
     }
 
-    /// <summary>Its subnet, or that which it is going to get.</summary>
-    /// <exception cref="IOException">None is free.</exception>
+    /// <summary>Returns the bridge's subnet, or the one that it will get.</summary>
+    /// <exception cref="IOException">No subnet is free.</exception>
     public IPNetwork FindSubnet(RouteSocket routes) =>
         Find(routes)?.Subnet ?? BridgeSubnets.Choose(options.BridgeSubnet, routes.Destinations());
 
-    /// <summary>When it was given another subnet, and no container is on it: the next one finds it made anew.</summary>
+    /// <summary>
+    /// Removes the bridge if its configured subnet has changed and no container is attached. The next container
+    /// recreates it.
+    /// </summary>
     public void RemoveOutdated(RouteSocket routes)
     {
         if (options.BridgeSubnet is { } given && Find(routes) is { } found && found.Subnet != BridgeSubnets.Parse(given)
@@ -42,7 +48,7 @@ internal sealed class NodeBridge(NetworkOptions options)
         if (unfinished is not null) routes.Delete(unfinished);
         IPNetwork subnet = FindSubnet(routes);
         IPAddress gateway = AddressPool.Gateway(subnet);
-        routes.AddBridge(options.BridgeName, Subnet.HardwareAddress(gateway));
+        routes.AddBridge(options.BridgeName, Ipv4Subnet.HardwareAddress(gateway));
         Link link = routes.FindLink(options.BridgeName) ?? throw new IOException($"the bridge {options.BridgeName} was made and is not there");
         Configure(link, subnet, routes);
         routes.AddAddress(link, gateway, subnet.PrefixLength); // the last: it says that all of this is there
@@ -54,7 +60,7 @@ internal sealed class NodeBridge(NetworkOptions options)
         if (routes.FindLink(options.BridgeName) is { } link) routes.Delete(link);
     }
 
-    /// <summary>Packets of the node's loopback may go to the bridge (see the guard chain).</summary>
+    /// <summary>Allows packets from the node's loopback to go to the bridge (see the guard chain).</summary>
     private void Configure(Link link, IPNetwork subnet, RouteSocket routes)
     {
         DeviceSettings.Set(options.BridgeName, "route_localnet", "1");

@@ -9,8 +9,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Network.Bridge;
 
 /// <summary>
-/// The node's bridge with the tasks on it, each with an address, a default route and its host ports. The devices say which
-/// address is whose. Used under the plane's lock.
+/// Attaches tasks to the node's bridge, each with an address, a default route and its host ports. The devices record
+/// which task has which address. Used under the network driver's lock.
 /// </summary>
 internal sealed class TaskBridge
 {
@@ -21,47 +21,48 @@ internal sealed class TaskBridge
     private readonly PortForwards _forwards;
     private readonly RuleList _rules = new();
 
-    public TaskBridge(NetworkOptions options, UncaughtConnections uncaught, RouteSocket routes)
+    public TaskBridge(NetworkOptions options, MeshBypass bypass, RouteSocket routes)
     {
         (_options, _routes) = (options, routes);
         _bridge = new NodeBridge(options);
         _forwarding = IpVersion.Known.ToDictionary(ip => ip, ip => new PacketForwarding(options.RunDirectory, ip, routes));
         _forwards = new PortForwards(
-            new BridgeRuleset(options.BridgeName, uncaught, options.TunnelPort, MeshRuleset.Tunnel), ip => _forwarding[ip].Prepare(IsOurs), routes);
+            new BridgeRuleset(options.BridgeName, bypass, options.TunnelPort, MeshRuleset.Tunnel), ip => _forwarding[ip].Prepare(IsOurs), routes);
     }
 
-    /// <summary>Host ports of the tasks, as far as they are known since the start.</summary>
+    /// <summary>The tasks' host ports, as far as they are known since this process started.</summary>
     public IEnumerable<(PortProtocol Protocol, int Port)> Ports => _forwards.Current.Select(forward => (forward.Protocol, forward.Port));
 
-    /// <summary>What the kernel has, of others too.</summary>
+    /// <summary>The tables and chains in the kernel, including those of other programs.</summary>
     public IReadOnlyList<string> Rules => _rules.Read();
 
-    /// <summary>What the kernel is to have for these tasks.</summary>
-    /// <param name="hasInternal">Whether one of them only answers.</param>
+    /// <summary>Returns the tables and chains that the kernel should have for these tasks.</summary>
+    /// <param name="hasInternal">Whether one of the tasks is internal, and may only reply.</param>
     public IEnumerable<string> RulesOf(IEnumerable<TaskId> tasks, bool hasInternal) =>
     [
         .. _forwards.Tables, .. hasInternal ? (string[])[InternalRules.Name] : [],
-        .. tasks.Where(Addresses().ContainsKey).Select(static task => CableRules.ChainOf(TaskDevice.NameOf(task))),
+        .. tasks.Where(Addresses().ContainsKey).Select(static task => EndpointRules.ChainOf(TaskDevice.NameOf(task))),
     ];
 
-    /// <summary>Somebody else has removed rules. Those of the tasks come with <see cref="Plug"/>.</summary>
+    /// <summary>Restores rules that another program removed. <see cref="Plug"/> restores the per-task rules.</summary>
     public void Restore()
     {
         _forwards.Forget();
         if (_bridge.Find(_routes) is not null) Ensure();
     }
 
-    /// <summary>The bridge with its rules, and its subnet.</summary>
+    /// <summary>Ensures that the bridge and its rules exist, and returns its subnet.</summary>
     public IPNetwork Ensure()
     {
         IPNetwork subnet = _bridge.Ensure(_routes).Subnet;
         _forwards.Ensure(subnet);
+        DeviceSettings.MakeRoomForConnections();
         SwitchOnForwarding();
         return subnet;
     }
 
-    /// <summary>Connects the task's namespace, and gives the address inside, and the node's.</summary>
-    /// <param name="isInternal">It answers, and begins no connection itself.</param>
+    /// <summary>Connects the task's namespace, and returns the task's address and the node's.</summary>
+    /// <param name="isInternal">Whether the task may only reply, and not open connections.</param>
     public (IPAddress Task, IPAddress Node) Plug(
         TaskId taskId, IEnumerable<LocalPort> ports, bool isInternal, RouteSocket inside, SafeFileHandle taskNamespace)
     {
@@ -71,20 +72,23 @@ internal sealed class TaskBridge
             address = ChooseAddress(taskId, subnet, addresses.Values);
         TaskDevice device = new(taskId, address);
         (Link peer, bool hasIpv6) =
-            TaskCable.Plug(device, TaskDevice.PeerName, _routes, bridge, inside, taskNamespace, subnet.PrefixLength, Ipv6);
-        // Where rules see what passes a bridge, a task's connection to a published port of its own never leaves the bridge.
+            VethPair.Plug(device, TaskDevice.PeerName, _routes, bridge, inside, taskNamespace, subnet.PrefixLength, Ipv6);
+        // If bridged traffic passes through netfilter, a task's connection to its own published port never leaves the
+        // bridge.
         _routes.EnableHairpin(_routes.GetLink(TaskDevice.NameOf(taskId)));
         IPAddress gateway = AddressPool.Gateway(subnet);
         inside.SetRoute(peer, RouteSettings.Default(gateway));
         if (hasIpv6) inside.SetRoute(peer, RouteSettings.Default(Ipv6.AddressOf(gateway)));
         if (isInternal) Nftables.Apply(InternalRules.Render());
-        Nftables.Apply(CableRules.Render(device, gateway, Ipv6, isInternal));
+        Nftables.Apply(EndpointRules.Render(device, gateway, Ipv6, isInternal));
         _forwards.Set(subnet, address, ports);
         SwitchOnForwarding();
         return (address, gateway);
     }
 
-    /// <summary>The rules first: as long as they are there, the device's alias must say whose they are.</summary>
+    /// <summary>
+    /// Removes the rules first, because the device's alias must identify their owner as long as they exist.
+    /// </summary>
     public void Unplug(TaskId taskId)
     {
         if (_routes.FindLink(TaskDevice.NameOf(taskId)) is not { } link) return;
@@ -92,13 +96,13 @@ internal sealed class TaskBridge
         Remove(link);
     }
 
-    /// <summary>No host port leads to the task any more. Connections that are there go on.</summary>
+    /// <summary>Stops forwarding host ports to the task. Established connections continue.</summary>
     public void Close(TaskId taskId)
     {
         if (_routes.FindLink(TaskDevice.NameOf(taskId)) is { } link) Close(link);
     }
 
-    /// <summary>Those of the tasks that are on the bridge.</summary>
+    /// <summary>Returns the addresses of the tasks on the bridge.</summary>
     public IReadOnlyDictionary<TaskId, IPAddress> Addresses()
     {
         Dictionary<TaskId, IPAddress> addresses = [];
@@ -110,7 +114,7 @@ internal sealed class TaskBridge
         return addresses;
     }
 
-    /// <summary>Removes devices and ports of other tasks than these, also where their namespaces are gone.</summary>
+    /// <summary>Removes the devices and ports of all other tasks, even if their namespaces are gone.</summary>
     public void RemoveOthers(IReadOnlySet<TaskId> wanted)
     {
         HashSet<IPAddress> addresses = [];
@@ -129,22 +133,24 @@ internal sealed class TaskBridge
         _forwards.Forget();
         _bridge.RemoveOutdated(_routes);
         if (_bridge.Find(_routes) is { } bridge) _forwards.KeepOnly(bridge.Subnet, addresses);
-        RemoveRulesWithoutCable();
+        RemoveRulesWithoutEndpoint();
     }
 
-    /// <summary>A cable also goes with the namespace of its other end, and leaves its rules then.</summary>
-    public void RemoveRulesWithoutCable()
+    /// <summary>
+    /// A veth pair also disappears with the namespace of its other end, which leaves its rules behind.
+    /// </summary>
+    public void RemoveRulesWithoutEndpoint()
     {
         if (_bridge.Find(_routes) is null) return;
         IEnumerable<string> cables = _routes.Links().Select(static link => link.Name);
-        foreach (string cable in CableRules.Cables(Rules).Except(cables)) Nftables.Apply(CableRules.Removal(cable));
+        foreach (string cable in EndpointRules.Endpoints(Rules).Except(cables)) Nftables.Apply(EndpointRules.Removal(cable));
     }
 
     public void Remove()
     {
         _bridge.Remove(_routes);
         _forwards.RemoveTable();
-        Nftables.Apply(CableRules.TableRemoval);
+        Nftables.Apply(EndpointRules.TableRemoval);
         foreach (PacketForwarding forwarding in _forwarding.Values) forwarding.GoBack(IsOurs);
     }
 
@@ -154,20 +160,24 @@ internal sealed class TaskBridge
             _forwards.Set(bridge.Subnet, device.Address, []);
     }
 
-    /// <summary>A cable, whose rules do not go with it on every kernel.</summary>
+    /// <summary>
+    /// Removes a veth pair and its rules, which not every kernel removes with it. It is switched off first: without
+    /// <see cref="DeadBackendRules"/>, a dead task would refuse the connections that still arrive.
+    /// </summary>
     private void Remove(Link link)
     {
-        Nftables.Apply(CableRules.Removal(link.Name));
+        _routes.SwitchOff(link);
+        Nftables.Apply(EndpointRules.Removal(link.Name));
         _routes.Delete(link);
     }
 
-    /// <summary>None where the kernel has no IPv6.</summary>
+    /// <summary>None if the kernel has no IPv6.</summary>
     private static Model.Addresses.Subnet Ipv6 => DeviceSettings.HasIpv6 ? DualStack.Bridge : default;
 
     private void SwitchOnForwarding()
     {
         foreach (PacketForwarding forwarding in _forwarding.Values) forwarding.SwitchOn();
-        QuietConnections.Keep();
+        ConnectionTimeouts.Keep();
     }
 
     private bool IsOurs(string device) =>

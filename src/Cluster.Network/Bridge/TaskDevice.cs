@@ -5,14 +5,14 @@ using Cluster.Model.Addresses;
 namespace Cluster.Network.Bridge;
 
 /// <summary>
-/// The node's end of a task's cable. Its name follows from the task; whose it is and which address the other end has is noted on it as its
-/// alias, so that the kernel itself is the record of what is given. Pure.
+/// The node's end of a task's veth pair. Its name is derived from the task id. Its alias stores the task and the
+/// address of the other end, so that the kernel itself records the allocations. Pure.
 /// </summary>
 internal sealed record TaskDevice(TaskId TaskId, IPAddress Address)
 {
     public const string NamePrefix = "cl";
 
-    /// <summary>The other end, in the container.</summary>
+    /// <summary>The name of the other end, in the container.</summary>
     public const string PeerName = "eth0";
 
     private const string AliasPrefix = "cluster task ";
@@ -23,13 +23,14 @@ internal sealed record TaskDevice(TaskId TaskId, IPAddress Address)
     public static string NameOf(TaskId taskId) => NamePrefix + taskId.ToString()[^NameDigits..];
 
     /// <summary>
-    /// The other end on one of a task's networks. One that is there keeps its name, whichever networks the task has left or come to meanwhile.
+    /// Returns the name of the task's interface on one of its networks. An existing interface keeps its name when the
+    /// task joins or leaves other networks.
     /// </summary>
-    /// <param name="address">Of the task there.</param>
-    /// <param name="links">That the task has.</param>
+    /// <param name="address">The task's address on the network.</param>
+    /// <param name="links">The task's existing interfaces.</param>
     public static string NameInside(NetworkAddress address, IReadOnlyList<Link> links)
     {
-        string hardware = Convert.ToHexString(Subnet.HardwareAddress(address.ToIPAddress()));
+        string hardware = Convert.ToHexString(Ipv4Subnet.HardwareAddress(address.ToIPAddress()));
         return links.FirstOrDefault(link => link.HardwareAddress == hardware)?.Name ?? Enumerable.Range(1, links.Count + 1)
             .Select(static number => string.Create(CultureInfo.InvariantCulture, $"eth{number}"))
             .First(name => links.All(link => link.Name != name));

@@ -3,15 +3,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Network.Bridge;
 
-/// <summary>A cable between a bridge and a task's namespace, with its addresses on the task's end.</summary>
-internal static class TaskCable
+/// <summary>A veth pair between a bridge and a task's namespace, with the addresses on the task's end.</summary>
+internal static class VethPair
 {
-    /// <summary>Makes what is missing of it, and gives the task's end, and whether it has IPv6.</summary>
+    /// <summary>Creates any missing parts of the pair. Returns the task's end and whether it has IPv6.</summary>
     /// <param name="device">Names the bridge's end.</param>
     /// <param name="peerName">Names the task's end.</param>
-    /// <param name="prefixLength">Of the IPv4 subnet.</param>
-    /// <param name="ipv6">The IPv6 subnet; none: IPv4 only.</param>
-    /// <param name="mtu">0: the kernel's usual.</param>
+    /// <param name="prefixLength">The prefix length of the IPv4 subnet.</param>
+    /// <param name="ipv6">The IPv6 subnet, or none for IPv4 only.</param>
+    /// <param name="mtu">0 means the kernel's default.</param>
     public static (Link Peer, bool HasIpv6) Plug(
         TaskDevice device, string peerName, RouteSocket outside, Link bridge, RouteSocket inside, SafeFileHandle taskNamespace, int prefixLength,
         Model.Addresses.Subnet ipv6, int mtu = 0)
@@ -26,7 +26,7 @@ internal static class TaskCable
 
         if (link is null)
         {
-            outside.AddVeth(name, peerName, Subnet.HardwareAddress(device.Address), taskNamespace, mtu);
+            outside.AddVeth(name, peerName, Ipv4Subnet.HardwareAddress(device.Address), taskNamespace, mtu);
             link = outside.GetLink(name);
         }
 

@@ -2,37 +2,42 @@ using System.Globalization;
 using Cluster.Agent.Networking;
 using Cluster.Model.Addresses;
 
-namespace Cluster.Network.Names;
+namespace Cluster.Network.Discovery;
 
 /// <summary>
-/// The names of one network, in lower case: a service's name and its aliases stand for the service's address, or for its active tasks where it has
-/// none; with <c>tasks.</c> before them for the tasks always. Each task has its own name, and what its container calls itself. The network's name
-/// may stand behind all of them, as in <c>db.shop_default</c>. Stacks may call their services the same, and share a network: who asks means that of
-/// its own stack. Pure, and does not change once it is made.
+/// The DNS names of one network, in lower case. A service's name and aliases resolve to its virtual IP, or to its
+/// active tasks if it has none; with the prefix <c>tasks.</c> they always resolve to the tasks. Each task resolves by
+/// its own name and by its short id, the container's default host name. Any name may have the network's name as a
+/// suffix, as in <c>db.shop_default</c>. If stacks on a shared network use the same service name, a query resolves
+/// within the caller's own stack. Pure and immutable.
 /// </summary>
-internal sealed class NetworkNames
+internal sealed class DnsRecords
 {
     private const string TasksPrefix = "tasks.";
 
     private readonly Dictionary<string, List<IPAddress>> _addresses = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IPAddress> _tasks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<(IPAddress Address, bool IsActive)>> _hosts = new(StringComparer.Ordinal);
     private readonly Model.Addresses.Subnet _ipv6;
     private readonly string _suffix;
     private readonly Dictionary<IPAddress, string> _names = [];
     private readonly Dictionary<TaskId, string> _stacks = [];
     private readonly List<VirtualService> _services = [];
 
-    private NetworkNames(NetworkAssignment network) => (_ipv6, _suffix) = (network.Ipv6Subnet, "." + network.Name.ToLowerInvariant());
+    private DnsRecords(NetworkAssignment network) => (_ipv6, _suffix) = (network.Ipv6Subnet, "." + network.Name.ToLowerInvariant());
 
     public bool IsDualStack => !_ipv6.IsNone;
 
-    /// <summary>Services with an address of their own, in the order of their ids; once more with their IPv6 addresses where there are some.</summary>
+    /// <summary>
+    /// The services that have a virtual IP, ordered by id. Services with an IPv6 address appear a second time with that
+    /// address.
+    /// </summary>
     public IReadOnlyList<VirtualService> Services => _services;
 
-    public static IReadOnlyDictionary<NetworkId, NetworkNames> Read(NetworkTable table)
+    public static IReadOnlyDictionary<NetworkId, DnsRecords> Read(NetworkTable table)
     {
-        Dictionary<NetworkId, NetworkNames> names =
-            table.Networks.Where(network => !network.IsIngress).ToDictionary(network => network.Id, network => new NetworkNames(network));
+        Dictionary<NetworkId, DnsRecords> names =
+            table.Networks.Where(network => !network.IsIngress).ToDictionary(network => network.Id, network => new DnsRecords(network));
         ILookup<ServiceId, TaskEndpoint> tasks = table.Tasks.ToLookup(task => task.ServiceId);
         foreach (ServiceEndpoint service in table.Services)
         {
@@ -43,25 +48,42 @@ internal sealed class NetworkNames
         return names;
     }
 
-    /// <summary>Before the names of the services that this task means first; null: it is in no stack.</summary>
+    /// <summary>Returns the stack whose services the task resolves first, or null if the task is in no stack.</summary>
     public string? StackOf(TaskId task) => _stacks.GetValueOrDefault(task);
 
-    /// <summary>What somebody of this stack means by the name, if the stack has it.</summary>
+    /// <summary>Returns the name that a task of this stack means, if the stack has such a service.</summary>
     public static string InStack(string stack, string name) =>
         name.StartsWith(TasksPrefix, StringComparison.Ordinal) ? TasksPrefix + stack + name[TasksPrefix.Length..] : stack + name;
 
-    /// <summary>Null when the name is none of this network's; empty when nothing runs behind it.</summary>
+    /// <summary>Returns null if the name is unknown on this network, and an empty list if no task backs it.</summary>
     public IReadOnlyList<IPAddress>? Find(string name) =>
         FindShort(name) ?? (name.EndsWith(_suffix, StringComparison.Ordinal) ? FindShort(name[..^_suffix.Length]) : null);
 
-    /// <summary>The same for IPv6; empty also where the network has none.</summary>
+    /// <summary>Like <see cref="Find"/>, for IPv6. Also returns an empty list if the network has no IPv6.</summary>
     public IReadOnlyList<IPAddress>? FindIpv6(string name) => Find(name) is { } addresses ? IsDualStack ? InIpv6(addresses) : [] : null;
 
-    /// <summary>Who has this address.</summary>
+    /// <summary>Returns the name for an address (reverse lookup).</summary>
     public string? FindName(IPAddress address) => _names.GetValueOrDefault(address);
 
     private IReadOnlyList<IPAddress>? FindShort(string name) =>
-        _addresses.GetValueOrDefault(name) ?? (_tasks.TryGetValue(name, out IPAddress? task) ? [task] : null);
+        _addresses.GetValueOrDefault(name) ?? (_tasks.TryGetValue(name, out IPAddress? task) ? [task] : FindHost(name));
+
+    /// <summary>
+    /// A host name resolves before its task is healthy, since members of a cluster look for each other first. Where
+    /// several tasks have the same one, as during an update, those that take connections are preferred.
+    /// </summary>
+    private List<IPAddress>? FindHost(string name)
+    {
+        if (!_hosts.TryGetValue(name, out List<(IPAddress Address, bool IsActive)>? tasks)) return null;
+        bool isAnyActive = tasks.Exists(static task => task.IsActive);
+        return [.. tasks.Where(task => task.IsActive == isAnyActive).Select(static task => task.Address)];
+    }
+
+    private void AddHost(string name, IPAddress address, bool isActive)
+    {
+        if (!_hosts.TryGetValue(name, out List<(IPAddress, bool)>? tasks)) _hosts.Add(name, tasks = []);
+        tasks.Add((address, isActive));
+    }
 
     private void Add(NetworkId network, ServiceEndpoint service, NetworkAttachment attachment, IEnumerable<TaskEndpoint> tasks)
     {
@@ -77,6 +99,9 @@ internal sealed class NetworkNames
             Name(address, name);
             _tasks[name.ToLowerInvariant()] = address; // also before it takes connections: those of one service may have to find each other first
             _tasks[task.Id.ShortText] = address;
+            if (task.Hostname.Length == 0) continue;
+            AddHost(task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
+            if (stack is not null) AddHost(stack + task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
         }
 
         IPAddress? own = AddressOn(network, service.Addresses);
@@ -96,13 +121,13 @@ internal sealed class NetworkNames
         }
     }
 
-    /// <summary>A service <c>shop_db</c> that is also called <c>db</c> is that of the stack <c>shop</c>.</summary>
+    /// <summary>A service <c>shop_db</c> with the alias <c>db</c> belongs to the stack <c>shop</c>.</summary>
     private static string? StackOf(string service, ValueList<string> aliases) =>
         aliases.FirstOrDefault(alias => service.EndsWith("_" + alias, StringComparison.Ordinal)) is { } own
             ? service[..^own.Length].ToLowerInvariant()
             : null;
 
-    /// <summary>A container that is no task is a service by itself.</summary>
+    /// <summary>A standalone container counts as a service of its own.</summary>
     private static string NameOf(TaskEndpoint task, ServiceEndpoint service) => task switch
     {
         { Slot: > 0 } => $"{service.Name}.{task.Slot.ToString(CultureInfo.InvariantCulture)}.{task.Id}",

@@ -1,14 +1,15 @@
-namespace Cluster.Network.Names;
+namespace Cluster.Network.Discovery;
 
 /// <summary>
-/// What changes in the maps of <see cref="TaskRuleset"/> when services do. Each task of a node has such maps for all services on its networks, and a
-/// few rows are given to the kernel in a hundredth of the time that a new text takes. Pure.
+/// The changes to the maps of <see cref="TaskRuleset"/> when services change. Each task on a node has these maps for
+/// all services on its networks, and updating a few elements takes a hundredth of the time of loading a new ruleset.
+/// Pure.
 /// </summary>
-internal sealed record ServiceChange(IReadOnlyList<MapElement> Removed, IReadOnlyList<MapElement> Added)
+internal sealed record ServiceMapChange(IReadOnlyList<MapElement> Removed, IReadOnlyList<MapElement> Added)
 {
     public bool IsEmpty => Removed.Count == 0 && Added.Count == 0;
 
-    public static ServiceChange Between(IReadOnlyList<VirtualService> before, IReadOnlyList<VirtualService> after)
+    public static ServiceMapChange Between(IReadOnlyList<VirtualService> before, IReadOnlyList<VirtualService> after)
     {
         List<MapElement> removed = [], added = [];
         Dictionary<IPAddress, VirtualService> gone = before.ToDictionary(static service => service.Address);
@@ -20,10 +21,10 @@ internal sealed record ServiceChange(IReadOnlyList<MapElement> Removed, IReadOnl
         }
 
         foreach (VirtualService service in gone.Values) Compare(service.Address, service.Tasks, null, removed, added);
-        return new ServiceChange(removed, added);
+        return new ServiceMapChange(removed, added);
     }
 
-    /// <summary>Null: there is no such service.</summary>
+    /// <summary>Null means that the service does not exist.</summary>
     private static void Compare(
         IPAddress address, ValueList<IPAddress>? before, ValueList<IPAddress>? after, List<MapElement> removed, List<MapElement> added)
     {
@@ -47,7 +48,7 @@ internal sealed record ServiceChange(IReadOnlyList<MapElement> Removed, IReadOnl
     private static MapElement Choice(IPAddress address, int tasks) =>
         new(NetlinkFamily.Of(address), TaskRuleset.Services, address.GetAddressBytes(), null, TaskRuleset.ChainFor(tasks));
 
-    /// <summary>A number that rules reckon with is in the machine's order.</summary>
+    /// <summary>Numbers that rules compute with are in host byte order.</summary>
     private static MapElement Task(IPAddress address, int number, IPAddress task) =>
         new(NetlinkFamily.Of(address), TaskRuleset.Tasks, [.. address.GetAddressBytes(), .. BitConverter.GetBytes(number)], task.GetAddressBytes());
 }

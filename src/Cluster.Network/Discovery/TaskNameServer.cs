@@ -2,31 +2,34 @@ using System.Globalization;
 using Cluster.Model.Addresses;
 using Cluster.Network.Dns;
 
-namespace Cluster.Network.Names;
+namespace Cluster.Network.Discovery;
 
 /// <summary>
-/// Answers one task's queries: with the names of the networks that it is on, and else with what other name servers say. A name that is known here is
-/// never asked for elsewhere, whatever the record type.
+/// Answers one task's DNS queries from the names of its networks, and forwards the rest upstream. A name that is known
+/// here is never forwarded, whatever the record type.
 /// </summary>
-/// <param name="task">Who asks.</param>
-/// <param name="networks">Those of the task.</param>
-/// <param name="others">Name servers that know other names.</param>
-/// <param name="names">The names that count now.</param>
-/// <param name="forwarder">Null: there are no other names for this task.</param>
+/// <param name="task">The task that sends the queries.</param>
+/// <param name="networks">The task's networks.</param>
+/// <param name="others">The upstream name servers.</param>
+/// <param name="names">Returns the current names.</param>
+/// <param name="forwarder">Null if the task may not resolve other names.</param>
 internal sealed class TaskNameServer(
     TaskId task, ValueList<NetworkId> networks, Func<IReadOnlyList<IPAddress>> others,
-    Func<IReadOnlyDictionary<NetworkId, NetworkNames>> names, DnsForwarder? forwarder)
+    Func<IReadOnlyDictionary<NetworkId, DnsRecords>> names, DnsForwarder? forwarder)
 {
     private const string ReverseZone = ".in-addr.arpa", Ipv6ReverseZone = ".ip6.arpa";
 
-    /// <summary>The golden ratio: its multiples are spread evenly, also when only each second or third counts.</summary>
+    /// <summary>
+    /// The golden ratio. Its multiples are spread evenly, even if only every second or third one is used.
+    /// </summary>
     private const uint Spread = 0x9e3779b9;
 
     private uint _turn;
 
     public async Task<byte[]?> AnswerAsync(ReadOnlyMemory<byte> query, bool overTcp, CancellationToken ct)
     {
-        if (!DnsQuestion.TryParse(query.Span, out DnsQuestion question)) return null;
+        if (!DnsQuestion.TryParse(query.Span, out DnsQuestion question)) return DnsAnswer.Unreadable(query.Span);
+        if (!question.IsInternet) return DnsAnswer.Refusal(query.Span, question);
         if (AnswerFromHere(query.Span, question, overTcp) is { } known) return known;
         if (forwarder is null) return DnsAnswer.NoSuchName(query.Span, question);
         return await forwarder.AskAsync(others(), query, question, overTcp, ct) ?? DnsAnswer.Failure(query.Span, question);
@@ -34,8 +37,8 @@ internal sealed class TaskNameServer(
 
     private byte[]? AnswerFromHere(ReadOnlySpan<byte> query, DnsQuestion question, bool overTcp)
     {
-        IReadOnlyDictionary<NetworkId, NetworkNames> known = names();
-        List<NetworkNames> own = [.. networks.Where(known.ContainsKey).Select(network => known[network])];
+        IReadOnlyDictionary<NetworkId, DnsRecords> known = names();
+        List<DnsRecords> own = [.. networks.Where(known.ContainsKey).Select(network => known[network])];
         if (question.Type == DnsType.Pointer)
         {
             return ReverseAddress(question.Name) is { } address
@@ -46,7 +49,7 @@ internal sealed class TaskNameServer(
 
         bool isIpv6 = question.Type == DnsType.Ipv6Address;
         string? stack = own.Select(network => network.StackOf(task)).FirstOrDefault(static stack => stack is not null);
-        List<IReadOnlyList<IPAddress>> addresses = stack is null ? [] : Find(NetworkNames.InStack(stack, question.Name));
+        List<IReadOnlyList<IPAddress>> addresses = stack is null ? [] : Find(DnsRecords.InStack(stack, question.Name));
         if (addresses.Count == 0) addresses = Find(question.Name);
         if (addresses.Count == 0) return null;
         IReadOnlyList<IPAddress> all = isIpv6 || question.Type == DnsType.Address ? Rotate([.. addresses.SelectMany(list => list)]) : [];
@@ -56,14 +59,19 @@ internal sealed class TaskNameServer(
             [.. own.Select(network => isIpv6 ? network.FindIpv6(name) : network.Find(name)).OfType<IReadOnlyList<IPAddress>>()];
     }
 
-    /// <summary>Most programs take the first. Simple turns would not do: one that asks for two things each time would always hear the same.</summary>
+    /// <summary>
+    /// Most programs use the first address. Plain round-robin would give the same order every time to a client that
+    /// always sends two queries.
+    /// </summary>
     private List<IPAddress> Rotate(List<IPAddress> addresses)
     {
         int first = (int)((ulong)(Interlocked.Increment(ref _turn) * Spread) * (uint)addresses.Count >> 32);
         return [.. addresses[first..], .. addresses[..first]];
     }
 
-    /// <summary>The address that a name like <c>5.1.0.10.in-addr.arpa</c> asks for; for IPv6 it has 32 digits (RFC 3596).</summary>
+    /// <summary>
+    /// Returns the address in a name like <c>5.1.0.10.in-addr.arpa</c>. The IPv6 form has 32 digits (RFC 3596).
+    /// </summary>
     internal static IPAddress? ReverseAddress(string name)
     {
         if (name.EndsWith(Ipv6ReverseZone, StringComparison.Ordinal)) return ReverseIpv6Address(name[..^Ipv6ReverseZone.Length]);

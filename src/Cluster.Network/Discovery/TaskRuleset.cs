@@ -4,22 +4,26 @@ using Cluster.Network.Bridge;
 using Cluster.Network.Dns;
 using Cluster.Network.Rules;
 
-namespace Cluster.Network.Names;
+namespace Cluster.Network.Discovery;
 
 /// <summary>
-/// The rules in a task's own namespace, as one text that replaces them in one transaction: its name server is found at port 53, and each connection
-/// to a service's address goes to one of the active tasks. It keeps the task's own address. Connections that are there stay where they are. What is
-/// known of services stands in maps, so that these can change alone: see <see cref="ServiceChange"/>. Pure.
+/// The rules in a task's own namespace, as one ruleset that is replaced in one transaction. They redirect port 53 to
+/// the task's name server, and send each connection to a virtual IP to one of the service's active tasks, keeping the
+/// source address. Established connections do not move. Service data is kept in maps so that it can be updated on its
+/// own; see <see cref="ServiceMapChange"/>. Pure.
 /// </summary>
 internal static class TaskRuleset
 {
     public const string Table = "cluster";
 
-    /// <summary>From a service's address to the chain that chooses one of its tasks; and from the address and what was chosen to the task.</summary>
+    /// <summary>
+    /// The first map leads from a virtual IP to the chain that picks a task. The second leads from the virtual IP and
+    /// the picked index to the task.
+    /// </summary>
     public const string Services = "services", Tasks = "tasks";
 
-    /// <param name="sizes">How many active tasks a service may have by these rules.</param>
-    /// <param name="isDualStack">Whether the task has IPv6 on a network.</param>
+    /// <param name="sizes">The numbers of active tasks per service that the rules must support.</param>
+    /// <param name="isDualStack">Whether the task has IPv6 on any network.</param>
     public static string Render(int udpPort, int tcpPort, IReadOnlyList<VirtualService> services, IEnumerable<int> sizes, bool isDualStack)
     {
         StringBuilder text = new();
@@ -32,12 +36,13 @@ internal static class TaskRuleset
         return text.ToString();
     }
 
-    /// <summary>The chain for connections to a service with so many active tasks.</summary>
+    /// <summary>Returns the chain for connections to a service with this many active tasks.</summary>
     public static string ChainFor(int tasks) => string.Create(CultureInfo.InvariantCulture, $"one_of_{tasks}");
 
     /// <summary>
-    /// While this process is started anew no name server listens. Who is refused gives up, and who hears nothing asks again. The rules are at the
-    /// loopback device, so that packets of networks do not go through them.
+    /// Drops refusals of DNS queries, because no name server listens while this process restarts. A refused client
+    /// gives up, but one that gets no reply retries. The rules are on the loopback device, so that network traffic does
+    /// not pass through them.
     /// </summary>
     private static void RenderRefusals(StringBuilder text)
     {
@@ -45,12 +50,12 @@ internal static class TaskRuleset
         NftText.Line(text, $"table netdev {Table}\ndelete table netdev {Table}\ntable netdev {Table} {{");
         NftText.Chain(text, "refusals", "type filter hook ingress device \"lo\" priority 0; policy accept;", [
             $"ip saddr {DnsListener.Address} icmp type destination-unreachable @th,{questionBits},16 {DnsListener.Port} drop",
-            $"ip saddr {DnsListener.Address} tcp sport {DnsListener.Port} {DeadServerRules.Refusal} drop"]);
+            $"ip saddr {DnsListener.Address} tcp sport {DnsListener.Port} {DeadBackendRules.Refusal} drop"]);
         NftText.Line(text, "}");
     }
 
-    /// <param name="names">Rules by which the name server is found.</param>
-    /// <param name="missed">Rules for questions that did not reach it.</param>
+    /// <param name="names">The rules that redirect queries to the name server.</param>
+    /// <param name="missed">The rules for queries that were not redirected.</param>
     private static void Render(
         StringBuilder text, IpVersion ip, IReadOnlyList<VirtualService> services, IEnumerable<int> sizes, IEnumerable<string> names,
         IEnumerable<string> missed)
@@ -64,15 +69,17 @@ internal static class TaskRuleset
             .. own.SelectMany(service => service.Tasks.Select((task, number) => $"{service.Address} . {number} : {task}"))]);
         foreach (int size in sizes) NftText.Chain(text, ChainFor(size), "", size == 0 ? Refuse : Choose(ip, size));
         NftText.Chain(text, "connect", "type nat hook output priority -100; policy accept;", [.. names, toService]);
-        // Who was on the way while the rules changed may have met neither the old nor the new.
+        // A packet in flight during a rule change may have matched neither the old rules nor the new ones.
         NftText.Chain(text, "missed", "type nat hook output priority -90; policy accept;", [toService, .. missed]);
         text.Append("}\n");
     }
 
-    /// <summary>At once instead of after a minute.</summary>
+    /// <summary>Fails the connection at once instead of after a minute.</summary>
     private static string[] Refuse => ["reject"];
 
-    /// <summary>The choice is remembered with the connection, as rules can look up nothing else that they have reckoned.</summary>
+    /// <summary>
+    /// The choice is stored in the connection mark, the only computed value that rules can use in a lookup.
+    /// </summary>
     private static string[] Choose(IpVersion ip, int size) =>
     [
         string.Create(CultureInfo.InvariantCulture, $"ct mark set numgen random mod {size} dnat to {ip.Name} daddr . ct mark map @{Tasks}"),

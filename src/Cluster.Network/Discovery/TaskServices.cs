@@ -2,12 +2,15 @@ using Cluster.Network.Dns;
 using Cluster.Network.Namespaces;
 using Cluster.Network.Rules;
 
-namespace Cluster.Network.Names;
+namespace Cluster.Network.Discovery;
 
-/// <summary>What lets one task find services: its name server and its namespace's rules. They end with the process, and are made anew.</summary>
+/// <summary>
+/// One task's service discovery: its name server and the rules in its namespace. They end with this process and are
+/// recreated by the next.
+/// </summary>
 internal sealed class TaskServices : IDisposable
 {
-    /// <summary>A service that is exchanged task by task changes its size all the time.</summary>
+    /// <summary>A service's size changes constantly during a rolling update.</summary>
     private const int UsualSizes = 5;
 
     private readonly NamespaceStore _namespaces;
@@ -17,7 +20,7 @@ internal sealed class TaskServices : IDisposable
     private readonly NetfilterSocket _kernel;
     private readonly SortedSet<int> _sizes = [.. Enumerable.Range(0, UsualSizes)];
 
-    /// <summary>Those of which the kernel knows. Null: it has other rules, or none.</summary>
+    /// <summary>The services in the kernel's rules. Null if the kernel has other rules or none.</summary>
     private IReadOnlyList<VirtualService>? _services;
     private bool _isDualStack;
     private uint _version;
@@ -25,10 +28,10 @@ internal sealed class TaskServices : IDisposable
     private TaskServices(NamespaceStore namespaces, string name, (DnsListener Listener, NetfilterSocket Kernel) inside) =>
         (_namespaces, _name, _listener, _kernel) = (namespaces, name, inside.Listener, inside.Kernel);
 
-    /// <summary>By somebody else, since they were given to the kernel.</summary>
+    /// <summary>Whether another program has changed the rules since they were applied.</summary>
     public bool AreRulesChanged => _kernel.Version != _version;
 
-    /// <param name="name">Of the task's namespace.</param>
+    /// <param name="name">The name of the task's namespace.</param>
     public static async Task<TaskServices> StartAsync(NamespaceStore namespaces, string name, TaskNameServer server, TimeProvider timeProvider)
     {
         TaskServices services = new(namespaces, name, await namespaces.RunAsync(name, () => (new DnsListener(), new NetfilterSocket())));
@@ -36,8 +39,8 @@ internal sealed class TaskServices : IDisposable
         return services;
     }
 
-    /// <summary>From now on new connections go to these.</summary>
-    /// <param name="isDualStack">Whether the task has IPv6 on a network.</param>
+    /// <summary>Sets the services that new connections go to.</summary>
+    /// <param name="isDualStack">Whether the task has IPv6 on any network.</param>
     public async Task SetAsync(IReadOnlyList<VirtualService> services, bool isDualStack)
     {
         int known = _sizes.Count;
@@ -47,19 +50,23 @@ internal sealed class TaskServices : IDisposable
         (_services, _isDualStack) = (services, isDualStack);
     }
 
-    /// <summary>A container that may change its network may have changed the rules: they are made anew.</summary>
+    /// <summary>
+    /// Forces the rules to be rewritten, because a container with network privileges may have changed them.
+    /// </summary>
     public void Forget() => _services = null;
 
-    /// <summary>Rules for services with so many tasks, and with some more: one that is scaled up grows one by one.</summary>
+    /// <summary>
+    /// Prepares rules for services with this many tasks and a few more, because scaling up adds tasks one by one.
+    /// </summary>
     private void PrepareFor(int tasks)
     {
         if (!_sizes.Contains(tasks)) _sizes.UnionWith(Enumerable.Range(tasks, UsualSizes + (tasks / 4)));
     }
 
-    /// <summary>False: somebody else has changed the rules, or it is too much at once.</summary>
+    /// <summary>Returns false if another program has changed the rules, or if the change is too large.</summary>
     private bool TryChange(IReadOnlyList<VirtualService> before, IReadOnlyList<VirtualService> after)
     {
-        ServiceChange change = ServiceChange.Between(before, after);
+        ServiceMapChange change = ServiceMapChange.Between(before, after);
         if (change.IsEmpty) return true;
         try
         {
@@ -82,12 +89,15 @@ internal sealed class TaskServices : IDisposable
         {
             Nftables.Apply(rules);
             _version = _kernel.Version;
-            QuietConnections.Keep();
+            ConnectionTimeouts.Keep();
         });
         ForgetStuckFlows(services);
     }
 
-    /// <summary>Also those of questions to a name server that ended with another process: programs ask again from the same port.</summary>
+    /// <summary>
+    /// Also deletes the flows of DNS queries to a previous process's name server, because programs retry from the same
+    /// port.
+    /// </summary>
     private void ForgetStuckFlows(IReadOnlyList<VirtualService> services)
     {
         HashSet<IPAddress> addresses = [.. services.Select(service => service.Address)], active = [.. services.SelectMany(service => service.Tasks)];
@@ -96,7 +106,7 @@ internal sealed class TaskServices : IDisposable
             : addresses.Contains(flow.Destination) && !active.Contains(flow.AnswersFrom));
     }
 
-    /// <summary>The sockets must go: they would keep the namespace.</summary>
+    /// <summary>Closes the sockets, which would otherwise keep the namespace alive.</summary>
     public void Dispose()
     {
         _stopping.Cancel();

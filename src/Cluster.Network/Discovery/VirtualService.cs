@@ -1,4 +1,6 @@
-namespace Cluster.Network.Names;
+namespace Cluster.Network.Discovery;
 
-/// <summary>A service's own address on a network, and those of its active tasks, to one of which each connection goes.</summary>
+/// <summary>
+/// A service's virtual IP on a network, and the addresses of the active tasks that its connections are balanced over.
+/// </summary>
 internal sealed record VirtualService(IPAddress Address, ValueList<IPAddress> Tasks);

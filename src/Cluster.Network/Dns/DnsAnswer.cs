@@ -2,17 +2,17 @@ using System.Text;
 
 namespace Cluster.Network.Dns;
 
-/// <summary>Builds answers to a query (RFC 1035, 4.1), and reads what matters of another server's. Pure.</summary>
+/// <summary>Builds DNS responses (RFC 1035, 4.1), and reads the relevant fields of upstream responses. Pure.</summary>
 internal static class DnsAnswer
 {
-    /// <summary>Tasks come and go: nobody shall remember them for long.</summary>
+    /// <summary>The TTL is short, because tasks come and go.</summary>
     private const int LifetimeSeconds = 5;
 
     private const int OptionBytes = 11, RecordHeaderBytes = 12;
     private const byte Response = 0x80, Truncated = 0x02, RecursionDesired = 0x01, RecursionAvailable = 0x80;
 
-    /// <summary>No address: the name is there and has no record of the wanted type.</summary>
-    /// <param name="maxBytes">Addresses that do not fit are left out, and the answer says so.</param>
+    /// <summary>An empty list means that the name exists but has no record of the requested type.</summary>
+    /// <param name="maxBytes">Addresses that do not fit are omitted, and the response is marked as truncated.</param>
     public static byte[] Addresses(ReadOnlySpan<byte> query, DnsQuestion question, IReadOnlyList<IPAddress> addresses, int maxBytes) =>
         Build(query, question, DnsOutcome.Success, [.. addresses.Select(address => address.GetAddressBytes())], maxBytes);
 
@@ -29,10 +29,37 @@ internal static class DnsAnswer
     public static byte[] NoSuchName(ReadOnlySpan<byte> query, DnsQuestion question) =>
         Build(query, question, DnsOutcome.NoSuchName, [], int.MaxValue);
 
-    /// <summary>Whether a message answers this query: the same number and the same question.</summary>
-    public static bool Fits(ReadOnlySpan<byte> query, DnsQuestion question, ReadOnlySpan<byte> answer) =>
-        answer.Length >= question.End && (answer[2] & Response) != 0 && answer[..2].SequenceEqual(query[..2])
-        && answer[DnsQuestion.HeaderBytes..question.End].SequenceEqual(query[DnsQuestion.HeaderBytes..question.End]);
+    public static byte[] Refusal(ReadOnlySpan<byte> query, DnsQuestion question) =>
+        Build(query, question, DnsOutcome.Refused, [], int.MaxValue);
+
+    /// <summary>
+    /// A bare header for a message without a readable question, so that the client does not wait. Null for a response
+    /// or a fragment: two servers must not answer each other for ever.
+    /// </summary>
+    public static byte[]? Unreadable(ReadOnlySpan<byte> message)
+    {
+        if (message.Length < DnsQuestion.HeaderBytes || (message[2] & Response) != 0) return null;
+        int operation = message[2] & DnsQuestion.OperationMask;
+        byte[] answer = new byte[DnsQuestion.HeaderBytes];
+        message[..2].CopyTo(answer);
+        answer[2] = (byte)(Response | operation | (message[2] & RecursionDesired));
+        answer[3] =
+            (byte)(RecursionAvailable | (byte)(operation == 0 ? DnsOutcome.FormatError : DnsOutcome.NotImplemented));
+        return answer;
+    }
+
+    /// <summary>
+    /// Whether a message answers this query: the same number and the same question. A server without EDNS may send a
+    /// bare header with FORMERR (RFC 6891, 7), after which the client asks again without EDNS.
+    /// </summary>
+    public static bool Fits(ReadOnlySpan<byte> query, DnsQuestion question, ReadOnlySpan<byte> answer)
+    {
+        const int header = DnsQuestion.HeaderBytes;
+        if (answer.Length < header || (answer[2] & Response) == 0 || !answer[..2].SequenceEqual(query[..2]))
+            return false;
+        if (answer.Length == header) return OutcomeOf(answer) == DnsOutcome.FormatError;
+        return answer.Length >= question.End && answer[header..question.End].SequenceEqual(query[header..question.End]);
+    }
 
     public static DnsOutcome OutcomeOf(ReadOnlySpan<byte> answer) => (DnsOutcome)(answer[3] & 0x0f);
 
@@ -54,7 +81,7 @@ internal static class DnsAnswer
         return answer;
     }
 
-    /// <summary>Its name is a pointer to that of the question.</summary>
+    /// <summary>The record's name is a pointer to the name in the question.</summary>
     private static Span<byte> WriteRecord(Span<byte> rest, DnsType type, byte[] data)
     {
         BinaryPrimitives.WriteUInt16BigEndian(rest, 0xC000 | DnsQuestion.HeaderBytes);

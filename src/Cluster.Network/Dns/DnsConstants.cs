@@ -1,6 +1,6 @@
 namespace Cluster.Network.Dns;
 
-/// <summary>Record types that are of interest here; others pass as numbers.</summary>
+/// <summary>The record types that are handled here. Others pass through as numbers.</summary>
 internal enum DnsType : ushort
 {
     None = 0,
@@ -10,11 +10,13 @@ internal enum DnsType : ushort
     Options = 41,
 }
 
-/// <summary>How an answer ends.</summary>
+/// <summary>The DNS response code.</summary>
 internal enum DnsOutcome : byte
 {
     Success = 0,
+    FormatError = 1,
     ServerFailure = 2,
     NoSuchName = 3,
+    NotImplemented = 4,
     Refused = 5,
 }

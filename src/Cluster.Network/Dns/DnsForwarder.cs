@@ -4,33 +4,34 @@ using System.Net.Sockets;
 namespace Cluster.Network.Dns;
 
 /// <summary>
-/// Asks other name servers, one after the other. An answer is handed on as it came; when it was too long for UDP it says so, and the asker comes
-/// again over TCP. Each task has one: what one asks takes nothing from the others.
+/// Forwards queries to upstream name servers, trying them in turn. A response is passed on unchanged; if it is
+/// truncated, the client retries over TCP. Each task has its own forwarder, so that one task's queries cannot starve
+/// others.
 /// </summary>
-/// <param name="port">Of the other name servers.</param>
-/// <param name="inPlace">Opens a socket in the network namespace that they are asked from; null: the one that this is called in.</param>
-internal sealed class DnsForwarder(TimeProvider timeProvider, int port = DnsListener.Port, Func<Func<Socket>, Task<Socket>>? inPlace = null)
+/// <param name="port">The port of the upstream servers.</param>
+/// <param name="inPlace">Opens a socket in the network namespace to query from. Null means the caller's
+/// namespace.</param>
+internal sealed class DnsForwarder(
+    TaskId task, DnsQuota quota, TimeProvider timeProvider, int port = DnsListener.Port,
+    Func<Func<Socket>, Task<Socket>>? inPlace = null)
 {
-    public const int MaxAtOnce = 128;
-
     private const int MaxServers = 3;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>For so long nobody waits again for a server that was silent.</summary>
+    /// <summary>How long a server that did not respond is tried last.</summary>
     private static readonly TimeSpan SilenceCounts = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<IPAddress, long> _silentSince = new();
-    private int _running;
 
-    /// <summary>Null when no server has answered, or too many are being asked already.</summary>
+    /// <summary>Returns null if no server responded, or if too many queries are in flight.</summary>
     public async Task<byte[]?> AskAsync(
         IReadOnlyList<IPAddress> servers, ReadOnlyMemory<byte> query, DnsQuestion question, bool overTcp, CancellationToken ct)
     {
         byte[]? last = null;
         List<IPAddress> silent = [];
+        if (!quota.TryTake(task)) return null;
         try
         {
-            if (Interlocked.Increment(ref _running) > MaxAtOnce) return null;
             foreach (IPAddress server in servers.Take(MaxServers).OrderBy(IsSilent).ToList())
             {
                 byte[]? answer = await AskOneAsync(new IPEndPoint(server, port), query, question, overTcp, ct);
@@ -39,7 +40,8 @@ internal sealed class DnsForwarder(TimeProvider timeProvider, int port = DnsList
                 last = answer ?? last;
                 if (last is null || DnsAnswer.OutcomeOf(last) is DnsOutcome.ServerFailure or DnsOutcome.Refused) continue;
 
-                // The question could be answered: those were not just waiting for somebody else. Over TCP many are silent that are well.
+                // Another server had the answer, so the silent ones were not just waiting on their own upstream. Many
+                // healthy servers do not respond over TCP.
                 if (!overTcp) foreach (IPAddress other in silent) _silentSince[other] = timeProvider.GetTimestamp();
                 break;
             }
@@ -48,7 +50,7 @@ internal sealed class DnsForwarder(TimeProvider timeProvider, int port = DnsList
         }
         finally
         {
-            Interlocked.Decrement(ref _running); // also when the asker has gone meanwhile
+            quota.Release(task); // also when the asker has gone meanwhile
         }
     }
 
@@ -57,8 +59,8 @@ internal sealed class DnsForwarder(TimeProvider timeProvider, int port = DnsList
 
     private async Task<byte[]?> AskOneAsync(IPEndPoint server, ReadOnlyMemory<byte> query, DnsQuestion question, bool overTcp, CancellationToken ct)
     {
-        using CancellationTokenSource patience = new(Patience, timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ct);
+        using CancellationTokenSource timeout = new(Timeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
             return overTcp
@@ -71,12 +73,15 @@ internal sealed class DnsForwarder(TimeProvider timeProvider, int port = DnsList
         }
     }
 
-    /// <summary>From a port of its own each time, so that nobody can guess where an answer is awaited.</summary>
+    /// <summary>
+    /// Uses a new source port for each query, so that an attacker cannot guess where the response is expected.
+    /// </summary>
     private async Task<byte[]> AskOverUdpAsync(IPEndPoint server, ReadOnlyMemory<byte> query, DnsQuestion question, CancellationToken ct)
     {
         using Socket socket = await OpenAsync(server, SocketType.Dgram, ProtocolType.Udp);
         await socket.ConnectAsync(server, ct);
         await socket.SendAsync(query, ct);
+        await socket.ReceiveAsync(new byte[1], SocketFlags.Peek, ct); // a query that waits needs no buffer yet
         byte[] buffer = new byte[question.MaxUdpBytes];
         while (true)
         {
@@ -101,7 +106,7 @@ internal sealed class DnsForwarder(TimeProvider timeProvider, int port = DnsList
         Socket Open() => new(server.AddressFamily, type, protocol);
     }
 
-    /// <summary>Over TCP each message has its length before it. Null at the end of the stream.</summary>
+    /// <summary>Reads one length-prefixed message from a TCP stream. Returns null at the end of the stream.</summary>
     internal static async Task<byte[]?> ReadAsync(Stream stream, CancellationToken ct)
     {
         byte[] length = new byte[2];

@@ -3,18 +3,20 @@ using System.Net.Sockets;
 namespace Cluster.Network.Dns;
 
 /// <summary>
-/// Takes queries on two sockets, one for UDP and one for TCP, and sends the answers. The sockets may be of another network namespace; what the
-/// answers need is done in the one that <see cref="RunAsync"/> is called in.
+/// Receives DNS queries on a UDP and a TCP socket, and sends the responses. The sockets may belong to another network
+/// namespace; queries are resolved in the namespace in which <see cref="RunAsync"/> is called.
 /// </summary>
 internal sealed class DnsListener : IDisposable
 {
-    /// <summary>Where a container looks for its name server.</summary>
+    /// <summary>The name server address that containers use.</summary>
     public static readonly IPAddress Address = IPAddress.Parse("127.0.0.11");
 
-    /// <summary>Where rules lead to what this listens on.</summary>
+    /// <summary>The port that the rules redirect to this listener.</summary>
     public const int Port = 53;
 
-    /// <summary>Over TCP, at the same time; each is an open file of the whole daemon.</summary>
+    /// <summary>
+    /// The maximum number of concurrent TCP connections. Each uses one of the daemon's file descriptors.
+    /// </summary>
     public const int MaxConnections = 32;
 
     private const int MaxQueryBytes = 4096, TcpBacklog = 16;
@@ -26,24 +28,27 @@ internal sealed class DnsListener : IDisposable
     private readonly byte[] _query = new byte[MaxQueryBytes];
     private int _connections;
 
-    /// <summary>On free ports, of the calling thread's namespace: port 53 is for whoever wants it there.</summary>
+    /// <summary>
+    /// Listens on free ports in the calling thread's namespace, which leaves port 53 to the programs there.
+    /// </summary>
     public DnsListener()
     {
         _udp.Bind(new IPEndPoint(Address, 0));
+        MakeRoomForBursts();
         _tcp.Bind(new IPEndPoint(Address, 0));
         _tcp.Listen(TcpBacklog);
     }
 
-    /// <param name="query">As it came.</param>
-    /// <param name="overTcp">An answer may be as long as it likes.</param>
-    /// <returns>Null: none.</returns>
+    /// <param name="query">The query as received.</param>
+    /// <param name="overTcp">Whether the query came over TCP, where the response may have any length.</param>
+    /// <returns>The response, or null to send none.</returns>
     public delegate Task<byte[]?> AnswerAsync(ReadOnlyMemory<byte> query, bool overTcp, CancellationToken ct);
 
     public int UdpPort => ((IPEndPoint)_udp.LocalEndPoint!).Port;
 
     public int TcpPort => ((IPEndPoint)_tcp.LocalEndPoint!).Port;
 
-    /// <summary>Until it is cancelled or disposed.</summary>
+    /// <summary>Runs until it is cancelled or disposed.</summary>
     public Task RunAsync(AnswerAsync answer, TimeProvider timeProvider, CancellationToken ct) => Task.WhenAll(
         RepeatAsync(() => TakeDatagramAsync(answer, ct), timeProvider, ct),
         RepeatAsync(() => TakeConnectionAsync(answer, timeProvider, ct), timeProvider, ct));
@@ -52,6 +57,23 @@ internal sealed class DnsListener : IDisposable
     {
         _udp.Dispose();
         _tcp.Dispose();
+    }
+
+    /// <summary>
+    /// The usual buffer drops all but about 250 queries that arrive together. Only root may go beyond
+    /// <c>net.core.rmem_max</c>. The kernel uses the memory only while queries wait.
+    /// </summary>
+    private void MakeRoomForBursts()
+    {
+        const int socketLevel = 1, forceReceiveBuffer = 33, bytes = 1 << 20; // SOL_SOCKET, SO_RCVBUFFORCE
+        try
+        {
+            _udp.SetRawSocketOption(socketLevel, forceReceiveBuffer, BitConverter.GetBytes(bytes));
+        }
+        catch (SocketException)
+        {
+            _udp.ReceiveBufferSize = bytes;
+        }
     }
 
     private static async Task RepeatAsync(Func<Task> take, TimeProvider timeProvider, CancellationToken ct)
@@ -72,14 +94,14 @@ internal sealed class DnsListener : IDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
-            // It was to end.
+            // The listener was asked to stop.
         }
     }
 
     private async Task TakeDatagramAsync(AnswerAsync answer, CancellationToken ct)
     {
         SocketReceiveFromResult received = await _udp.ReceiveFromAsync(_query, SocketFlags.None, Anybody, ct);
-        // deals with every failure itself
+        // handles all of its failures
         _ = AnswerDatagramAsync(answer, _query.AsSpan(0, received.ReceivedBytes).ToArray(), received.RemoteEndPoint, ct);
     }
 
@@ -91,7 +113,7 @@ internal sealed class DnsListener : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // The asker comes again, or is gone.
+            // The client will retry, or is gone.
         }
     }
 
@@ -123,7 +145,7 @@ internal sealed class DnsListener : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // The asker is gone.
+            // The client is gone.
         }
         finally
         {

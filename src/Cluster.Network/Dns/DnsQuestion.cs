@@ -3,18 +3,23 @@ using System.Text;
 namespace Cluster.Network.Dns;
 
 /// <summary>The question of a DNS query (RFC 1035, 4.1). Pure.</summary>
-/// <param name="Name">In lower case, without the last dot; the root is empty.</param>
-/// <param name="End">Where the question ends in the message.</param>
-/// <param name="MaxUdpBytes">The longest answer over UDP that the asker takes.</param>
-/// <param name="HasOptions">It speaks EDNS (RFC 6891), and so must the answer.</param>
+/// <param name="Name">The name in lower case, without the trailing dot. Empty for the root.</param>
+/// <param name="End">The offset at which the question ends in the message.</param>
+/// <param name="MaxUdpBytes">The largest UDP response that the client accepts.</param>
+/// <param name="HasOptions">Whether the query uses EDNS (RFC 6891), in which case the response must too.</param>
 internal sealed record DnsQuestion(string Name, DnsType Type, int End, int MaxUdpBytes, bool HasOptions)
 {
     public const int HeaderBytes = 12;
 
-    private const int UsualUdpBytes = 512, MaxNameBytes = 255, MaxLabelBytes = 63;
-    private const int ResponseFlag = 0x80, OperationMask = 0x78;
+    public const int OperationMask = 0x78;
 
-    /// <summary>False for what is no ordinary query with one question of the Internet's class.</summary>
+    private const int UsualUdpBytes = 512, MaxNameBytes = 255, MaxLabelBytes = 63;
+    private const int ResponseFlag = 0x80, InternetClass = 1;
+
+    /// <summary>The class is that of the Internet, and not another one such as CHAOS.</summary>
+    public bool IsInternet { get; init; } = true;
+
+    /// <summary>False for a message that is no ordinary query with one question.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out DnsQuestion question)
     {
         question = null!;
@@ -32,15 +37,22 @@ internal sealed record DnsQuestion(string Name, DnsType Type, int End, int MaxUd
             at += length;
         }
 
-        if (at + 4 > message.Length || Number(message, at + 2) != 1) return false;
+        if (at + 4 > message.Length) return false;
+        bool isInternet = Number(message, at + 2) == InternetClass;
         DnsType type = (DnsType)Number(message, at);
         at += 4;
         int? offered = OfferedBytes(message, at);
-        question = new DnsQuestion(name.ToString(), type, at, Math.Max(offered ?? 0, UsualUdpBytes), offered is not null);
+        question =
+            new DnsQuestion(name.ToString(), type, at, Math.Max(offered ?? 0, UsualUdpBytes), offered is not null)
+        {
+            IsInternet = isInternet,
+        };
         return true;
     }
 
-    /// <summary>Of the pseudo-record OPT, which asks for longer answers and stands alone behind the question.</summary>
+    /// <summary>
+    /// Returns the UDP size offered by an OPT pseudo-record, which must be the only record after the question.
+    /// </summary>
     private static int? OfferedBytes(ReadOnlySpan<byte> message, int at)
     {
         const int optionBytes = 11;

@@ -4,7 +4,8 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Encryption;
 
 /// <summary>
-/// What keeps packets of encrypted networks on WireGuard's devices, whatever routes and neighbours say, and everything else away from there. Pure.
+/// Rules that confine the packets of encrypted networks to the WireGuard devices, regardless of routes and neighbours,
+/// and keep all other traffic off those devices. Pure.
 /// </summary>
 internal static class EncryptionRules
 {
@@ -12,7 +13,7 @@ internal static class EncryptionRules
 
     private const string Table = "cluster_encryption", Devices = $"\"{InnerAddress.DevicePrefix}*\"";
 
-    /// <param name="port">Where nodes take packets of encrypted networks within WireGuard.</param>
+    /// <param name="port">The port for the traffic of encrypted networks inside the WireGuard tunnel.</param>
     public static string Render(int port)
     {
         StringBuilder text = new(Removal);
@@ -21,10 +22,10 @@ internal static class EncryptionRules
             $"iifname {Devices} udp dport {port} accept",
             $"iifname {Devices} drop",
             $"ip6 daddr {InnerAddress.All} drop",
-            // Not only what is for an address of this node: it takes what goes to a group or to any router, too.
+            // The node receives not only packets for its own addresses, but also multicast and router anycast packets.
             $"udp dport {port} fib daddr type != unicast drop"]);
         NftText.Chain(text, "leave", "type filter hook output priority raw; policy accept;", [
-            // A VXLAN device's packets are of no socket here: those of programs are.
+            // Packets from a VXLAN device have no socket here, whereas packets from programs do.
             $"oifname {Devices} meta skuid >= 0 drop",
             $"oifname {Devices} udp dport {port} accept",
             $"oifname {Devices} drop",

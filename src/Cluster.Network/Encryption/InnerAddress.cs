@@ -3,15 +3,18 @@ using System.Security.Cryptography;
 namespace Cluster.Network.Encryption;
 
 /// <summary>
-/// Where the owner of a key is found within WireGuard: an IPv6 address that is made of the public key, so that nobody has to give it, or to
-/// believe whose it is. Pure.
+/// A node's address inside the WireGuard tunnel. It is an IPv6 address derived from the public key, so it needs no
+/// allocation and its owner need not be taken on trust. Pure.
 /// </summary>
 internal static class InnerAddress
 {
     /// <summary>A unique local prefix (RFC 4193): "clust" in ASCII.</summary>
     public static readonly IPNetwork All = IPNetwork.Parse("fd63:6c75:7374::/48");
 
-    /// <summary>Of the devices, whose names end with five digits of their addresses: on one machine there may be several nodes.</summary>
+    /// <summary>
+    /// The prefix of the device names. The names end with five digits of the address, because one machine may run
+    /// several nodes.
+    /// </summary>
     public const string DevicePrefix = "cluster-w";
 
     private const int PrefixBytes = 6, Bytes = 16, NameDigits = 5;
@@ -21,7 +24,7 @@ internal static class InnerAddress
 
     public static string DeviceNameOf(TunnelKey key) => DevicePrefix + Convert.ToHexStringLower(Of(key).GetAddressBytes())[^NameDigits..];
 
-    /// <summary>By the length too: a task's cable may begin like that.</summary>
+    /// <summary>Also checks the length, because the name of a task's veth device may have the same prefix.</summary>
     public static bool IsDeviceName(string name) =>
         name.Length == DevicePrefix.Length + NameDigits && name.StartsWith(DevicePrefix, StringComparison.Ordinal);
 }

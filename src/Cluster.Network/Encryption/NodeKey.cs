@@ -3,7 +3,9 @@ using Org.BouncyCastle.Math.EC.Rfc7748;
 
 namespace Cluster.Network.Encryption;
 
-/// <summary>A key pair of this node, with its device of WireGuard. The secret half is in <see cref="Secret"/> and nowhere else.</summary>
+/// <summary>
+/// One of this node's key pairs, with its WireGuard device. The private key is only in <see cref="Secret"/>.
+/// </summary>
 internal sealed class NodeKey
 {
     public NodeKey(byte[] secret, int port, DateTimeOffset since)
@@ -13,7 +15,7 @@ internal sealed class NodeKey
         (Secret, Public, Since) = (Convert.ToBase64String(secret), TunnelKey.From(key, port), since);
     }
 
-    /// <summary>As WireGuard's tools read it.</summary>
+    /// <summary>The private key, in the format that WireGuard's tools read.</summary>
     public string Secret { get; }
 
     public TunnelKey Public { get; }

@@ -3,11 +3,12 @@ using System.Globalization;
 namespace Cluster.Network.Encryption;
 
 /// <summary>
-/// The key pairs of this node, the newest last: one, and two from the first change on. They are in a file of the run directory, which is in
-/// memory: the next daemon finds them, and the next start of the machine makes new ones. Any thread.
+/// This node's key pairs, newest last: one at first, and two after the first rotation. They are stored in the run
+/// directory, which is in memory, so they survive a daemon restart but not a reboot. Thread-safe.
 /// </summary>
-/// <param name="firstPort">Of as many as there are ports, one more than keys: a new key's device is there before the oldest one's goes.</param>
-internal sealed class NodeKeys(string runDirectory, Func<int> firstPort, TimeProvider timeProvider)
+/// <param name="firstPort">The first port of the range. The range has one more port than there are keys, because a new
+/// key's device is created before the oldest is removed.</param>
+internal sealed class WireGuardKeys(string runDirectory, Func<int> firstPort, TimeProvider timeProvider)
 {
     public const int Ports = 3;
 
@@ -19,7 +20,7 @@ internal sealed class NodeKeys(string runDirectory, Func<int> firstPort, TimePro
     private NodeId _node;
     private IReadOnlyList<NodeKey> _keys = [];
 
-    /// <summary>Empty until <see cref="Of"/> was called.</summary>
+    /// <summary>Empty until <see cref="Of"/> has been called.</summary>
     public IReadOnlyList<NodeKey> Current
     {
         get
@@ -28,7 +29,10 @@ internal sealed class NodeKeys(string runDirectory, Func<int> firstPort, TimePro
         }
     }
 
-    /// <summary>Made when there are none. A machine that has become another node begins anew, since the managers know whose its keys were.</summary>
+    /// <summary>
+    /// Returns the node's keys, and creates one if there is none. A machine that has become another node starts over,
+    /// because the managers associate the old keys with the old node.
+    /// </summary>
     public IReadOnlyList<NodeKey> Of(NodeId node)
     {
         lock (_lock)
@@ -41,14 +45,14 @@ internal sealed class NodeKeys(string runDirectory, Func<int> firstPort, TimePro
         }
     }
 
-    /// <summary>One that is not among them yet.</summary>
+    /// <summary>Creates a key without adding it yet.</summary>
     public NodeKey Create()
     {
         HashSet<int> taken = [.. Current.Select(key => key.Public.Port)];
         return NodeKey.Create(Enumerable.Range(firstPort(), Ports).First(port => !taken.Contains(port)), timeProvider.GetUtcNow());
     }
 
-    /// <summary>Takes the place of the oldest, if there were two.</summary>
+    /// <summary>Adds a key, replacing the oldest if there are already two.</summary>
     public void Add(NodeKey next)
     {
         lock (_lock)
@@ -70,7 +74,7 @@ internal sealed class NodeKeys(string runDirectory, Func<int> firstPort, TimePro
 
     private static string FirstLine(NodeId node) => $"{Magic} {node}";
 
-    /// <summary>None where the file is another node's, or of another version.</summary>
+    /// <summary>Returns no keys if the file belongs to another node or has another version.</summary>
     private IReadOnlyList<NodeKey> Load(NodeId node)
     {
         if (!File.Exists(_path) || File.ReadAllLines(_path) is not [var first, .. var lines] || first != FirstLine(node)) return [];

@@ -2,10 +2,10 @@ using Cluster.Agent.Networking;
 
 namespace Cluster.Network.Encryption;
 
-/// <summary>A key of another node, and where the node takes packets for it. Pure.</summary>
+/// <summary>Another node's key, and the address at which that node receives packets for it. Pure.</summary>
 internal readonly record struct WireGuardPeer(TunnelKey Key, IPAddress Node)
 {
-    /// <summary>All keys that the managers tell of, but for the node's own.</summary>
+    /// <summary>Returns all keys that the managers report, except this node's own.</summary>
     public static HashSet<WireGuardPeer> In(NetworkTable table, IReadOnlyCollection<TunnelKey> own) =>
     [
         .. from node in table.Nodes
@@ -16,11 +16,11 @@ internal readonly record struct WireGuardPeer(TunnelKey Key, IPAddress Node)
     ];
 
     /// <summary>
-    /// What <c>wg set DEVICE</c> is to be told, peer by peer. Sessions with those that stay the same go on. A peer may send from the address that is
-    /// made of its key, and from no other.
+    /// Returns the arguments for <c>wg set DEVICE</c>, peer by peer. Sessions with unchanged peers continue. A peer may
+    /// send only from the address derived from its key.
     /// </summary>
     /// <param name="known">The keys that the device has, in base64.</param>
-    /// <param name="given">What it was given before, as far as that is known.</param>
+    /// <param name="given">The peers that were configured before, as far as they are known.</param>
     public static IEnumerable<string[]> Changes(IReadOnlySet<string> known, IReadOnlySet<WireGuardPeer> given, IReadOnlySet<WireGuardPeer> wanted)
     {
         HashSet<string> keys = [.. wanted.Select(peer => peer.Key.ToString())];

@@ -3,15 +3,19 @@ using Cluster.Agent.Hosting;
 
 namespace Cluster.Network.Encryption;
 
-/// <summary>Runs <c>wg</c>, which configures the kernel's WireGuard and <c>wireguard-go</c> in the same way, and the latter itself.</summary>
+/// <summary>
+/// Runs <c>wireguard-go</c>, and <c>wg</c>, which configures both it and the kernel's WireGuard in the same way.
+/// </summary>
 internal static class WireGuardTool
 {
     private const string Program = "wg", Package = "wireguard-tools", Userspace = "wireguard-go";
 
-    /// <summary>Of one call: the arguments of a program have a limit.</summary>
+    /// <summary>The maximum number of peers per call, because a program's argument list is limited.</summary>
     private const int MaxPeers = 1000;
 
-    /// <summary>Makes a device where the kernel has no WireGuard. Its process ends with it.</summary>
+    /// <summary>
+    /// Creates a userspace device, for kernels without WireGuard. Its process exits when the device is removed.
+    /// </summary>
     public static async Task MakeDeviceAsync(string device, CancellationToken ct)
     {
         try
@@ -31,7 +35,7 @@ internal static class WireGuardTool
         key.Secret + "\n",
         ct);
 
-    /// <summary>The keys of the others, in base64.</summary>
+    /// <summary>Returns the peers' keys, in base64.</summary>
     public static async Task<HashSet<string>> PeersAsync(string device, CancellationToken ct) =>
         [.. (await RunAsync(Program, Package, ["show", device, "peers"], null, ct)).Split('\n', StringSplitOptions.RemoveEmptyEntries)];
 

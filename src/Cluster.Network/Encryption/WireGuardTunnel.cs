@@ -6,11 +6,12 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Encryption;
 
 /// <summary>
-/// The way to other nodes that packets of encrypted networks take: a device of WireGuard for each key of this node, and a route to all inner
-/// addresses by that of the older key. There only while this node is on such a network. Used under the plane's lock.
+/// The tunnel that carries encrypted networks to other nodes: a WireGuard device for each of this node's keys, and a
+/// route to all inner addresses through the older key's device. It exists only while this node is on an encrypted
+/// network. Used under the network driver's lock.
 /// </summary>
-/// <param name="port">Where nodes take packets of encrypted networks within WireGuard.</param>
-internal sealed class EncryptedWay(NodeKeys keys, Func<int> port, RouteSocket routes) : IDisposable
+/// <param name="port">The port for the traffic of encrypted networks inside the tunnel.</param>
+internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> port, RouteSocket routes) : IDisposable
 {
     private const string Alias = "cluster encryption";
 
@@ -21,24 +22,31 @@ internal sealed class EncryptedWay(NodeKeys keys, Func<int> port, RouteSocket ro
     private volatile bool _isInUse;
     private bool _isGone;
 
-    /// <summary>The device of the key that went last: packets may still be on their way through it.</summary>
+    /// <summary>The device of the most recently retired key. Packets may still be in flight through it.</summary>
     private string? _retired;
 
-    /// <summary>Why this node can be on no encrypted network; null: it can, as far as is known. Any thread.</summary>
+    /// <summary>
+    /// The reason why this node cannot join encrypted networks, or null if none is known. Thread-safe.
+    /// </summary>
     public string? Obstacle => !DeviceSettings.HasIpv6
-        ? "the kernel has no IPv6, which the way through WireGuard needs"
+        ? "the kernel has no IPv6, which the WireGuard tunnel needs"
         : _missing is { } missing && !Tool.IsInstalled(missing.Program) ? missing.Message : null;
 
-    /// <summary>The others need not know its keys. What is in use goes on without the programs that made it. Any thread.</summary>
+    /// <summary>
+    /// Whether encryption is unavailable, so that other nodes need not know this node's keys. A tunnel in use keeps
+    /// working without the programs that created it. Thread-safe.
+    /// </summary>
     public bool IsImpossible => !_isInUse && Obstacle is not null;
 
-    /// <summary>What is for inner addresses takes this way or none.</summary>
+    /// <summary>Whether packets for inner addresses can leave only through this tunnel.</summary>
     public bool IsGuarded { get; private set; }
 
-    /// <summary>What the kernel has of its rules.</summary>
+    /// <summary>This component's tables in the kernel.</summary>
     public IEnumerable<string> Tables => _rules.Tables;
 
-    /// <summary>Makes what is missing and removes what is too much. What stands in the way is in <see cref="Obstacle"/>.</summary>
+    /// <summary>
+    /// Creates missing parts and removes surplus ones. <see cref="Obstacle"/> reports anything that prevents this.
+    /// </summary>
     public async Task ApplyAsync(NetworkTable table, Underlay? underlay, CancellationToken ct)
     {
         if (!DeviceSettings.HasIpv6) return;
@@ -61,10 +69,10 @@ internal sealed class EncryptedWay(NodeKeys keys, Func<int> port, RouteSocket ro
     }
 
     /// <summary>
-    /// A new key for the oldest one, if the newest is old enough. Not before the managers tell of the newest: what the others do not know they cannot
-    /// send to.
+    /// Replaces the oldest key with a new one, if the newest key is old enough. It waits until the managers report the
+    /// newest key, because other nodes cannot send to a key that they do not know.
     /// </summary>
-    /// <returns>Whether there is one.</returns>
+    /// <returns>Whether a key was created.</returns>
     public async Task<bool> ChangeKeyAsync(TimeSpan period, DateTimeOffset now, NetworkTable table, Underlay? underlay, CancellationToken ct)
     {
         if (keys.Current is not [.., var newest] || now - newest.Since < period) return false;
@@ -76,10 +84,12 @@ internal sealed class EncryptedWay(NodeKeys keys, Func<int> port, RouteSocket ro
         return true;
     }
 
-    /// <summary>What was sent before the last change of keys has arrived: the device that it took may go.</summary>
+    /// <summary>
+    /// Allows the retired device to be removed, once the packets sent before the last rotation have arrived.
+    /// </summary>
     public void EndChange() => _retired = null;
 
-    /// <summary>The rules go last. Nothing there is success.</summary>
+    /// <summary>Removes the tunnel, and its rules last. Succeeds if there is nothing to remove.</summary>
     public void Remove()
     {
         (_isInUse, IsGuarded, _retired) = (false, false, null);
@@ -90,7 +100,7 @@ internal sealed class EncryptedWay(NodeKeys keys, Func<int> port, RouteSocket ro
         _isGone = true;
     }
 
-    /// <summary>Somebody else may have changed rules and devices.</summary>
+    /// <summary>Discards the cached state, because another program may have changed rules and devices.</summary>
     public void Forget()
     {
         _rules.Forget();

@@ -4,21 +4,23 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// The rules of the node's bridge and its host ports, as one text that replaces the table as a whole: nft applies it in one transaction,
-/// so there is no moment without rules. IPv4 and IPv6 have a table each, which differ in nothing but addresses. Pure.
+/// The rules for the node's bridge and its host ports, as one ruleset that replaces the whole table. nft applies it in
+/// one transaction, so there is no moment without rules. IPv4 and IPv6 have one table each, which differ only in
+/// addresses. Pure.
 /// </summary>
-/// <param name="Uncaught">Never forwarded.</param>
-/// <param name="TunnelPort">Where nodes take packets of overlay networks.</param>
-/// <param name="Tunnel">The device by which nodes hand on connections to containers.</param>
-internal sealed record BridgeRuleset(string Bridge, UncaughtConnections Uncaught, int TunnelPort, string Tunnel)
+/// <param name="Uncaught">The traffic that is never forwarded.</param>
+/// <param name="TunnelPort">The port for overlay traffic.</param>
+/// <param name="Tunnel">The device over which nodes forward connections to containers.</param>
+internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int TunnelPort, string Tunnel)
 {
     public const string Table = "cluster_nat";
 
     public static string Removal => string.Concat(IpVersion.Known.Select(ip => ip.Remove(Table))) + InternalRules.Removal;
 
-    /// <param name="subnet">The bridge's, of one IP version, which is that of the forwards' addresses too.</param>
-    /// <param name="forwards">Host ports.</param>
-    /// <param name="outside">Devices from which packets go on to containers only; see <see cref="PacketForwarding"/>.</param>
+    /// <param name="subnet">The bridge's subnet. The forwards' addresses must have the same IP version.</param>
+    /// <param name="forwards">The host ports.</param>
+    /// <param name="outside">Devices whose packets are forwarded only to containers; see
+    /// <see cref="PacketForwarding"/>.</param>
     public string Render(IPNetwork subnet, IEnumerable<PortForward> forwards, IReadOnlyList<OutsideDevice> outside)
     {
         ILookup<PortProtocol, PortForward> byProtocol = forwards.OrderBy(forward => forward.Port).ToLookup(forward => forward.Protocol);
@@ -42,16 +44,18 @@ internal sealed record BridgeRuleset(string Bridge, UncaughtConnections Uncaught
         }
 
         NftText.Chain(text, "guard", "type filter hook prerouting priority raw; policy accept;", [
-            // The node forwards connections of its own loopback to containers; that must not open its loopback to them.
+            // The node forwards connections from its loopback to containers. That must not expose its loopback to them.
             $"iifname \"{Bridge}\" {ip.Name} daddr {ip.Loopback} drop",
-            // Else a container could speak to overlay networks that it is not on, as if it were a node.
+            // Otherwise a container could pose as a node and reach overlay networks that it is not on.
             $"iifname \"{Bridge}\" udp dport {TunnelPort} drop"]);
         NftText.Chain(text, "closed", "type filter hook forward priority filter; policy accept;", [
-            // Only published ports lead to containers, though anybody beside could route to the bridge, and containers to each other.
+            // Containers are reachable only through published ports, although a neighbouring host could route to the
+            // bridge, and containers to each other.
             $"oifname \"{Bridge}\" ct state new ct status ! dnat reject with {ip.Prohibited}",
             .. outside.Select(Confine)]);
         NftText.Chain(text, "segments", "type filter hook forward priority mangle; policy accept;", [
-            // Containers know their own MTU only. Where the node's is smaller, the kernel says so to who sends more; but many firewalls drop that.
+            // Containers know only their own MTU. If the node's is smaller, the kernel notifies the sender, but many
+            // firewalls drop that message.
             $"iifname \"{Bridge}\" tcp flags syn / syn,rst tcp option maxseg size set rt mtu",
             $"oifname \"{Bridge}\" tcp flags syn / syn,rst tcp option maxseg size set rt mtu"]);
         IEnumerable<string> published =
@@ -67,11 +71,12 @@ internal sealed record BridgeRuleset(string Bridge, UncaughtConnections Uncaught
             "type nat hook prerouting priority dstnat; policy accept;",
             [.. NftText.SkipOwnSockets, "fib daddr type local jump published"]);
         NftText.Chain(text, "output", "type nat hook output priority -100; policy accept;", ["fib daddr type local jump published"]);
-        MissedConnections.Render(
+        RuleSwapGuard.Render(
             text, ip, Uncaught, byProtocol.SelectMany(static own => own).Select(static forward => (forward.At, forward.Protocol, forward.Port)));
         NftText.Chain(text, "postrouting", "type nat hook postrouting priority srcnat; policy accept;", [
             $"{ip.Name} saddr {subnet} oifname != \"{Bridge}\" masquerade",
-            // From the node's loopback, and from one container to another through the node's port: else the answer would not come back here.
+            // Masquerade traffic from the node's loopback, and between containers through a host port. Otherwise
+            // replies would not come back here.
             $"{ip.Name} saddr {{ {ip.Loopback}, {subnet} }} oifname \"{Bridge}\" ct status dnat masquerade"]);
         return text.Append("}\n").ToString();
     }
@@ -82,7 +87,7 @@ internal sealed record BridgeRuleset(string Bridge, UncaughtConnections Uncaught
         return $"iifname \"{device.Name}\" oifname != {{ \"{Bridge}\", \"{Tunnel}\"{others} }} ct state new ct status ! dnat drop";
     }
 
-    /// <summary>Of ports that one address of the node has.</summary>
+    /// <summary>Returns the name of the map for ports bound to one address of the node.</summary>
     public static string BoundMapName(PortProtocol protocol) => NftText.NameOf(protocol) + "_bound";
 
     public static string MapName(PortProtocol protocol) => NftText.NameOf(protocol) + "_ports";

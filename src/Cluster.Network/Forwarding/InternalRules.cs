@@ -4,26 +4,29 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// What tasks may do that are on internal networks only: by the node's bridge they answer connections to their published ports, and begin none,
-/// whether to the world, the node or other containers. Their packets are marked where they come from the task's cable, in any family. Each packet
-/// that the node takes goes through the table, so it comes with the first such task. Pure.
+/// Rules for tasks that are only on internal networks. Over the node's bridge they may reply on their published ports,
+/// but may not open connections to the outside, the node or other containers. Their packets, of any family, are marked
+/// as they leave the task's veth pair. Every packet that the node receives passes through the table, so it is created
+/// only with the first such task. Pure.
 /// </summary>
 internal static class InternalRules
 {
     public const string Removal = $"table {Name}\ndelete table {Name}\n";
 
-    /// <summary>As <see cref="Nftables.Tables()"/> calls the table.</summary>
+    /// <summary>The table's name as <see cref="Nftables.Tables()"/> returns it.</summary>
     public const string Name = $"inet {Table}";
 
-    /// <summary>For the rules of a cable.</summary>
+    /// <summary>The statement for the rules of a veth pair.</summary>
     public const string SetMark = $"meta mark set {Mark}";
 
     private const string Table = "cluster_internal", Chain = "leave";
 
-    /// <summary>"task". Whole, so that no other rule's single bits are taken for it.</summary>
+    /// <summary>
+    /// "task" in ASCII. The whole mark is compared, so that bits set by other rules are not mistaken for it.
+    /// </summary>
     private const string Mark = "0x7461736b";
 
-    /// <summary>Where the table is there, only its rules are replaced: no packet passes in between.</summary>
+    /// <summary>If the table exists, only its rules are replaced, so that no packet slips through in between.</summary>
     public static string Render()
     {
         const string hook = "type filter hook prerouting priority mangle; policy accept;";

@@ -2,11 +2,9 @@ using System.Globalization;
 
 namespace Cluster.Network.Forwarding;
 
-/// <summary>That a program waits on a port for others.</summary>
-/// <param name="Address">
-/// Where. <see cref="IPAddress.Any"/>: at all IPv4 addresses of the machine; <see cref="IPAddress.IPv6Any"/>: at those of IPv4 too, since nobody can
-/// tell whether it wants them.
-/// </param>
+/// <summary>A socket on which a program listens.</summary>
+/// <param name="Address">The bound address. <see cref="IPAddress.Any"/> means all IPv4 addresses of the machine.
+/// <see cref="IPAddress.IPv6Any"/> includes IPv4, because it is unknown whether the socket is IPv6-only.</param>
 internal sealed record Listener(PortProtocol Protocol, IPAddress Address, int Port)
 {
     private const int WordDigits = 8;
@@ -15,7 +13,7 @@ internal sealed record Listener(PortProtocol Protocol, IPAddress Address, int Po
     private static readonly (string File, PortProtocol Protocol)[] Files =
         [("tcp", PortProtocol.Tcp), ("tcp6", PortProtocol.Tcp), ("udp", PortProtocol.Udp), ("udp6", PortProtocol.Udp)];
 
-    /// <summary>Those of TCP and UDP in the network namespace of the calling thread.</summary>
+    /// <summary>Returns the TCP and UDP listeners in the calling thread's network namespace.</summary>
     public static IEnumerable<Listener> ReadAll()
     {
         foreach ((string name, PortProtocol protocol) in Files)
@@ -26,7 +24,9 @@ internal sealed record Listener(PortProtocol Protocol, IPAddress Address, int Po
         }
     }
 
-    /// <summary>Reads a table of sockets. That of TCP begins with those that listen, and may go on with many others.</summary>
+    /// <summary>
+    /// Parses a socket table. The TCP table lists the listening sockets first, possibly followed by many others.
+    /// </summary>
     public static IEnumerable<Listener> Parse(PortProtocol protocol, IEnumerable<string> lines)
     {
         foreach (SocketRow socket in SocketRow.Parse(lines))
@@ -39,7 +39,7 @@ internal sealed record Listener(PortProtocol Protocol, IPAddress Address, int Po
         }
     }
 
-    /// <summary>Written in words of 32 bits, each in the machine's order.</summary>
+    /// <summary>The address is written as 32-bit words, each in host byte order.</summary>
     private static IPAddress ParseAddress(string hex)
     {
         IEnumerable<byte> bytes = hex.Chunk(WordDigits).SelectMany(

@@ -4,8 +4,9 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// Keeps connections of the node to its own programs from being sent to a published port of the same number. For those that come from elsewhere the
-/// rules of the ports ask the kernel who listens; it does not tell that where connections leave. Pure.
+/// Keeps the node's connections to its own programs from being redirected to a published port with the same number. For
+/// incoming connections the port rules ask the kernel for a listening socket, but that lookup is not available for
+/// outgoing ones. Pure.
 /// </summary>
 internal static class ListenerRules
 {
@@ -13,7 +14,7 @@ internal static class ListenerRules
 
     public static string Removal => string.Concat(IpVersion.Known.Select(ip => ip.Remove(Table)));
 
-    /// <param name="known">What the kernel has.</param>
+    /// <param name="known">The IP versions that the kernel supports.</param>
     public static string Render(IReadOnlyCollection<Listener> listeners, IEnumerable<IpVersion> known)
     {
         StringBuilder text = new();
@@ -27,7 +28,7 @@ internal static class ListenerRules
             ip, listeners.Select(listener => (IsEverywhere(listener) ? null : listener.Address, listener.Protocol, listener.Port)));
         text.Append(ip.Begin(Table));
 
-        // Translated to where it goes anyway, a connection is translated by nobody else.
+        // Translating a connection to its own destination prevents any later rule from translating it.
         NftText.Chain(
             text, "output", "type nat hook output priority -101; policy accept;", own.Select(packets => $"{packets} dnat to {ip.Name} daddr"));
         text.Append("}\n");

@@ -5,18 +5,18 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// Leaves published ports on which a program of this node listens to that program, also for connections from the node
-/// itself. Used under the plane's lock.
+/// Leaves a published port to a local program that listens on it, even for connections from the node itself. Used under
+/// the network driver's lock.
 /// </summary>
 internal sealed partial class ListenerWatch(ILogger logger)
 {
     private readonly AppliedRules _rules = new();
     private List<Listener> _known = [];
 
-    /// <summary>What the kernel has of its rules.</summary>
+    /// <summary>This component's tables in the kernel.</summary>
     public IEnumerable<string> Tables => _rules.Tables;
 
-    /// <param name="published">What leads to containers here.</param>
+    /// <param name="published">The ports that this node forwards to containers.</param>
     public void Apply(HashSet<(PortProtocol Protocol, int Port)> published)
     {
         List<Listener> listeners =
@@ -31,6 +31,6 @@ internal sealed partial class ListenerWatch(ILogger logger)
 
     [LoggerMessage(
         LogLevel.Warning,
-        "port {Port} ({Protocol}) is published, but a program of this node listens on it at {Address}: there it stays with the program")]
+        "port {Port} ({Protocol}) is published, but another program on this node listens on it at {Address}, and gets the connections there")]
     private partial void LogKept(int port, PortProtocol protocol, string address);
 }

@@ -2,15 +2,14 @@ using Cluster.Network.Rules;
 
 namespace Cluster.Network.Forwarding;
 
-/// <summary>What connections to published ports are not taken from the node, wherever the port leads. Pure.</summary>
-/// <param name="Ports">The cluster's own.</param>
-/// <param name="IsLoopbackAnswered">
-/// Whether answers of containers can come back to <c>::1</c>. Not where rules see packets that pass a bridge: the address is put back there before
-/// the kernel looks at the packet, and it takes none for that address from a device.
-/// </param>
-internal sealed record UncaughtConnections(IReadOnlyList<int> Ports, bool IsLoopbackAnswered)
+/// <summary>The connections that are never redirected to a published port, wherever that port leads. Pure.</summary>
+/// <param name="Ports">The cluster's own ports.</param>
+/// <param name="IsLoopbackAnswered">Whether containers' replies can return to <c>::1</c>. They cannot if bridged
+/// traffic passes through netfilter: the address is then restored before the kernel checks the packet, and the kernel
+/// accepts no packet for that address from a device.</param>
+internal sealed record MeshBypass(IReadOnlyList<int> Ports, bool IsLoopbackAnswered)
 {
-    /// <summary>Nothing is routed for a link-local address, so answers could not come back either.</summary>
+    /// <summary>Link-local addresses are not routed, so replies could not return to them either.</summary>
     private const string LinkLocal = "fe80::/10";
 
     public IEnumerable<string> Rules(IpVersion ip)

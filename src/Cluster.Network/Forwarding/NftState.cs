@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Cluster.Network.Forwarding;
 
-/// <summary>Reads the forwarded ports back from what <c>nft -j list table</c> prints. Pure; what it does not know it skips.</summary>
+/// <summary>
+/// Reads the forwarded ports back from the output of <c>nft -j list table</c>, skipping anything unknown. Pure.
+/// </summary>
 internal static class NftState
 {
     public static IReadOnlyList<PortForward> Parse(string json)
@@ -26,7 +28,8 @@ internal static class NftState
     }
 
     /// <summary>
-    /// An element is <c>[8080, {"concat": ["172.31.240.5", 80]}]</c>; where one address has the port, that stands with it in the same form.
+    /// An element looks like <c>[8080, {"concat": ["172.31.240.5", 80]}]</c>. If the port is bound to one address, the
+    /// key is a concatenation too.
     /// </summary>
     private static void Add(List<PortForward> forwards, PortProtocol protocol, JsonElement element)
     {

@@ -5,14 +5,14 @@ using Cluster.Network.Verification;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// Firewalls that drop what the node forwards, such as Docker's and ufw's: no rule of ours can take that back. Who names our devices in a table is
-/// taken to let them through there.
+/// Detects firewalls, such as Docker's and ufw's, that drop the node's forwarded traffic. Our rules cannot override
+/// them. A table that names our devices is assumed to let them through.
 /// </summary>
 internal static partial class OtherFirewalls
 {
     private const string Hook = ": type filter hook forward ";
 
-    /// <summary>What is in the way of these devices, in the network namespace of the calling thread.</summary>
+    /// <summary>Describes the chains that block these devices, in the calling thread's network namespace.</summary>
     public static IReadOnlyList<string> Find(IReadOnlyCollection<string> devices)
     {
         IEnumerable<string> tables =
@@ -20,8 +20,8 @@ internal static partial class OtherFirewalls
         return [.. tables.SelectMany(table => Find([.. RulesetText.Lines(Nftables.List(table))], devices))];
     }
 
-    /// <param name="table">Its lines, as <see cref="RulesetText"/> gives them.</param>
-    /// <param name="devices">That are to be let through.</param>
+    /// <param name="table">The table's lines, as <see cref="RulesetText"/> returns them.</param>
+    /// <param name="devices">The devices that must be let through.</param>
     public static IEnumerable<string> Find(IReadOnlyCollection<string> table, IReadOnlyCollection<string> devices)
     {
         if (devices.All(device => table.Any(line => line.Contains($"\"{device}\"", StringComparison.Ordinal)))) yield break;
@@ -31,18 +31,20 @@ internal static partial class OtherFirewalls
             if (line.EndsWith("policy drop;", StringComparison.Ordinal)
                 || table.Any(one => one.StartsWith(rule, StringComparison.Ordinal) && ForAll().IsMatch(one[rule.Length..])))
             {
-                yield return $"{chain} drops what this node forwards for containers: let {string.Join(" and ", devices)} through there, in and out";
+                yield return $"{chain} drops forwarded container traffic: allow {string.Join(" and ", devices)} there, in both directions";
             }
         }
     }
 
-    /// <summary>A chain that sees what is routed. Ours drop nothing but what they name.</summary>
+    /// <summary>
+    /// Whether the line is another program's chain for forwarded packets. Our chains drop only what they name.
+    /// </summary>
     private static bool IsOfOthers(string line) => line.Contains(Hook, StringComparison.Ordinal) && Routed().IsMatch(line);
 
     [GeneratedRegex("^table (ip|ip6|inet) (?!cluster_)")]
     private static partial Regex Routed();
 
-    /// <summary>A rule without a condition, as firewalld's last.</summary>
+    /// <summary>Matches an unconditional rule, such as firewalld's last one.</summary>
     [GeneratedRegex(@"^(counter( packets \d+ bytes \d+)? )?(drop|reject.*)$")]
     private static partial Regex ForAll();
 }

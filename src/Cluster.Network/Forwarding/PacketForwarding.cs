@@ -3,17 +3,19 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// Containers need a machine that forwards packets. When it did not before, the devices that it had then are noted in a file
-/// beside the namespaces, which is gone with the next start of the machine like the setting: what comes in by them goes on to
-/// containers only (see <see cref="BridgeRuleset"/>), or the node would be everybody's router. Devices that come later belong to
-/// somebody who wants them forwarded, such as Docker's.
+/// Enables IP forwarding, which containers need. If forwarding was off, the devices that existed then are recorded in a
+/// file next to the namespaces; like the setting, the file does not survive a reboot. Packets from those devices are
+/// forwarded only to containers (see <see cref="BridgeRuleset"/>), or the node would become an open router. Devices
+/// created later, such as Docker's, belong to programs that want forwarding.
 /// </summary>
 internal sealed class PacketForwarding(string runDirectory, IpVersion ip, RouteSocket routes)
 {
     private readonly string _path = Path.Combine(runDirectory, ip == IpVersion.V4 ? "forwarding" : "forwarding-ipv6");
 
-    /// <summary>Devices that nothing was forwarded from. None where somebody else has switched it on.</summary>
-    /// <param name="isOurs">Whether this plane made a device of that name.</param>
+    /// <summary>
+    /// Returns the devices that had no forwarding before. Empty if another program enabled forwarding.
+    /// </summary>
+    /// <param name="isOurs">Whether this network driver created the device with that name.</param>
     public IReadOnlyList<OutsideDevice> Prepare(Predicate<string> isOurs)
     {
         if (!File.Exists(_path))
@@ -28,10 +30,12 @@ internal sealed class PacketForwarding(string runDirectory, IpVersion ip, RouteS
         return [.. File.ReadLines(_path).Select(name => new OutsideDevice(name, bridges.Contains(name)))];
     }
 
-    /// <summary>Once the rules are there.</summary>
+    /// <summary>Enables forwarding. Call it once the rules are in place.</summary>
     public void SwitchOn() => DeviceSettings.SetForwarding(ip, true);
 
-    /// <summary>Switches it off again, unless it was on before or somebody may need it by now.</summary>
+    /// <summary>
+    /// Disables forwarding again, unless it was enabled before or another program may need it by now.
+    /// </summary>
     public void GoBack(Predicate<string> isOurs)
     {
         if (!File.Exists(_path)) return;

@@ -1,8 +1,10 @@
 namespace Cluster.Network.Forwarding;
 
-/// <summary>A port of this node that is forwarded to a container. Over IPv6, too, to the address that belongs to this one.</summary>
+/// <summary>
+/// A host port that is forwarded to a container. IPv6 traffic is forwarded too, to the corresponding IPv6 address.
+/// </summary>
 internal readonly record struct PortForward(PortProtocol Protocol, int Port, IPAddress Address, int TargetPort)
 {
-    /// <summary>The node's address that has the port, of IPv4; null: all that it has.</summary>
+    /// <summary>The node's IPv4 address that the port is bound to. Null means all addresses.</summary>
     public IPAddress? At { get; init; }
 }

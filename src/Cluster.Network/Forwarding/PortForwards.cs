@@ -4,22 +4,24 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// The ports that are forwarded. The kernel's table for IPv4 is the record: it is read once, and replaced as a whole at every change, with that
-/// for IPv6. Used under the plane's lock.
+/// Manages the forwarded host ports. The kernel's IPv4 table is the source of truth: it is read once, and replaced as a
+/// whole on every change, together with the IPv6 table. Used under the network driver's lock.
 /// </summary>
-/// <param name="outside">Devices from which packets go on to containers only.</param>
-/// <param name="routes">Knows the node's addresses.</param>
+/// <param name="outside">Devices whose packets are forwarded only to containers.</param>
+/// <param name="routes">Provides the node's addresses.</param>
 internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadOnlyList<OutsideDevice>> outside, RouteSocket routes)
 {
     private List<PortForward>? _current;
 
-    /// <summary>What the kernel has of it; none while that is not known.</summary>
+    /// <summary>This component's tables in the kernel. Empty while they are unknown.</summary>
     public IReadOnlyList<string> Tables { get; private set; } = [];
 
-    /// <summary>As far as they are known since the start.</summary>
+    /// <summary>The forwards, as far as they are known since this process started.</summary>
     public IReadOnlyList<PortForward> Current => _current ?? [];
 
-    /// <summary>Forwards these ports, and no others, to the address; a port that another address had goes over to it.</summary>
+    /// <summary>
+    /// Forwards exactly these ports to the address. A port that was forwarded to another address moves to this one.
+    /// </summary>
     public void Set(IPNetwork subnet, IPAddress address, IEnumerable<LocalPort> ports)
     {
         List<PortForward> wanted = [.. ports.Where(port => port.PublishedPort > 0)
@@ -33,7 +35,7 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
         Apply(subnet, before, after);
     }
 
-    /// <summary>The table with what it has.</summary>
+    /// <summary>Ensures that the table exists, with its current forwards.</summary>
     public void Ensure(IPNetwork subnet)
     {
         if (_current is not null) return;
@@ -41,7 +43,7 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
         Apply(subnet, before, before);
     }
 
-    /// <summary>Forwards nothing to other addresses than these.</summary>
+    /// <summary>Removes the forwards to all other addresses.</summary>
     public void KeepOnly(IPNetwork subnet, IReadOnlySet<IPAddress> addresses)
     {
         Forget(); // the table itself is made anew, whatever it looked like
@@ -49,7 +51,7 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
         Apply(subnet, before, [.. before.Where(forward => addresses.Contains(forward.Address))]);
     }
 
-    /// <summary>Somebody else may have changed the table: the next change writes it anew.</summary>
+    /// <summary>Makes the next change rewrite the table, because another program may have changed it.</summary>
     public void Forget() => (_current, Tables) = (null, []);
 
     public void RemoveTable()
@@ -68,7 +70,7 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
         if (DeviceSettings.HasIpv6)
         {
             rules += ruleset.Render(
-                Subnet.Of(DualStack.Bridge),
+                Ipv4Subnet.Of(DualStack.Bridge),
                 after.Where(static forward => forward.At is null)
                     .Select(forward => forward with { Address = DualStack.Bridge.AddressOf(forward.Address) }),
                 outside(IpVersion.V6));
@@ -79,7 +81,9 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
         (_current, Tables) = (after, NftText.TablesOf(rules));
     }
 
-    /// <summary>Not those to a port that leads nowhere now: its task may still be there to end them.</summary>
+    /// <summary>
+    /// Keeps the flows to ports that are no longer forwarded, because their task may still be there to finish them.
+    /// </summary>
     private void ForgetStuckFlows(List<PortForward> before, List<PortForward> after)
     {
         HashSet<(PortProtocol?, int)> added = [.. after.Except(before).Select(static forward => ((PortProtocol?)forward.Protocol, forward.Port))];

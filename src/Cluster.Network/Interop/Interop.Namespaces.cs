@@ -13,13 +13,18 @@ internal static partial class Interop
     private const int DetachLazily = 2;
     private const int OpenCloseOnExec = 0x80000;
 
-    /// <summary>Gives the calling thread a network namespace of its own. The thread must end afterwards, never go back to a pool.</summary>
+    /// <summary>
+    /// Gives the calling thread its own network namespace. The thread must exit afterwards, and never return to a pool.
+    /// </summary>
     public static void LeaveNetworkNamespace()
     {
         if (unshare(CloneNewNetwork) != 0) throw Failure("unshare the network namespace");
     }
 
-    /// <summary>Moves the calling thread into a namespace; false when the file is none. The same rule for the thread.</summary>
+    /// <summary>
+    /// Moves the calling thread into a namespace. Returns false if the file is not a namespace. The thread must exit
+    /// afterwards, and never return to a pool.
+    /// </summary>
     public static bool EnterNetworkNamespace(SafeFileHandle file)
     {
         if (setns(file, CloneNewNetwork) == 0) return true;
@@ -27,8 +32,8 @@ internal static partial class Interop
     }
 
     /// <summary>
-    /// The calling thread has open files of its own from now on: so many of the first that the process has. It must end afterwards, and neither open
-    /// nor close what others are to know of.
+    /// Gives the calling thread its own file descriptor table, with only the process's first <paramref name="kept"/>
+    /// descriptors. The thread must exit afterwards, and must not open or close files on behalf of other threads.
     /// </summary>
     public static void LeaveFiles(uint kept)
     {
@@ -46,7 +51,7 @@ internal static partial class Interop
         if (mount(source, target, "none", MsBind, "") != 0) throw Failure($"mount {source} at {target}");
     }
 
-    /// <summary>Takes away what is mounted there; nothing there is success.</summary>
+    /// <summary>Unmounts the target. Succeeds if nothing is mounted there.</summary>
     public static void Unmount(string target)
     {
         if (umount2(target, DetachLazily) == 0 || Marshal.GetLastPInvokeError() is InvalidArgument or NoSuchFile) return;

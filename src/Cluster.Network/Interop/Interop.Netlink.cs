@@ -8,7 +8,7 @@ internal static partial class Interop
     private const int AddressFamilyNetlink = 16, RawSocket = 3, CloseOnExec = 0x80000;
     private const int Interrupted = 4;
 
-    /// <summary>A socket to the kernel's tables of the calling thread's network namespace, where it stays.</summary>
+    /// <summary>Opens a netlink socket, which stays bound to the calling thread's current network namespace.</summary>
     public static SafeFileHandle OpenNetlinkSocket(int protocol)
     {
         int result = socket(AddressFamilyNetlink, RawSocket | CloseOnExec, protocol);

@@ -2,16 +2,16 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Network;
 
-/// <summary>The library that the program <c>nft</c> is a shell around.</summary>
+/// <summary>Bindings for the library behind the <c>nft</c> program.</summary>
 internal static partial class Interop
 {
     public const uint NftablesJson = 1 << 4;
 
     private const string Library = "libnftables.so.1";
 
-    /// <summary>Gives the library a text, in the calling thread's network namespace.</summary>
+    /// <summary>Runs nftables commands in the calling thread's network namespace.</summary>
     /// <param name="text">Commands and rules, as nft reads them from a file.</param>
-    /// <param name="outputFlags">How it prints.</param>
+    /// <param name="outputFlags">The output format flags.</param>
     public static (bool IsDone, string Output, string Errors) RunNftables(string text, uint outputFlags)
     {
         nint context = nft_ctx_new(0);

@@ -1,7 +1,7 @@
 namespace Cluster.Network.Ipvs;
 
-/// <summary>The requests that are made of IPVS (linux/ip_vs.h). Pure.</summary>
-/// <param name="family">The number that the kernel has given to IPVS since it was started.</param>
+/// <summary>Builds IPVS netlink requests (linux/ip_vs.h). Pure.</summary>
+/// <param name="family">The family id that the kernel has assigned to IPVS since boot.</param>
 internal sealed class IpvsMessages(ushort family)
 {
     public const string FamilyName = "IPVS";
@@ -19,7 +19,7 @@ internal sealed class IpvsMessages(ushort family)
 
     public NetlinkType Type => (NetlinkType)family;
 
-    /// <summary>One after the other.</summary>
+    /// <summary>Adds a service with round-robin scheduling.</summary>
     public byte[] AddService(uint sequence, uint mark) => Start(sequence, Change, NewService).Nest(Service, service => Mark(service, mark)
         .Text(ServiceScheduler, "rr")
         .Bytes(ServiceFlags, [0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff])
@@ -49,11 +49,11 @@ internal sealed class IpvsMessages(ushort family)
 
     public byte[] ReadTimeouts(uint sequence) => Start(sequence, Change, GetConfiguration).Build();
 
-    /// <summary>How long a TCP connection may be quiet, also when the server has sent all that it had.</summary>
+    /// <summary>Sets the idle timeout of TCP connections, including those that the server has half-closed.</summary>
     public byte[] SetTcpTimeout(uint sequence, int seconds) =>
         Start(sequence, Change, SetConfiguration).Number(TcpTimeout, seconds).Number(TcpEndTimeout, seconds).Build();
 
-    /// <summary>The shorter of the two, in seconds.</summary>
+    /// <summary>Returns the shorter of the timeouts for open and closing connections, in seconds.</summary>
     public static int ParseTcpTimeout(ReadOnlySpan<byte> payload)
     {
         ReadOnlySpan<byte> open = NetlinkReader.Attribute(payload, GenericMessages.HeaderBytes, TcpTimeout),
@@ -63,14 +63,14 @@ internal sealed class IpvsMessages(ushort family)
             : 0;
     }
 
-    /// <summary>The mark of a listed service; 0 for one that goes by address.</summary>
+    /// <summary>Returns the mark of a listed service, or 0 for a service defined by address.</summary>
     public static uint ParseMark(ReadOnlySpan<byte> payload)
     {
         ReadOnlySpan<byte> mark = NetlinkReader.Attribute(NetlinkReader.Attribute(payload, GenericMessages.HeaderBytes, Service), 0, ServiceMark);
         return mark.Length == 4 ? BinaryPrimitives.ReadUInt32LittleEndian(mark) : 0;
     }
 
-    /// <summary>Null for what is no IPv4 destination.</summary>
+    /// <summary>Returns null if the entry is not an IPv4 destination.</summary>
     public static IpvsDestination? ParseDestination(ReadOnlySpan<byte> payload)
     {
         ReadOnlySpan<byte> part = NetlinkReader.Attribute(payload, GenericMessages.HeaderBytes, Destination);

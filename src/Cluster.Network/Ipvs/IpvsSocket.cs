@@ -1,9 +1,11 @@
 namespace Cluster.Network.Ipvs;
 
-/// <summary>The IPVS of the calling thread's network namespace. For one thread at a time.</summary>
+/// <summary>Configures IPVS in the calling thread's network namespace. For one thread at a time.</summary>
 internal sealed class IpvsSocket : NetlinkSocket
 {
-    /// <summary>Of a service that is there for a moment. A balancer removes it if this process ends in that moment.</summary>
+    /// <summary>
+    /// The mark of a short-lived probe service. A balancer removes the service if this process exits while it exists.
+    /// </summary>
     private const uint TrialMark = 0x69ffffff;
 
     private readonly IpvsMessages _messages;
@@ -14,8 +16,10 @@ internal sealed class IpvsSocket : NetlinkSocket
             List("find IPVS", GenericMessages.Find(NextSequence(), IpvsMessages.FamilyName), GenericMessages.Control, GenericMessages.ParseFamily)[
                 0]);
 
-    /// <summary>Null when the kernel has no IPVS, or one that is not complete; where it is a module, asking for it loads it.</summary>
-    /// <param name="obstacle">What does not work of one that is there.</param>
+    /// <summary>
+    /// Returns null if the kernel's IPVS is missing or incomplete. If IPVS is a module, this call loads it.
+    /// </summary>
+    /// <param name="obstacle">The part that does not work, if IPVS is incomplete.</param>
     public static IpvsSocket? TryOpen(out string? obstacle)
     {
         obstacle = null;
@@ -41,25 +45,28 @@ internal sealed class IpvsSocket : NetlinkSocket
         }
     }
 
-    /// <summary>How long a TCP connection may be quiet before IPVS forgets it.</summary>
+    /// <summary>How long a TCP connection may be idle before IPVS forgets it.</summary>
     public TimeSpan TcpTimeout => TimeSpan.FromSeconds(
         List("ask IPVS for its time-outs", _messages.ReadTimeouts(NextSequence()), _messages.Type, IpvsMessages.ParseTcpTimeout).Single());
 
-    /// <summary>Rules see its connections as they see others, those to a destination that is gone end at once, and quiet ones last.</summary>
+    /// <summary>
+    /// Makes IPVS connections visible to conntrack, expires those to a removed destination at once, and lets idle ones
+    /// last.
+    /// </summary>
     public void Configure()
     {
         DeviceSettings.SetIpvs("conntrack", "1");
         DeviceSettings.SetIpvs("expire_nodest_conn", "1");
-        if (TcpTimeout < QuietConnections.Patience)
-            Change("let quiet connections of IPVS last", _messages.SetTcpTimeout(NextSequence(), (int)QuietConnections.Patience.TotalSeconds));
+        if (TcpTimeout < ConnectionTimeouts.Timeout)
+            Change("let quiet connections of IPVS last", _messages.SetTcpTimeout(NextSequence(), (int)ConnectionTimeouts.Timeout.TotalSeconds));
     }
 
-    /// <summary>Those that go by a mark.</summary>
+    /// <summary>Returns the services that are defined by a mark.</summary>
     public IReadOnlyList<IpvsService> Services() =>
         [.. List("list the services of IPVS", _messages.ListServices(NextSequence()), _messages.Type, IpvsMessages.ParseMark).Where(mark => mark != 0)
             .Select(mark => new IpvsService(mark, Destinations(mark).ToValueList()))];
 
-    /// <summary>One that is there is success.</summary>
+    /// <summary>Succeeds if the service already exists.</summary>
     public void Add(IpvsService service) =>
         Change("add a service to IPVS", _messages.AddService(NextSequence(), service.Mark), NetlinkException.Exists);
 

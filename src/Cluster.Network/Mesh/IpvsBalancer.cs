@@ -5,11 +5,12 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Mesh;
 
 /// <summary>
-/// With IPVS, in its masquerading mode, which translates only the destination: rules mark a new connection with its port, whatever address of
-/// the node it is for, and IPVS has a service for each mark, which spreads the connections over the tasks of other nodes. Those for this
-/// node's own tasks, as many as are their part, go by rules: answers to connections that came through another node pass here too, and IPVS
-/// would take them for its own when one port of a client leads through both. It also refuses connections of the node's loopback; those of the
-/// node and its containers go by the mesh's rules. So do those to ports that keep their clients: IPVS remembers a client on one node only.
+/// Balances with IPVS in masquerading mode, which translates only the destination. Rules mark each new connection with
+/// its port, whichever node address it targets, and an IPVS service per mark spreads the connections over the tasks of
+/// other nodes. Rules handle the share of this node's own tasks: replies on connections that came through another node
+/// also pass here, and IPVS would claim them if a client used one source port for both. IPVS also refuses connections
+/// from the node's loopback, so the mesh's rules handle connections from the node and its containers. They also handle
+/// ports with client affinity, because IPVS remembers a client on one node only.
 /// </summary>
 internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
 {
@@ -59,7 +60,7 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
         }
     }
 
-    /// <summary>A task that is not active gets weight 0: it keeps its connections and gets no more.</summary>
+    /// <summary>An inactive task gets weight 0, so it keeps its connections but gets no new ones.</summary>
     public void Close(IReadOnlyList<MeshPort> ports, IReadOnlySet<IPAddress> tasks)
     {
         Dictionary<uint, IpvsService> wanted = Wanted(ports).ToDictionary(service => service.Mark);
@@ -81,10 +82,10 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
         }
     }
 
-    /// <summary>Not those of others.</summary>
+    /// <summary>Returns our IPVS services, excluding those of other programs.</summary>
     private IEnumerable<IpvsService> Present() => ipvs.Services().Where(static service => (service.Mark & MarkMask) == MarkBase);
 
-    /// <summary>Those that are not so already.</summary>
+    /// <summary>Writes the destinations that are new or have changed.</summary>
     private void Set(IpvsService service, IpvsService? before, IEnumerable<IpvsDestination> destinations)
     {
         foreach (IpvsDestination destination in destinations.Where(destination => before?.Destinations.Contains(destination) != true))
@@ -101,6 +102,6 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
 
     private static uint MarkOf(PortProtocol protocol, int port) => MarkBase | ((uint)protocol << 16) | (uint)port;
 
-    /// <summary>The part of the connections that other nodes' tasks get.</summary>
+    /// <summary>Returns the match for the share of connections that go to other nodes' tasks.</summary>
     private static string Share(MeshPort port) => port.Here.IsEmpty ? "" : $"numgen random mod {port.Active.Count} < {port.Elsewhere.Count} ";
 }

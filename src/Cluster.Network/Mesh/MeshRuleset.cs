@@ -7,22 +7,29 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Mesh;
 
 /// <summary>
-/// The rules of the mesh on one node, as one text that is applied in one transaction (see the README for how a connection goes). Only the destination
-/// is translated where a connection comes in, so that the task sees the client's own address. Pure.
+/// The routing mesh's rules on one node, as one ruleset that is applied in one transaction (see the README for a
+/// connection's path). The entry node translates only the destination, so that the task sees the client's own address.
+/// Pure.
 /// </summary>
-/// <param name="Bridge">The node's, where its tasks are.</param>
-/// <param name="Subnet">The bridge's.</param>
+/// <param name="Bridge">The node's bridge, to which its tasks are attached.</param>
+/// <param name="Subnet">The bridge's subnet.</param>
 /// <param name="Node">The address under which the other nodes know this one.</param>
-/// <param name="Uncaught">Never caught.</param>
-/// <param name="Balancer">Gets the connections from elsewhere.</param>
-internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress Node, UncaughtConnections Uncaught, ILoadBalancer Balancer)
+/// <param name="Uncaught">The traffic that bypasses the mesh.</param>
+/// <param name="Balancer">Handles external connections.</param>
+internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress Node, MeshBypass Uncaught, ILoadBalancer Balancer)
 {
     public const string Table = "cluster_mesh", Tunnel = "cluster-mesh";
 
-    /// <summary>Of packets that go back through the tunnel: "mesh". Whole, so that no other rule's single bits are taken for it.</summary>
+    /// <summary>
+    /// Marks packets that return through the tunnel: "mesh" in ASCII. The whole mark is compared, so that bits set by
+    /// other rules are not mistaken for it.
+    /// </summary>
     public const uint ReplyMark = 0x6d657368;
 
-    /// <summary>Flips the first bit of an address: where a node's own address would be taken for this machine's, this one is nobody's.</summary>
+    /// <summary>
+    /// Flips the first bit of an address. That turns a node's own address, which the kernel would treat as local, into
+    /// an unused one.
+    /// </summary>
     private const string Disguise = "8000::";
 
     public static string Removal =>
@@ -30,8 +37,8 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
 
     private IpVersion Ip => IpVersion.Of(Node);
 
-    /// <param name="ipv6">The same for IPv6, whose connections nftables spreads; null: there is none.</param>
-    public string Render(MeshState state, MeshState? ipv6)
+    /// <param name="ipv6">The mesh for IPv6, which is balanced with nftables. Null if there is none.</param>
+    public string Render(RoutingMesh state, RoutingMesh? ipv6)
     {
         StringBuilder text = new();
         RenderTunnel(text, state, ipv6);
@@ -40,7 +47,7 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
         {
             MeshRuleset same = this with
             {
-                Subnet = Network.Subnet.Of(DualStack.Bridge),
+                Subnet = Network.Ipv4Subnet.Of(DualStack.Bridge),
                 Node = DualStack.Nodes.AddressOf(Node),
                 Balancer = new NftablesBalancer(),
             };
@@ -50,7 +57,7 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
         return text.ToString();
     }
 
-    private void RenderTable(StringBuilder text, MeshState state)
+    private void RenderTable(StringBuilder text, RoutingMesh state)
     {
         text.Append(Ip.Begin(Table));
         NftText.Elements(text, "map", "nodes", "ether_addr : mark", [.. state.Nodes.Select(
@@ -63,17 +70,20 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
                 .. state.Returning.Select(pair => $"{pair.Node} . {pair.Task}")]);
         }
 
-        RenderPorts(text, state.Ports);
+        RenderPorts(text, state.Ports, "ports");
+        if (state.LoopbackPorts.Count > 0) RenderLoopback(text, state.LoopbackPorts);
         RenderArrivals(text, state.Network.Subnet.ToString());
         Balancer.Render(text, this, state.Ports);
-        MissedConnections.Render(
+        RuleSwapGuard.Render(
             text, Ip, Uncaught, state.Ports.Where(port => port.Active.Count > 0).Select(port => ((IPAddress?)null, port.Protocol, port.Port)));
-        RenderSources(text);
+        RenderSources(text, state);
         text.Append("}\n");
     }
 
-    /// <summary>Which node a packet in the tunnel goes to is in its hardware address, which holds the node's IPv4 address.</summary>
-    private static void RenderTunnel(StringBuilder text, MeshState state, MeshState? ipv6)
+    /// <summary>
+    /// A tunnel packet's destination MAC address selects the target node, whose IPv4 address it contains.
+    /// </summary>
+    private static void RenderTunnel(StringBuilder text, RoutingMesh state, RoutingMesh? ipv6)
     {
         NftText.Line(text, $"table netdev {Table}\ndelete table netdev {Table}\ntable netdev {Table} {{");
         NftText.Elements(text, "map", "nodes", "mark : ether_addr", [.. state.Nodes.Select(
@@ -81,7 +91,7 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
         NftText.Elements(text, "map", "remote_tasks", "ipv4_addr : ether_addr", [.. state.RemoteTasks.Select(WayTo)]);
         if (ipv6 is not null) NftText.Elements(text, "map", "remote_ipv6_tasks", "ipv6_addr : ether_addr", [.. ipv6.RemoteTasks.Select(WayTo)]);
         NftText.Chain(text, "leave", $"type filter hook egress device \"{Tunnel}\" priority 0; policy accept;", [
-            // Without a mark, which would stay on the packet around this one, and mean something there.
+            // Clear the mark, because the outer packet would inherit it and it would have a meaning there.
             "ether daddr set ip daddr map @remote_tasks meta mark set 0 accept",
             .. ipv6 is null
                 ? (string[])[]
@@ -94,18 +104,29 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
         static string WayTo(RemoteTask task) => $"{task.Address} : {MeshTunnel.HardwareAddressText(task.Node)}";
     }
 
-    private static void RenderPorts(StringBuilder text, IReadOnlyList<MeshPort> ports)
+    /// <summary>Only the output hook leads to these ports: other machines and containers never pass it.</summary>
+    private void RenderLoopback(StringBuilder text, IReadOnlyList<MeshPort> ports)
+    {
+        RenderPorts(text, ports, "loopback");
+        NftText.Chain(text, "loopback", "type nat hook output priority -98; policy accept;", [
+            $"{Ip.Name} daddr != {Ip.Loopback} return",
+            .. Uncaught.Rules(Ip),
+            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_loopback")]);
+    }
+
+    private static void RenderPorts(StringBuilder text, IReadOnlyList<MeshPort> ports, string map)
     {
         foreach ((PortProtocol protocol, string name) in NftText.Protocols)
         {
             List<MeshPort> own = [.. ports.Where(port => port.Protocol == protocol && port.Active.Count > 0)];
             foreach (MeshPort port in own) NftText.Chain(text, ChainOf(name, port), "", [port.Translation(name)]);
             NftText.Elements(
-                text, "map", $"{name}_ports", "inet_service : verdict", [.. own.Select(port => $"{port.Port} : goto {ChainOf(name, port)}")]);
+                text, "map", $"{name}_{map}", "inet_service : verdict",
+                [.. own.Select(port => $"{port.Port} : goto {ChainOf(name, port)}")]);
         }
     }
 
-    /// <summary>What sends a connection to one of the port's tasks.</summary>
+    /// <summary>Returns the chain that sends a connection to one of the port's tasks.</summary>
     public static string ChainOf(string protocol, MeshPort port) => $"{protocol}_{port.Port}";
 
     private void RenderArrivals(StringBuilder text, string ingress)
@@ -114,12 +135,15 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             .. Uncaught.Rules(Ip),
             .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_ports")]);
         NftText.Chain(text, "zones", "type filter hook prerouting priority raw; policy accept;", [
-            // The device takes packets of this node's own addresses, since answers for its loopback come back here. Nobody else has them.
+            // The device accepts packets with local addresses, because replies for the node's loopback return through
+            // it. No other node may use those addresses.
             $"iifname \"{Tunnel}\" {Ip.Name} saddr {Ip.Loopback} drop",
             $"iifname \"{Tunnel}\" {Ip.Name} daddr {Ip.Loopback} drop",
-            // One client may use one port of its own to several nodes: what each of them hands on is told apart by the node.
+            // A client may use the same source port towards several nodes, so each forwarding node gets its own
+            // conntrack zone.
             $"iifname \"{Tunnel}\" {Ip.Name} daddr {ingress} ct original zone set @ll,80,16",
-            // This node's own connection to its own task, through another node: the answer must not stay here (for IPv4 see below).
+            // For this node's connection to its own task through another node, the reply must not be delivered locally
+            // (for IPv4 see below).
             .. Ip == IpVersion.V4
                 ? (string[])[]
                 : [$"iifname \"{Tunnel}\" ip6 daddr {ingress} fib saddr type local ip6 saddr set ip6 saddr ^ {Disguise}"]]);
@@ -128,29 +152,35 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             $"iifname \"{Tunnel}\" dnat to {Ip.Name} daddr . meta l4proto . th dport map @open_ports"]);
         NftText.Chain(text, "arrive", "type filter hook prerouting priority dstnat + 10; policy accept;", [
             $"iifname \"{Bridge}\" ct direction reply ct original {Ip.Name} daddr {ingress} meta mark set 0x{ReplyMark:x}",
-            // By the tunnel come answers, and connections to ports that are open. Nothing else is for this node or its tasks.
+            // The tunnel carries replies, and connections to open ports. Nothing else from it may reach this node or
+            // its tasks.
             $"iifname != \"{Tunnel}\" accept",
             "ct direction reply accept",
-            // From a node that had just joined, whose answers would not find it: it is sent again, and is known then.
+            // The sender has just joined, so replies would not reach it. The packet will be retransmitted when the node
+            // is known.
             "ct mark 0 drop",
             "ct status dnat accept",
             "drop"]);
         NftText.Chain(text, "closed", "type filter hook forward priority filter; policy accept;", [
-            // Only published ports lead into it, though anybody beside could route to the tasks of other nodes by this one.
+            // Only published ports lead into the tunnel, although a neighbouring host could route through this node to
+            // other nodes' tasks.
             $"oifname \"{Tunnel}\" ct direction original ct status ! dnat reject with {Ip.Prohibited}"]);
         NftText.Chain(text, "output", "type nat hook output priority -99; policy accept;", ["fib daddr type local jump published"]);
     }
 
-    private void RenderSources(StringBuilder text)
+    private void RenderSources(StringBuilder text, RoutingMesh state)
     {
         NftText.Chain(text, "departures", "type filter hook postrouting priority mangle; policy accept;", [
-            // The tunnel takes smaller packets than the client and the task believe.
+            // The tunnel's MTU is smaller than the client and the task assume.
             $"oifname \"{Tunnel}\" tcp flags syn / syn,rst tcp option maxseg size set rt mtu",
             $"oifname \"{Tunnel}\" ct direction reply meta mark set ct mark"]);
         NftText.Chain(text, "postrouting", "type nat hook postrouting priority srcnat - 1; policy accept;", [
             $"oifname \"{Tunnel}\" {Ip.Name} saddr {{ {Ip.Loopback}, {Subnet} }} snat to {Node}",
-            // A node that reaches its own task through this one would take the answer for its own and never send it back. Nobody knows nodes'
-            // IPv6 addresses, so there it is that node which helps itself.
+            // The proxy's connections start from the device's address, which every node has.
+            .. Ip == IpVersion.V4
+            && state.HasRoutes ? (string[])[$"oifname \"{Tunnel}\" ip saddr {MeshTunnel.Own} snat to {Node}"] : [],
+            // A node that reaches its own task through this one would deliver the reply locally and never send it back.
+            // The nodes' IPv6 addresses are unknown, so for IPv6 that node handles the case itself.
             .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr . ip daddr @returning snat to {Node}"] : []]);
     }
 }

@@ -4,29 +4,32 @@ using Cluster.Network.Overlay;
 namespace Cluster.Network.Mesh;
 
 /// <summary>
-/// The device over which nodes hand on connections to published ports, in the node's own namespace. Its hardware address holds the
-/// node's IPv4 address. Routes lead into it to each task of another node (the rest of the ingress network may be something else
-/// here), and one back to where a connection came from.
+/// The device over which nodes forward connections to published ports, in the node's own namespace. Its MAC address
+/// contains the node's IPv4 address. It has a route to each task on another node (the rest of the ingress subnet may be
+/// used differently here), and one back to where a connection came from.
 /// </summary>
 internal static class MeshTunnel
 {
     private const int ReplyTable = 0x6d65, RulePriority = 500;
 
-    /// <summary>Nobody has it: packets by this way get their hardware address from the rules.</summary>
+    /// <summary>No device has this address. The rules set the MAC address of packets on this route.</summary>
     private static readonly IPAddress Gateway = IPAddress.Parse("169.254.77.1"), Ipv6Gateway = IPAddress.Parse("fe80::77:1");
 
-    /// <summary>Of every node's device: without an address it takes no packet where the kernel checks where packets come from (rp_filter).</summary>
-    private static readonly IPAddress Own = IPAddress.Parse("169.254.77.2");
+    /// <summary>
+    /// The address of the device on every node. Without one, reverse path filtering (rp_filter) would drop all its
+    /// packets.
+    /// </summary>
+    public static readonly IPAddress Own = IPAddress.Parse("169.254.77.2");
 
     public static byte[] HardwareAddress(IPAddress node) => [0x02, 0x43, .. node.GetAddressBytes()];
 
-    public static string HardwareAddressText(IPAddress node) => Subnet.Text(HardwareAddress(node));
+    public static string HardwareAddressText(IPAddress node) => Ipv4Subnet.Text(HardwareAddress(node));
 
-    /// <summary>By which connections that came from a node are known.</summary>
-    public static string MarkOf(IPAddress node) => $"0x{Subnet.Number(node):x8}";
+    /// <summary>Returns the mark that identifies connections from a node.</summary>
+    public static string MarkOf(IPAddress node) => $"0x{Ipv4Subnet.Number(node):x8}";
 
-    /// <summary>True when the device was made: rules that name it must be made again.</summary>
-    public static bool Ensure(MeshState state, Underlay underlay, string bridge, RouteSocket routes)
+    /// <summary>Returns true if the device was created, in which case rules that name it must be reapplied.</summary>
+    public static bool Ensure(RoutingMesh state, Underlay underlay, string bridge, RouteSocket routes)
     {
         VxlanSettings settings = new(state.Network.Vni, underlay.Source, underlay.Port, underlay.InnerMtu, HardwareAddress(underlay.Address));
         Link? device = routes.FindLink(MeshRuleset.Tunnel);
@@ -43,7 +46,8 @@ internal static class MeshTunnel
         routes.SwitchOn(device!);
         routes.SetNeighbour(device!, Neighbour.At(NeighbourTable.Address, HardwareAddress(IPAddress.Any), Gateway));
         routes.SetRoute(device!, RouteSettings.Default(Gateway) with { IsOnLink = true, Table = ReplyTable });
-        // With the first task here that others connect to: where there is a rule, the kernel takes longer to find the way of each packet.
+        // Add the rule only once a local task accepts mesh connections, because a routing rule slows down every
+        // packet's route lookup.
         if (state.OpenPorts.Count > 0) routes.AddRule(Rule(NetlinkFamily.Ipv4, bridge));
         SetNodes(device!, [.. state.Nodes.Select(node => Neighbour.At(NeighbourTable.Tunnel, HardwareAddress(node), node))], routes);
         if (underlay.CarriesIpv6(state.Network)) EnsureIpv6(device!, bridge, routes);
@@ -53,10 +57,10 @@ internal static class MeshTunnel
     }
 
     /// <summary>
-    /// Takes the routes of all others away, after the rules that lead to them: who is connecting to one that has just died would hear that there is
-    /// no way, and give up instead of trying again.
+    /// Removes the routes to all other tasks. Call it after removing the rules that lead to them, or a client
+    /// connecting to a task that has just died would get "no route" and give up instead of retrying.
     /// </summary>
-    public static void KeepOnly(MeshState state, RouteSocket routes)
+    public static void KeepOnly(RoutingMesh state, RouteSocket routes)
     {
         Link device = routes.GetLink(MeshRuleset.Tunnel);
         foreach (IPNetwork task in routes.Destinations(device).Except(TasksOf(state))) routes.DeleteRoute(device, Route(task));
@@ -70,13 +74,15 @@ internal static class MeshTunnel
         routes.Delete(device);
     }
 
-    /// <summary>The whole ingress network is routed into it: its IPv6 addresses are nobody else's.</summary>
+    /// <summary>
+    /// Routes the whole ingress subnet into the device, because its IPv6 addresses are used nowhere else.
+    /// </summary>
     private static void EnsureIpv6(Link device, string bridge, RouteSocket routes)
     {
         LoopbackAnswers.Enable(device, routes);
         routes.SetNeighbour(device, Neighbour.At(NeighbourTable.Address, HardwareAddress(IPAddress.Any), Ipv6Gateway));
         routes.SetRoute(device, RouteSettings.Default(Ipv6Gateway) with { Table = ReplyTable });
-        routes.SetRoute(device, new RouteSettings(Subnet.Of(DualStack.Ingress), Ipv6Gateway));
+        routes.SetRoute(device, new RouteSettings(Ipv4Subnet.Of(DualStack.Ingress), Ipv6Gateway));
         routes.AddRule(Rule(NetlinkFamily.Ipv6, bridge));
     }
 
@@ -87,7 +93,7 @@ internal static class MeshTunnel
         foreach (Neighbour node in wanted.Except(present)) routes.SetNeighbour(device, node);
     }
 
-    private static IEnumerable<IPNetwork> TasksOf(MeshState state) => state.RemoteTasks.Select(task => new IPNetwork(task.Address, 32));
+    private static IEnumerable<IPNetwork> TasksOf(RoutingMesh state) => state.RemoteTasks.Select(task => new IPNetwork(task.Address, 32));
 
     private static RouteSettings Route(IPNetwork task) => new(task, Gateway, IsOnLink: true);
 
@@ -95,7 +101,7 @@ internal static class MeshTunnel
 
     private static void Configure()
     {
-        // Clients have any address, also this node's own, and answers for its loopback come back here.
+        // Clients may have any address, including this node's own, and replies for its loopback return here.
         DeviceSettings.Set(MeshRuleset.Tunnel, "rp_filter", "2");
         DeviceSettings.Set(MeshRuleset.Tunnel, "accept_local", "1");
         DeviceSettings.Set(MeshRuleset.Tunnel, "route_localnet", "1");

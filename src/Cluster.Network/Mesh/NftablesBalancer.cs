@@ -3,7 +3,9 @@ using Cluster.Network.Rules;
 
 namespace Cluster.Network.Mesh;
 
-/// <summary>With the same rules that serve the node itself: a random active task for each connection.</summary>
+/// <summary>
+/// Balances with the same nftables rules that serve the node itself: a random active task for each connection.
+/// </summary>
 internal sealed class NftablesBalancer : ILoadBalancer
 {
     public void Render(StringBuilder text, MeshRuleset ruleset, IReadOnlyList<MeshPort> ports) => NftText.Chain(
@@ -12,11 +14,11 @@ internal sealed class NftablesBalancer : ILoadBalancer
 
     public void Open(IReadOnlyList<MeshPort> ports)
     {
-        // The table is all there is.
+        // There is no state outside the table.
     }
 
     public void Close(IReadOnlyList<MeshPort> ports, IReadOnlySet<IPAddress> tasks)
     {
-        // Here, too.
+        // There is no state outside the table.
     }
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Network.Mesh;
 
-/// <summary>A port of a task of this node to which others may send connections.</summary>
-/// <param name="Ingress">The task's address on the ingress network, to which they are sent.</param>
-/// <param name="Bridge">Its address on this node's bridge, where it has the same port.</param>
+/// <summary>A port of a local task to which other nodes may send connections.</summary>
+/// <param name="Ingress">The task's ingress address, to which the connections are sent.</param>
+/// <param name="Bridge">The task's address on this node's bridge, where it has the same port.</param>
 internal readonly record struct OpenPort(IPAddress Ingress, PortProtocol Protocol, int Port, IPAddress Bridge);

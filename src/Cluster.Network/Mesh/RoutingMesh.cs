@@ -1,55 +1,121 @@
-using Cluster.Network.Forwarding;
+using Cluster.Agent.Networking;
+using Cluster.Model.Addresses;
 using Cluster.Network.Overlay;
-using Cluster.Network.Rules;
 
 namespace Cluster.Network.Mesh;
 
-/// <summary>Answers on the published ports of the cluster, on this node. Used under the plane's lock.</summary>
-internal sealed class RoutingMesh(string bridge, UncaughtConnections uncaught, RouteSocket routes, Func<ILoadBalancer> chooseBalancer)
+/// <summary>
+/// The routing mesh state that this node needs for the cluster's published ports. A local task is reached at its bridge
+/// address, and a task on another node at its ingress address, through the tunnel. Pure.
+/// </summary>
+internal sealed record RoutingMesh
 {
-    private readonly AppliedRules _rules = new();
-    private ILoadBalancer? _balancer;
+    /// <summary>The ingress network.</summary>
+    public required NetworkAssignment Network { get; init; }
 
-    /// <summary>What the kernel has of it.</summary>
-    public IEnumerable<string> Tables => _rules.Tables;
+    /// <summary>The published ports, sorted by protocol and number. A port may have no task.</summary>
+    public required IReadOnlyList<MeshPort> Ports { get; init; }
 
-    /// <param name="subnet">The bridge's.</param>
-    public void Apply(MeshState state, Underlay underlay, IPNetwork subnet)
+    /// <summary>Ports that answer only on the node's loopback. No balancer sees them.</summary>
+    public IReadOnlyList<MeshPort> LoopbackPorts { get; init; } = [];
+
+    /// <summary>The local task ports to which other nodes may send connections.</summary>
+    public required IReadOnlyList<OpenPort> OpenPorts { get; init; }
+
+    /// <summary>All other nodes that connections may come from or go to.</summary>
+    public required IReadOnlyList<IPAddress> Nodes { get; init; }
+
+    public required IReadOnlyList<RemoteTask> RemoteTasks { get; init; }
+
+    /// <summary>Whether the node's proxy connects to tasks through the tunnel.</summary>
+    public bool HasRoutes { get; init; }
+
+    /// <summary>Pairs of a node's possible source address and a task on that same node.</summary>
+    public required IReadOnlyList<(IPAddress Node, IPAddress Task)> Returning { get; init; }
+
+    /// <summary>Returns the mesh for connections over IPv6. Traffic between nodes always uses IPv4.</summary>
+    public RoutingMesh OverIpv6() => this with
     {
-        if (MeshTunnel.Ensure(state, underlay, bridge, routes)) _rules.Forget();
-        _balancer ??= chooseBalancer();
-        _balancer.Open(state.Ports);
-        MeshState? ipv6 = underlay.CarriesIpv6(state.Network) ? state.OverIpv6() : null;
-        string rules = new MeshRuleset(bridge, subnet, underlay.Address, uncaught, _balancer).Render(state, ipv6);
-        _rules.Apply(rules, () =>
+        Network = Network with { Subnet = DualStack.Ingress },
+        Ports = [.. Ports.Select(InIpv6)],
+        LoopbackPorts = [.. LoopbackPorts.Select(InIpv6)],
+        OpenPorts = [.. OpenPorts.Select(
+            port => port with { Ingress = DualStack.Ingress.AddressOf(port.Ingress), Bridge = DualStack.Bridge.AddressOf(port.Bridge) })],
+        RemoteTasks = [.. RemoteTasks.Select(task => task with { Address = DualStack.Ingress.AddressOf(task.Address) })],
+    };
+
+    private static MeshPort InIpv6(MeshPort port) => port with
+    {
+        Here = InIpv6(DualStack.Bridge, port.Here),
+        Elsewhere = InIpv6(DualStack.Ingress, port.Elsewhere),
+        Resting = InIpv6(DualStack.Ingress, port.Resting),
+        Clients = port.Clients.Select(
+            task => (port.Here.Contains(task) ? DualStack.Bridge : DualStack.Ingress).AddressOf(task)).ToValueList(),
+    };
+
+    private static ValueList<IPAddress> InIpv6(Model.Addresses.Subnet subnet, ValueList<IPAddress> addresses) =>
+        addresses.Select(address => subnet.AddressOf(address)).ToValueList();
+
+    /// <summary>Returns null if no port is published.</summary>
+    /// <param name="bridgeAddresses">The bridge addresses of the tasks attached on this node.</param>
+    public static RoutingMesh? Read(NetworkTable table, IReadOnlyDictionary<TaskId, IPAddress> bridgeAddresses)
+    {
+        if (table.Networks.FirstOrDefault(network => network.IsIngress) is not { } ingress) return null;
+        ILookup<ServiceId, TaskEndpoint> tasks = table.Tasks.ToLookup(task => task.ServiceId);
+        List<MeshPort> ports = [], loopback = [];
+        List<OpenPort> open = [];
+        foreach (ServiceEndpoint service in table.Services.Where(service => !service.PublishedPorts.IsEmpty))
         {
-            Nftables.Apply(rules);
-            ForgetStuckFlows([.. state.Ports, .. ipv6?.Ports ?? []]);
-        });
-        _balancer.Close(state.Ports, state.RemoteTasks.Select(task => task.Address).ToHashSet());
-        MeshTunnel.KeepOnly(state, routes);
-    }
+            List<TaskEndpoint> own = [.. tasks[service.Id]], active = own.FindAll(task => task.TakesConnections);
+            ValueList<IPAddress> here = active.Where(IsHere).Select(task => bridgeAddresses[task.Id]).ToValueList();
+            ValueList<IPAddress> elsewhere = IngressAddresses(active.Where(IsRemote)),
+                resting = IngressAddresses(own.Where(task => !task.TakesConnections && IsRemote(task)));
+            foreach (PortSpec port in service.PublishedPorts.Where(port => port.Mode == PublishMode.Ingress && port.PublishedPort > 0))
+            {
+                (port.IsLoopbackOnly ? loopback : ports).Add(new MeshPort(
+                    port.Protocol, port.PublishedPort, port.TargetPort, here, port.IsLocalOnly ? [] : elsewhere,
+                    port.IsLocalOnly || port.Protocol == PortProtocol.Udp ? [] : resting)
+                {
+                    Clients = port.KeepsClients
+                        ? ClientGroups.Divide(active.FindAll(task => IsHere(task) || (!port.IsLocalOnly && IsRemote(task))), AddressOf)
+                        : [],
+                });
+                open.AddRange(own.Where(task => IsHere(task) && IngressAddress(task) is not null)
+                    .Select(task => new OpenPort(IngressAddress(task)!, port.Protocol, port.TargetPort, bridgeAddresses[task.Id])));
+            }
+        }
 
-    /// <summary>Nothing there is success. The device goes last, so that a removal that was cut short is seen.</summary>
-    public void Remove()
-    {
-        if (routes.FindLink(MeshRuleset.Tunnel) is null) return;
-        _rules.Forget();
-        _balancer ??= chooseBalancer();
-        Nftables.Apply(MeshRuleset.Removal);
-        _balancer.Close([], new HashSet<IPAddress>());
-        MeshTunnel.Remove(bridge, routes);
-    }
+        open.AddRange(
+            from service in table.Routes
+            from task in tasks[service.Id]
+            where IsHere(task) && IngressAddress(task) is not null
+            from port in service.Ports
+            select new OpenPort(IngressAddress(task)!, PortProtocol.Tcp, port, bridgeAddresses[task.Id]));
+        ILookup<NetworkAddress, NetworkAddress> sessions = table.Nodes.ToLookup(node => node.Address, node => node.SessionAddress);
+        RemoteTask[] remote = [.. RemoteTask.In(table, ingress).OrderBy(task => NetworkAddress.From(task.Address))];
+        return new RoutingMesh
+        {
+            Network = ingress,
+            Ports = [.. ports.OrderBy(port => port.Protocol).ThenBy(port => port.Port)],
+            LoopbackPorts = [.. loopback.OrderBy(port => port.Protocol).ThenBy(port => port.Port)],
+            OpenPorts = [.. open.Distinct()], // two published ports may lead to one
+            Nodes = Underlay.OtherNodes(table),
+            RemoteTasks = remote,
+            HasRoutes = !table.Routes.IsEmpty,
+            Returning = [.. remote.SelectMany(task => sessions[NetworkAddress.From(task.Node)].Where(address => address.IsV4)
+                .Select(address => address.ToIPAddress()).Append(task.Node).Distinct().Select(node => (node, task.Address)))],
+        };
 
-    /// <summary>To tasks that are ending, too: they still answer, but not for long.</summary>
-    private void ForgetStuckFlows(IReadOnlyList<MeshPort> ports)
-    {
-        HashSet<(PortProtocol?, int)> published = [.. ports.Select(port => ((PortProtocol?)port.Protocol, port.Port))];
-        HashSet<IPAddress> active = [.. ports.SelectMany(port => port.Active)];
-        using NetfilterSocket flows = new();
-        flows.ForgetStuck(published, active, routes.OwnAddresses());
-    }
+        bool IsHere(TaskEndpoint task) => bridgeAddresses.ContainsKey(task.Id);
 
-    /// <summary>Somebody else may have changed the rules: they are made anew.</summary>
-    public void Forget() => _rules.Forget();
+        bool IsRemote(TaskEndpoint task) => task.NodeAddress != table.NodeAddress && IngressAddress(task) is not null;
+
+        IPAddress AddressOf(TaskEndpoint task) => IsHere(task) ? bridgeAddresses[task.Id] : IngressAddress(task)!;
+
+        ValueList<IPAddress> IngressAddresses(IEnumerable<TaskEndpoint> some) => some.Select(IngressAddress).OfType<IPAddress>().ToValueList();
+
+        IPAddress? IngressAddress(TaskEndpoint task) =>
+            task.Addresses.Where(address => address.NetworkId == ingress.Id && address.Address.IsV4)
+                .Select(address => address.Address.ToIPAddress()).FirstOrDefault();
+    }
 }

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Network.Namespaces;
 
-/// <summary>Network namespaces with names, kept open by mounts in a directory.</summary>
+/// <summary>Named network namespaces, kept alive by mounts in a directory.</summary>
 internal sealed class NamespaceStore(string directory)
 {
     public string PathOf(string name) => Path.Combine(directory, name);
@@ -12,15 +12,15 @@ internal sealed class NamespaceStore(string directory)
             ? [.. Directory.EnumerateFiles(directory).Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal)]
             : [];
 
-    /// <summary>Makes the namespace unless it is there, and gives a socket that asks its tables.</summary>
-    /// <param name="prepare">Called in a new one, before anybody else sees it.</param>
+    /// <summary>Creates the namespace if it does not exist, and returns a netlink socket in it.</summary>
+    /// <param name="prepare">Called in a new namespace, before it becomes visible.</param>
     public async Task<RouteSocket> EnsureAsync(string name, Action prepare)
     {
         string path = PathOf(name);
         if (File.Exists(path) && await EnterAsync(path) is { } existing) return existing;
         Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await File.WriteAllBytesAsync(path, []);
-        return await OwnThread.RunAsync(() =>
+        return await NetnsThread.RunAsync(() =>
         {
             Interop.LeaveNetworkNamespace();
             prepare();
@@ -29,11 +29,11 @@ internal sealed class NamespaceStore(string directory)
         });
     }
 
-    /// <summary>Does something there: sockets that it makes belong to the namespace.</summary>
-    public Task<T> RunAsync<T>(string name, Func<T> work) => OwnThread.RunAsync(() =>
+    /// <summary>Runs a function in the namespace. Sockets that it creates belong to the namespace.</summary>
+    public Task<T> RunAsync<T>(string name, Func<T> work) => NetnsThread.RunAsync(() =>
     {
         using SafeFileHandle file = Open(name);
-        return Interop.EnterNetworkNamespace(file) ? work() : throw new IOException($"{PathOf(name)} is no network namespace");
+        return Interop.EnterNetworkNamespace(file) ? work() : throw new IOException($"{PathOf(name)} is not a network namespace");
     });
 
     /// <inheritdoc cref="RunAsync{T}"/>
@@ -45,7 +45,9 @@ internal sealed class NamespaceStore(string directory)
 
     public SafeFileHandle Open(string name) => Interop.Open(PathOf(name));
 
-    /// <summary>Nothing there is success. Processes and sockets inside keep the namespace until they end.</summary>
+    /// <summary>
+    /// Removes the namespace, and succeeds if there is none. Processes and sockets inside keep it alive until they end.
+    /// </summary>
     public void Remove(string name)
     {
         string path = PathOf(name);
@@ -54,8 +56,11 @@ internal sealed class NamespaceStore(string directory)
         File.Delete(path);
     }
 
-    /// <summary>Null when the file is no namespace: a crash came between file and mount, or the machine was started anew.</summary>
-    private static Task<RouteSocket?> EnterAsync(string path) => OwnThread.RunAsync(() =>
+    /// <summary>
+    /// Returns null if the file is not a namespace, as after a reboot or a crash between creating the file and mounting
+    /// it.
+    /// </summary>
+    private static Task<RouteSocket?> EnterAsync(string path) => NetnsThread.RunAsync(() =>
     {
         using SafeFileHandle file = Interop.Open(path);
         return Interop.EnterNetworkNamespace(file) ? new RouteSocket() : null;

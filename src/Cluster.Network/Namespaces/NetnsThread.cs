@@ -3,10 +3,10 @@ using System.Runtime.ExceptionServices;
 namespace Cluster.Network.Namespaces;
 
 /// <summary>
-/// Work that changes what belongs to a thread, such as its namespace: a thread is made for it and ends with it, so that the pool's are all as the
-/// process is.
+/// Runs work that changes per-thread state, such as the namespace, on a dedicated thread that exits afterwards. Pool
+/// threads thus keep the process's state.
 /// </summary>
-internal static class OwnThread
+internal static class NetnsThread
 {
     public static Task<T> RunAsync<T>(Func<T> work)
     {
@@ -15,7 +15,7 @@ internal static class OwnThread
         return done.Task;
     }
 
-    /// <summary>The caller waits.</summary>
+    /// <summary>Blocks the caller until the work is done.</summary>
     public static T Run<T>(Func<T> work)
     {
         (T? result, ExceptionDispatchInfo? failure) = (default, null);

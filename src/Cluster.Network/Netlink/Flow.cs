@@ -1,24 +1,25 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>What the kernel remembers of packets that belong together.</summary>
-/// <param name="Protocol">Null for those that have no ports.</param>
-/// <param name="Destination">Where the first packet was sent to.</param>
-/// <param name="Port">The port there.</param>
-/// <param name="AnswersFrom">Who got it: another one where the destination is translated.</param>
-/// <param name="AnswersFromPort">The port there.</param>
-/// <param name="IsAnswered">Packets have come back.</param>
-/// <param name="Key">By which it is found again, as the kernel gave it.</param>
+/// <summary>A connection-tracking (conntrack) entry.</summary>
+/// <param name="Protocol">Null for protocols without ports.</param>
+/// <param name="Destination">The destination address of the first packet.</param>
+/// <param name="Port">The destination port of the first packet.</param>
+/// <param name="AnswersFrom">The address that received it, which differs if the destination was translated.</param>
+/// <param name="AnswersFromPort">The port that received it.</param>
+/// <param name="IsAnswered">Whether a reply has been seen.</param>
+/// <param name="Key">The kernel's key for looking up the entry.</param>
 internal sealed record Flow(
     PortProtocol? Protocol, IPAddress Destination, int Port, IPAddress AnswersFrom, int AnswersFromPort, bool IsAnswered, FlowKey Key)
 {
     /// <summary>
-    /// The kernel sends the next packet where the first one went, whoever is there: datagrams as long as a client sends any, others as long as it
-    /// tries to connect. When that one is gone, they must be forgotten to go elsewhere.
+    /// Whether the flow must be deleted to reach a new destination. The kernel sends later packets where the first one
+    /// went, even if that destination is gone: UDP as long as the client keeps sending, other protocols as long as it
+    /// tries to connect.
     /// </summary>
     public bool IsStuck => Protocol == PortProtocol.Udp || !IsAnswered;
 
     public bool IsTranslated => !Destination.Equals(AnswersFrom);
 }
 
-/// <param name="Family">Of its addresses: see <see cref="NetlinkFamily"/>.</param>
+/// <param name="Family">The address family; see <see cref="NetlinkFamily"/>.</param>
 internal sealed record FlowKey(byte Family, byte[] Tuple, byte[] Zone);

@@ -1,15 +1,15 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Requests about the flows that the kernel tracks (linux/netfilter/nfnetlink_conntrack.h). Pure.</summary>
+/// <summary>Builds conntrack requests (linux/netfilter/nfnetlink_conntrack.h). Pure.</summary>
 internal static class FlowMessages
 {
-    /// <summary>CTA_IP_*: where a packet comes from, and where it goes to; and how long an address is.</summary>
+    /// <summary>CTA_IP_*: the source and destination attributes, and the length of an address.</summary>
     private static readonly (ushort Source, ushort Target, int Bytes) Ipv4Addresses = (1, 2, 4), Ipv6Addresses = (3, 4, 16);
 
-    /// <summary>Of each flow in a list.</summary>
+    /// <summary>The message type of each listed flow.</summary>
     public const NetlinkType Listed = (NetlinkType)0x100;
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The message type of the flow count.</summary>
     public const NetlinkType Counted = (NetlinkType)0x105; // IPCTNL_MSG_CT_GET_STATS
 
     private const NetlinkType Get = (NetlinkType)0x101, Remove = (NetlinkType)0x102;
@@ -27,7 +27,7 @@ internal static class FlowMessages
 
     public static byte[] List(uint sequence) => Start(sequence).Build();
 
-    /// <summary>A kernel older than 5.16 lists all the same.</summary>
+    /// <summary>Kernels older than 5.16 ignore the filter and list all flows.</summary>
     public static byte[] ListUnanswered(uint sequence) =>
         Start(sequence).Number(Status, 0).Number(StatusMask, BinaryPrimitives.ReverseEndianness(SeenReply)).Build();
 
@@ -35,7 +35,7 @@ internal static class FlowMessages
 
     public static byte[] Delete(uint sequence, FlowKey key) => About(key, Remove, sequence);
 
-    /// <summary>Null for what is neither of IPv4 nor of IPv6.</summary>
+    /// <summary>Returns null if the flow is neither IPv4 nor IPv6.</summary>
     public static Flow? Parse(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < HeaderBytes || payload[0] is not (NetlinkFamily.Ipv4 or NetlinkFamily.Ipv6)) return null;

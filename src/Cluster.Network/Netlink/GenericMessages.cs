@@ -1,6 +1,8 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Generic netlink, where parts of the kernel have names, and numbers that are given when they come (linux/genetlink.h). Pure.</summary>
+/// <summary>
+/// Generic netlink, in which kernel subsystems have names and dynamically assigned ids (linux/genetlink.h). Pure.
+/// </summary>
 internal static class GenericMessages
 {
     public const int HeaderBytes = 4;
@@ -8,7 +10,7 @@ internal static class GenericMessages
     private const byte GetFamily = 3, Version = 1;
     private const ushort FamilyId = 1, FamilyName = 2;
 
-    /// <summary>Of the part that knows the others.</summary>
+    /// <summary>The id of the controller family, which resolves the others.</summary>
     public const NetlinkType Control = (NetlinkType)16;
 
     public static byte[] Find(uint sequence, string name) =>

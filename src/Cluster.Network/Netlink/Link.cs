@@ -5,7 +5,7 @@ namespace Cluster.Network.Netlink;
 /// <summary>A network device as the kernel reports it.</summary>
 internal sealed record Link(int Index, string Name, string Alias, int Master, int Mtu = 0, string Kind = "")
 {
-    /// <summary>A <see cref="Kind"/>; real devices have none.</summary>
+    /// <summary>A value of <see cref="Kind"/>. Physical devices have no kind.</summary>
     public const string Bridge = "bridge";
 
     private const int FixedBytes = 16;

@@ -1,14 +1,16 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>A row of a map in rules.</summary>
-/// <param name="Family">Of the table; see <see cref="NetlinkFamily"/>.</param>
-/// <param name="Map">Its name.</param>
-/// <param name="Key">Its parts fill four bytes each, or a multiple.</param>
-/// <param name="Value">What the key leads to, unless it is a chain.</param>
-/// <param name="Chain">Where packets with this key go on.</param>
+/// <summary>An element of an nftables map.</summary>
+/// <param name="Family">The table's family; see <see cref="NetlinkFamily"/>.</param>
+/// <param name="Map">The map's name.</param>
+/// <param name="Key">The key. Each of its parts fills a multiple of four bytes.</param>
+/// <param name="Value">The value, unless the key maps to a chain.</param>
+/// <param name="Chain">The chain in which packets with this key continue.</param>
 internal readonly record struct MapElement(byte Family, string Map, byte[] Key, byte[]? Value, string? Chain = null);
 
-/// <summary>Changes the maps of rules and nothing else of them (linux/netfilter/nf_tables.h). Pure.</summary>
+/// <summary>
+/// Builds requests that change only the elements of nftables maps (linux/netfilter/nf_tables.h). Pure.
+/// </summary>
 internal static class MapMessages
 {
     private const NetlinkType Begin = (NetlinkType)0x10, End = (NetlinkType)0x11; // NFNL_MSG_BATCH_*
@@ -18,10 +20,12 @@ internal static class MapMessages
     private const ushort Table = 1, Map = 2, Elements = 3, Element = 1, Key = 1, Data = 2, Value = 1, Verdict = 2, VerdictCode = 1, VerdictChain = 2;
     private const int Goto = -4;
 
-    /// <summary>The length of what holds elements is a number of 16 bits.</summary>
+    /// <summary>The attribute that holds the elements has a 16-bit length.</summary>
     private const int ElementsAtOnce = 400;
 
-    /// <summary>All messages have one number: what the kernel first says to any of them is its answer to all.</summary>
+    /// <summary>
+    /// All messages share one sequence number, so the kernel's first response to any of them answers the whole batch.
+    /// </summary>
     public static byte[] Change(uint sequence, string table, uint version, IEnumerable<MapElement> removed, IEnumerable<MapElement> added)
     {
         List<byte[]> messages = [
@@ -54,6 +58,6 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>The kernel acknowledges it once all is done.</summary>
+    /// <summary>Requests an acknowledgement, which the kernel sends once the whole batch is done.</summary>
     private static void MarkLast(byte[] message) => message[6] |= (byte)NetlinkFlags.Acknowledge;
 }

@@ -1,20 +1,20 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>The tables of neighbours that a device has.</summary>
+/// <summary>The neighbour tables of a device.</summary>
 internal enum NeighbourTable
 {
-    /// <summary>IP address to hardware address.</summary>
+    /// <summary>Maps an IP address to a MAC address.</summary>
     Address,
 
-    /// <summary>Of a VXLAN device: hardware address to the node that has it.</summary>
+    /// <summary>A VXLAN device's table, which maps a MAC address to its node.</summary>
     Tunnel,
 
-    /// <summary>Of the bridge that a device is a port of: this hardware address is behind the device.</summary>
+    /// <summary>The forwarding table of the device's bridge, which lists the MAC addresses behind the device.</summary>
     Bridge,
 }
 
-/// <summary>An entry that stays until it is deleted.</summary>
-/// <param name="Address">What the table leads to or from; null in the bridge's.</param>
+/// <summary>A permanent neighbour entry.</summary>
+/// <param name="Address">The entry's IP address. Null in the bridge's table.</param>
 internal sealed record Neighbour(NeighbourTable Table, string HardwareAddress, IPAddress? Address)
 {
     public static Neighbour At(NeighbourTable table, ReadOnlySpan<byte> hardwareAddress, IPAddress? address) =>

@@ -1,6 +1,6 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Requests about neighbours, and about what is forwarded where. Pure.</summary>
+/// <summary>Builds requests for neighbour and forwarding table entries. Pure.</summary>
 internal static class NeighbourMessages
 {
     private const ushort NoArp = 0x40, Permanent = 0x80; // NUD_*: the bridge's own word for "stays", and the others'
@@ -13,12 +13,13 @@ internal static class NeighbourMessages
     public static byte[] Delete(uint sequence, int index, Neighbour neighbour) =>
         Build(new NetlinkWriter(NetlinkType.DeleteNeighbour, Change, sequence), index, neighbour);
 
-    /// <param name="sequence">Comes back with the answer.</param>
-    /// <param name="family">Of bridges and VXLAN devices, or any: then IP addresses.</param>
+    /// <param name="sequence">Echoed in the response.</param>
+    /// <param name="family">The bridge family for bridge and VXLAN entries, or any family for IP address
+    /// entries.</param>
     public static byte[] List(uint sequence, byte family) =>
         new NetlinkWriter(NetlinkType.GetNeighbour, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).NeighbourHeader(family, 0, 0, 0).Build();
 
-    /// <summary>Null for what is no written entry of this device.</summary>
+    /// <summary>Returns null unless the entry is a static entry of this device.</summary>
     public static Neighbour? Parse(ReadOnlySpan<byte> payload, int index)
     {
         const int fixedBytes = 12;

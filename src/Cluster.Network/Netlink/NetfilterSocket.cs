@@ -1,48 +1,52 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>The rules of one network namespace, and the flows that it tracks for them.</summary>
+/// <summary>Accesses the nftables rules and conntrack flows of one network namespace.</summary>
 internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilter)
 {
-    /// <summary>Another one after each change of the rules, whoever made it.</summary>
+    /// <summary>The ruleset's version, which changes whenever any program changes the rules.</summary>
     public uint Version => List("ask for the version of the rules", RulesMessages.AskVersion(NextSequence()), RulesMessages.Version,
         RulesMessages.ParseVersion).Single();
 
     private bool HasFlows =>
         List("count flows", FlowMessages.Count(NextSequence()), FlowMessages.Counted, FlowMessages.ParseCount).Any(static count => count > 0);
 
-    /// <summary>Changes maps of a table in one transaction.</summary>
-    /// <param name="table">One for each IP version that the elements are of.</param>
-    /// <param name="version">Of the rules that are to be changed: when they are others now, this fails.</param>
-    /// <param name="removed">Each is there.</param>
-    /// <param name="added">The key of each is free then.</param>
+    /// <summary>Changes a table's maps in one transaction.</summary>
+    /// <param name="table">The table's name. One such table exists for each IP version of the elements.</param>
+    /// <param name="version">The expected ruleset version. The call fails if the rules have changed since.</param>
+    /// <param name="removed">The elements to remove, which must exist.</param>
+    /// <param name="added">The elements to add, whose keys must be free after the removals.</param>
     public void ChangeMaps(string table, uint version, IEnumerable<MapElement> removed, IEnumerable<MapElement> added) =>
         Change("change maps of rules", MapMessages.Change(NextSequence(), table, version, removed, added));
 
-    /// <summary>After a change of rules. Who sent while they led nowhere is stuck, too.</summary>
-    /// <param name="ports">That the rules are about.</param>
-    /// <param name="servers">All that they lead to now.</param>
-    /// <param name="own">The addresses of the node: what goes to such ports elsewhere is nobody's business.</param>
+    /// <summary>
+    /// Deletes stuck flows after a rule change, including flows that began while the rules led nowhere.
+    /// </summary>
+    /// <param name="ports">The ports that the rules cover.</param>
+    /// <param name="servers">All current destinations of the rules.</param>
+    /// <param name="own">The node's addresses. Flows to these ports on other hosts are left alone.</param>
     public void ForgetStuck(IReadOnlySet<(PortProtocol? Protocol, int Port)> ports, IReadOnlySet<IPAddress> servers, IReadOnlySet<IPAddress> own) =>
         ForgetStuck(ports.Any(static port => port.Protocol == PortProtocol.Udp), flow => ports.Contains((flow.Protocol, flow.Port))
             && (flow.IsTranslated ? !servers.Contains(flow.AnswersFrom) : !flow.IsAnswered && own.Contains(flow.Destination)));
 
-    /// <summary>The next packets of what is stuck are new ones.</summary>
-    /// <param name="hasDatagrams">False: only who tries to connect matters. Those are few; what is open or was so a minute ago may be a lot.</param>
-    /// <param name="isGone">Whether a flow leads to who takes nothing any more.</param>
+    /// <summary>Deletes stuck flows, so that their next packets start new ones.</summary>
+    /// <param name="hasDatagrams">If false, only unanswered flows are listed. They are few, whereas open and recently
+    /// closed ones may be many.</param>
+    /// <param name="isGone">Whether a flow's destination no longer accepts traffic.</param>
     public void ForgetStuck(bool hasDatagrams, Predicate<Flow> isGone)
     {
-        // The kernel has one list for all namespaces, and goes through it for each that asks.
+        // The kernel has one flow table for all namespaces, and scans all of it for each request.
         if (!HasFlows) return;
         byte[] request = hasDatagrams ? FlowMessages.List(NextSequence()) : FlowMessages.ListUnanswered(NextSequence());
         foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse).Where(flow => flow.IsStuck && isGone(flow)))
         {
-            // What was answered meanwhile is a connection: it would be cut, and its client not even hear of it.
+            // A flow that was answered in the meantime is a connection. Deleting it would cut it without the client
+            // noticing.
             if (Find(flow.Key) is { IsStuck: true })
                 Change("forget a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
         }
     }
 
-    /// <summary>Null: it is not there any more.</summary>
+    /// <summary>Returns null if the flow no longer exists.</summary>
     private Flow? Find(FlowKey key)
     {
         try

@@ -1,17 +1,19 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>What the kernel answers to one request, part by part. Pure.</summary>
+/// <summary>Collects the kernel's response to one request, part by part. Pure.</summary>
 internal sealed class NetlinkAnswer(uint sequence, NetlinkType wanted)
 {
     public List<ReadOnlyMemory<byte>> Payloads { get; } = [];
 
-    /// <summary>The list changed while it was made, and may lack what was there all the time.</summary>
+    /// <summary>
+    /// Whether the list changed during the dump, so that it may lack entries that existed throughout.
+    /// </summary>
     public bool IsInterrupted { get; private set; }
 
-    /// <summary>0: none.</summary>
+    /// <summary>0 if there was no error.</summary>
     public int Error { get; private set; }
 
-    /// <returns>Whether that was the last: an acknowledgement, a refusal, or the end of the list.</returns>
+    /// <returns>Whether this was the last part: an acknowledgement, an error, or the end of the list.</returns>
     public bool IsCompleteWith(ReadOnlyMemory<byte> part)
     {
         while (NetlinkReader.TryNext(ref part, out NetlinkMessage message))

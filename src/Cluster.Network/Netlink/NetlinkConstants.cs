@@ -1,6 +1,6 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>NETLINK_*: which part of the kernel a socket talks to.</summary>
+/// <summary>NETLINK_*: the kernel subsystem that a socket talks to.</summary>
 internal enum NetlinkProtocol
 {
     Route = 0,
@@ -8,7 +8,7 @@ internal enum NetlinkProtocol
     Generic = 16,
 }
 
-/// <summary>AF_*: what addresses a message is about.</summary>
+/// <summary>AF_*: the address family of a message.</summary>
 internal static class NetlinkFamily
 {
     public const byte Any = 0, Ipv4 = 2, Bridge = 7, Ipv6 = 10;
@@ -16,7 +16,7 @@ internal static class NetlinkFamily
     public static byte Of(IPAddress address) => address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? Ipv6 : Ipv4;
 }
 
-/// <summary>RTN_*: where a route leads: on, to the machine itself, or nowhere.</summary>
+/// <summary>RTN_*: whether a route leads onward, to the machine itself, or nowhere.</summary>
 internal enum RouteType : byte
 {
     Unicast = 1,
@@ -44,7 +44,10 @@ internal enum NetlinkType : ushort
     DeleteRule = 33,
 }
 
-/// <summary>NLM_F_*. Replace and Exclude share their values with the two bits of Dump: they are of requests that change something.</summary>
+/// <summary>
+/// NLM_F_*. Replace and Exclude share their values with the two bits of Dump, and apply only to requests that change
+/// something.
+/// </summary>
 [Flags]
 internal enum NetlinkFlags : ushort
 {
@@ -58,7 +61,8 @@ internal enum NetlinkFlags : ushort
 }
 
 /// <summary>
-/// Attribute numbers, each of its own message: IFLA_*, IFLA_INFO_*, VETH_INFO_*, IFLA_BRPORT_*, IFLA_VXLAN_*, IFA_*, RTA_*, NDA_*, FRA_*.
+/// Attribute numbers, each specific to its message type: IFLA_*, IFLA_INFO_*, VETH_INFO_*, IFLA_BRPORT_*, IFLA_VXLAN_*,
+/// IFA_*, RTA_*, NDA_*, FRA_*.
 /// </summary>
 internal static class NetlinkAttribute
 {

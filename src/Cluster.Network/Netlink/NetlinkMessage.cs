@@ -1,7 +1,7 @@
 namespace Cluster.Network.Netlink;
 
-/// <param name="Type">What it tells.</param>
-/// <param name="Sequence">Of the request that it answers.</param>
-/// <param name="IsInterrupted">Part of a list that changed while it was made.</param>
-/// <param name="Payload">What follows the header.</param>
+/// <param name="Type">The message type.</param>
+/// <param name="Sequence">The sequence number of the request that it answers.</param>
+/// <param name="IsInterrupted">Whether it is part of a list that changed during the dump.</param>
+/// <param name="Payload">The bytes after the header.</param>
 internal readonly record struct NetlinkMessage(NetlinkType Type, uint Sequence, bool IsInterrupted, ReadOnlyMemory<byte> Payload);

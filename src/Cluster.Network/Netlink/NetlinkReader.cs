@@ -1,6 +1,8 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Takes received bytes apart: messages, and the attributes of one. Truncated input ends the walk. Pure.</summary>
+/// <summary>
+/// Splits received bytes into messages, and a message into attributes. Parsing stops at truncated input. Pure.
+/// </summary>
 internal static class NetlinkReader
 {
     public const int HeaderBytes = 16;
@@ -9,7 +11,7 @@ internal static class NetlinkReader
     private const ushort TypeMask = 0x3fff;
     private const ushort Interrupted = 0x10; // NLM_F_DUMP_INTR
 
-    /// <summary>False at the end.</summary>
+    /// <summary>Returns false at the end of the input.</summary>
     public static bool TryNext(ref ReadOnlyMemory<byte> rest, out NetlinkMessage message)
     {
         message = default;
@@ -24,7 +26,9 @@ internal static class NetlinkReader
         return true;
     }
 
-    /// <summary>The value of an attribute after a fixed part of so many bytes; empty when it is absent.</summary>
+    /// <summary>
+    /// Returns the value of an attribute after the fixed-size part. Empty if the attribute is absent.
+    /// </summary>
     public static ReadOnlySpan<byte> Attribute(ReadOnlySpan<byte> payload, int fixedBytes, ushort attribute)
     {
         ReadOnlySpan<byte> rest = payload.Length < fixedBytes ? default : payload[fixedBytes..];

@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Network.Netlink;
 
 /// <summary>
-/// Asks one network namespace's kernel tables: that of the thread that made the socket, wherever it is used. One request at a time, each
-/// answered before the next. For one thread at a time.
+/// A netlink socket for the network namespace of the thread that created it, wherever it is used later. Each request is
+/// answered before the next is sent. For one thread at a time.
 /// </summary>
 internal abstract class NetlinkSocket(NetlinkProtocol protocol) : IDisposable
 {
@@ -18,7 +18,7 @@ internal abstract class NetlinkSocket(NetlinkProtocol protocol) : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>Each request has a number of its own, by which its answers are known.</summary>
+    /// <summary>Each request has its own sequence number, which identifies its responses.</summary>
     protected uint NextSequence() => ++_sequence;
 
     protected void Change(string operation, byte[] request, int acceptedError = 0)
@@ -29,11 +29,11 @@ internal abstract class NetlinkSocket(NetlinkProtocol protocol) : IDisposable
         }
         catch (NetlinkException e) when (e.Error == acceptedError)
         {
-            // The kernel is as it should be.
+            // The kernel is already in the desired state.
         }
     }
 
-    /// <summary>What a list has, without the entries that <paramref name="parse"/> gives null for.</summary>
+    /// <summary>Returns a list's entries, except those for which <paramref name="parse"/> returns null.</summary>
     protected IReadOnlyList<T> List<T>(string operation, byte[] request, NetlinkType wanted, Parser<T> parse)
     {
         List<T> items = [];
@@ -45,7 +45,7 @@ internal abstract class NetlinkSocket(NetlinkProtocol protocol) : IDisposable
         return items;
     }
 
-    /// <summary>A list that changed while it was made is asked for again.</summary>
+    /// <summary>Repeats the request if the list changed during the dump.</summary>
     protected List<ReadOnlyMemory<byte>> Ask(string operation, byte[] request, NetlinkType wanted)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes); // a node has a socket for each task

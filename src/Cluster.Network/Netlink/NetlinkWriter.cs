@@ -3,8 +3,8 @@ using System.Text;
 namespace Cluster.Network.Netlink;
 
 /// <summary>
-/// Builds one netlink message: header, the fixed part of its type, attributes. Everything is aligned to four bytes; numbers are in the
-/// machine's order, which is little-endian on all machines that .NET runs on here. Pure.
+/// Builds one netlink message: the header, the fixed part of its type, and attributes. Everything is aligned to four
+/// bytes. Numbers are in host byte order, which is little-endian on all machines that .NET runs on here. Pure.
 /// </summary>
 internal sealed class NetlinkWriter
 {
@@ -42,11 +42,16 @@ internal sealed class NetlinkWriter
     }
 
     /// <summary>struct rtmsg; an attribute may name another table than the main one.</summary>
-    public NetlinkWriter RouteHeader(byte family, int prefixLength, uint flags = 0, RouteType type = RouteType.Unicast)
+    public NetlinkWriter RouteHeader(
+        byte family, int prefixLength, uint flags = 0, RouteType type = RouteType.Unicast, bool isDeletion = false)
     {
-        const byte mainTable = 254, madeByAdministrator = 4;
+        const byte mainTable = 254, madeByKernel = 2, madeByAdministrator = 4;
+
+        // systemd-networkd removes unreachable routes of all other protocols whenever it sets up a link. A request to
+        // delete one names no protocol, and so finds those of earlier versions too.
+        byte protocol = type != RouteType.Unreachable ? madeByAdministrator : isDeletion ? (byte)0 : madeByKernel;
         Span<byte> part = Take(12);
-        (part[0], part[1], part[4], part[5], part[7]) = (family, (byte)prefixLength, mainTable, madeByAdministrator, (byte)type);
+        (part[0], part[1], part[4], part[5], part[7]) = (family, (byte)prefixLength, mainTable, protocol, (byte)type);
         BinaryPrimitives.WriteUInt32LittleEndian(part[8..], flags);
         return this;
     }
@@ -70,7 +75,7 @@ internal sealed class NetlinkWriter
         return this;
     }
 
-    /// <summary>struct nfgenmsg; what begins and ends a transaction names the part of netfilter.</summary>
+    /// <summary>struct nfgenmsg. The messages that begin and end a transaction name the netfilter subsystem.</summary>
     public NetlinkWriter NetfilterHeader(byte family, byte part = 0)
     {
         Span<byte> header = Take(4);
@@ -102,7 +107,7 @@ internal sealed class NetlinkWriter
         return Bytes(attribute, bytes);
     }
 
-    /// <summary>With a terminating zero.</summary>
+    /// <summary>Writes a NUL-terminated string.</summary>
     public NetlinkWriter Text(ushort attribute, string value) => Bytes(attribute, [.. Encoding.UTF8.GetBytes(value), 0]);
 
     public NetlinkWriter Nest(ushort attribute, Action<NetlinkWriter> content)
@@ -120,7 +125,7 @@ internal sealed class NetlinkWriter
         return _bytes[.._length];
     }
 
-    /// <summary>The next bytes, zeroed; the length goes up to the next multiple of four.</summary>
+    /// <summary>Reserves the next bytes, zeroed, and pads the length to a multiple of four.</summary>
     private Span<byte> Take(int count)
     {
         int start = _length, end = start + (count + 3 & ~3);

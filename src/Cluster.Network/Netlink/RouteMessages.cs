@@ -1,6 +1,6 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>The requests that are made of the kernel's routing tables. Pure.</summary>
+/// <summary>Builds requests for the kernel's routing tables. Pure.</summary>
 internal static class RouteMessages
 {
     private const byte Ipv4 = NetlinkFamily.Ipv4;
@@ -21,7 +21,7 @@ internal static class RouteMessages
             .Nest(NetlinkAttribute.LinkInfo, info => info.Text(NetlinkAttribute.InfoKind, Link.Bridge))
             .Build();
 
-    /// <summary>A pair whose second end is made in another network namespace.</summary>
+    /// <summary>Creates a veth pair whose second end is in another network namespace.</summary>
     public static byte[] AddVeth(uint sequence, string name, string peerName, byte[] peerHardwareAddress, int peerNamespaceFile, int mtu = 0) =>
         WithMtu(new NetlinkWriter(NetlinkType.NewLink, Make, sequence).LinkHeader().Text(NetlinkAttribute.LinkName, name), mtu)
             .Nest(NetlinkAttribute.LinkInfo, info => info
@@ -32,14 +32,14 @@ internal static class RouteMessages
                         .Number(NetlinkAttribute.LinkNamespaceFile, peerNamespaceFile))))
             .Build();
 
-    /// <summary>Puts a device under a bridge, notes a text on it, and switches it on.</summary>
+    /// <summary>Attaches a device to a bridge, sets its alias, and brings it up.</summary>
     public static byte[] Join(uint sequence, int index, int master, string alias) => new NetlinkWriter(NetlinkType.NewLink, Change, sequence)
         .LinkHeader(index, Up, Up)
         .Number(NetlinkAttribute.LinkMaster, master)
         .Text(NetlinkAttribute.LinkAlias, alias)
         .Build();
 
-    /// <summary>Lets a bridge send back by a device what came by it.</summary>
+    /// <summary>Lets a bridge send a packet back out of the device on which it arrived.</summary>
     public static byte[] EnableHairpin(uint sequence, int index) =>
         new NetlinkWriter(NetlinkType.NewLink, Change, sequence)
             .LinkHeader(index)
@@ -54,6 +54,9 @@ internal static class RouteMessages
     public static byte[] SwitchOn(uint sequence, int index) =>
         new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index, Up, Up).Build();
 
+    public static byte[] SwitchOff(uint sequence, int index) =>
+        new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index, 0, Up).Build();
+
     public static byte[] DeleteLink(uint sequence, int index) =>
         new NetlinkWriter(NetlinkType.DeleteLink, Change, sequence).LinkHeader(index).Build();
 
@@ -63,8 +66,8 @@ internal static class RouteMessages
         AskForLinks(sequence, NetlinkFlags.Acknowledge).Text(NetlinkAttribute.LinkName, name).Build();
 
     /// <summary>
-    /// Link-local addresses get the scope that keeps the kernel from using them for other ways. Those of IPv6 count at once, without asking whether
-    /// somebody else has them: who gives them out knows.
+    /// Link-local addresses get link scope, so that the kernel does not use them for other routes. IPv6 addresses skip
+    /// duplicate address detection, because the allocator knows that they are unique.
     /// </summary>
     public static byte[] AddAddress(uint sequence, int index, IPAddress address, int prefixLength) =>
         new NetlinkWriter(NetlinkType.NewAddress, Make, sequence)
@@ -84,7 +87,9 @@ internal static class RouteMessages
     public static byte[] SetRoute(uint sequence, int index, RouteSettings route) =>
         Build(new NetlinkWriter(NetlinkType.NewRoute, Change | NetlinkFlags.Create | NetlinkFlags.Replace, sequence), index, route);
 
-    /// <summary>Comes after the routes to the same address by other devices, each of which has a place of its own.</summary>
+    /// <summary>
+    /// The route ranks after other routes to the same address, and has a distinct metric for each device.
+    /// </summary>
     public static byte[] SetLocal(uint sequence, int index, IPAddress address)
     {
         const int localTable = 255, last = 1 << 16;
@@ -103,7 +108,9 @@ internal static class RouteMessages
     public static byte[] ListRoutes(uint sequence) =>
         new NetlinkWriter(NetlinkType.GetRoute, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).RouteHeader(Ipv4, 0).Build();
 
-    /// <summary>Null for the default route, and for those by other devices when one is wanted.</summary>
+    /// <summary>
+    /// Returns null for the default route, and for routes through other devices if a device is given.
+    /// </summary>
     public static IPNetwork? ParseDestination(ReadOnlySpan<byte> payload, int? index)
     {
         const int fixedBytes = 12;
@@ -112,7 +119,7 @@ internal static class RouteMessages
         ReadOnlySpan<byte> destination = NetlinkReader.Attribute(payload, fixedBytes, NetlinkAttribute.RouteDestination);
         ReadOnlySpan<byte> output = NetlinkReader.Attribute(payload, fixedBytes, NetlinkAttribute.RouteOutput);
         bool isWanted = index is null || (payload[4] == mainTable && output.Length == 4 && BinaryPrimitives.ReadInt32LittleEndian(output) == index);
-        return isWanted && destination.Length == 4 ? Subnet.Containing(new IPAddress(destination), payload[1]) : null;
+        return isWanted && destination.Length == 4 ? Ipv4Subnet.Containing(new IPAddress(destination), payload[1]) : null;
     }
 
     private static byte[] Build(NetlinkWriter writer, int index, RouteSettings route)
@@ -127,7 +134,7 @@ internal static class RouteMessages
 
     private static NetlinkWriter WithMtu(NetlinkWriter writer, int mtu) => mtu > 0 ? writer.Number(NetlinkAttribute.LinkMtu, mtu) : writer;
 
-    /// <summary>Without what has passed them, which would be most of the answer.</summary>
+    /// <summary>Omits the traffic statistics, which would be most of the response.</summary>
     private static NetlinkWriter AskForLinks(uint sequence, NetlinkFlags flags) =>
         new NetlinkWriter(NetlinkType.GetLink, NetlinkFlags.Request | flags, sequence).LinkHeader()
             .Number(NetlinkAttribute.LinkFilter, WithoutStatistics);

@@ -1,8 +1,8 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>A route by a gateway.</summary>
-/// <param name="IsOnLink">The gateway is taken to be behind the device, whatever the other routes say.</param>
-/// <param name="Table">Null: the main one.</param>
+/// <summary>A route through a gateway.</summary>
+/// <param name="IsOnLink">Treats the gateway as directly reachable on the device, regardless of other routes.</param>
+/// <param name="Table">Null means the main table.</param>
 internal sealed record RouteSettings(IPNetwork Destination, IPAddress Gateway, bool IsOnLink = false, int? Table = null)
 {
     public static RouteSettings Default(IPAddress gateway) =>

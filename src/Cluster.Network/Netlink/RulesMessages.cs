@@ -1,6 +1,6 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Requests about the rules that the kernel has (linux/netfilter/nf_tables.h). Pure.</summary>
+/// <summary>Builds queries about the kernel's nftables rules (linux/netfilter/nf_tables.h). Pure.</summary>
 internal static class RulesMessages
 {
     public const NetlinkType Version = (NetlinkType)0xa0f; // NFT_MSG_NEWGEN

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Cluster.Network.Netlink;
 
-/// <summary>Requests for tunnels between nodes. Pure.</summary>
+/// <summary>Builds requests for the tunnels between nodes. Pure.</summary>
 internal static class TunnelMessages
 {
     public static byte[] AddVxlan(uint sequence, string name, VxlanSettings settings, int? namespaceFile)

@@ -1,9 +1,12 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Requests for devices of WireGuard, and for the way to the IPv6 addresses behind them. Keys and peers are set otherwise. Pure.</summary>
+/// <summary>
+/// Builds requests for WireGuard devices and for the routes to the IPv6 addresses behind them. Keys and peers are
+/// configured elsewhere. Pure.
+/// </summary>
 internal static class WireGuardMessages
 {
-    /// <summary>Of two routes to the same addresses the lower number counts.</summary>
+    /// <summary>Of two routes to the same addresses, the one with the lower metric wins.</summary>
     private const int Usual = 1024, Last = int.MaxValue;
 
     private const NetlinkFlags Change = NetlinkFlags.Request | NetlinkFlags.Acknowledge;
@@ -18,15 +21,15 @@ internal static class WireGuardMessages
     public static byte[] SetMtu(uint sequence, int index, int mtu) =>
         new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index).Number(NetlinkAttribute.LinkMtu, mtu).Build();
 
-    /// <summary>In the place of one by another device: there is no moment without.</summary>
-    /// <param name="source">The address that packets by this way come from.</param>
+    /// <summary>Atomically replaces any route through another device.</summary>
+    /// <param name="source">The source address of packets on this route.</param>
     public static byte[] SetRoute(uint sequence, int index, IPNetwork destination, IPAddress source) =>
         Route(NetlinkType.NewRoute, Change | NetlinkFlags.Create | NetlinkFlags.Replace, sequence, destination, Usual)
             .Bytes(NetlinkAttribute.RouteSource, source.GetAddressBytes())
             .Number(NetlinkAttribute.RouteOutput, index)
             .Build();
 
-    /// <summary>Counts where there is no other route to these addresses.</summary>
+    /// <summary>Adds a blocking route, which applies only if there is no other route to these addresses.</summary>
     public static byte[] AddBarrier(uint sequence, IPNetwork destination) =>
         Route(NetlinkType.NewRoute, Change | NetlinkFlags.Create | NetlinkFlags.Exclude, sequence, destination, Last).Build();
 
@@ -35,7 +38,10 @@ internal static class WireGuardMessages
 
     private static NetlinkWriter Route(NetlinkType type, NetlinkFlags flags, uint sequence, IPNetwork destination, int priority) =>
         new NetlinkWriter(type, flags, sequence)
-            .RouteHeader(NetlinkFamily.Ipv6, destination.PrefixLength, type: priority == Last ? RouteType.Unreachable : RouteType.Unicast)
+            .RouteHeader(
+                NetlinkFamily.Ipv6, destination.PrefixLength,
+                type: priority == Last ? RouteType.Unreachable : RouteType.Unicast,
+                isDeletion: type == NetlinkType.DeleteRoute)
             .Bytes(NetlinkAttribute.RouteDestination, destination.BaseAddress.GetAddressBytes())
             .Number(NetlinkAttribute.RoutePriority, priority);
 }

@@ -1,9 +1,11 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Devices of WireGuard in one network namespace, and the way to the addresses behind them.</summary>
+/// <summary>
+/// Manages the WireGuard devices of one network namespace, and the routes to the addresses behind them.
+/// </summary>
 internal sealed class WireGuardSocket() : NetlinkSocket(NetlinkProtocol.Route)
 {
-    /// <summary>False when the kernel has no WireGuard; where it is a module, asking for it loads it.</summary>
+    /// <summary>Returns false if the kernel has no WireGuard. If WireGuard is a module, this call loads it.</summary>
     public bool TryAddDevice(string name)
     {
         try
@@ -22,11 +24,13 @@ internal sealed class WireGuardSocket() : NetlinkSocket(NetlinkProtocol.Route)
     public void SetRoute(Link link, IPNetwork destination, IPAddress source) =>
         Change($"route {destination} by {link.Name}", WireGuardMessages.SetRoute(NextSequence(), link.Index, destination, source));
 
-    /// <summary>What is for these addresses goes nowhere while there is no other route; a barrier that is there is success.</summary>
+    /// <summary>
+    /// Blocks packets for these addresses while there is no other route. Succeeds if the barrier already exists.
+    /// </summary>
     public void AddBarrier(IPNetwork destination) =>
         Change($"bar the way to {destination}", WireGuardMessages.AddBarrier(NextSequence(), destination), NetlinkException.Exists);
 
-    /// <summary>Nothing there is success.</summary>
+    /// <summary>Succeeds if there is nothing to remove.</summary>
     public void DeleteBarrier(IPNetwork destination) => Change(
         $"open the way to {destination}", WireGuardMessages.DeleteBarrier(NextSequence(), destination), NetlinkException.NoSuchProcess);
 }

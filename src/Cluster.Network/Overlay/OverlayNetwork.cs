@@ -3,24 +3,27 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Network.Overlay;
 
 /// <summary>
-/// One overlay network on this node: a bridge for its tasks here and a VXLAN device to the other nodes, in a namespace of their own, without an
-/// address. Nothing is flooded to other nodes: the devices know each task that is elsewhere, and answer for it when its
-/// hardware address is asked for.
+/// One overlay network on this node: a bridge for the local tasks and a VXLAN device to the other nodes, both in a
+/// separate namespace and without an address. Nothing is flooded to other nodes: the devices know each remote task, and
+/// answer requests for its MAC address.
 /// </summary>
 internal sealed class OverlayNetwork(RouteSocket inside) : IDisposable
 {
     private const string BridgeName = "bridge", TunnelName = "tunnel";
 
-    /// <summary>No task's: those hold an IPv4 address.</summary>
+    /// <summary>Cannot collide with a task's MAC address, which contains an IPv4 address.</summary>
     private static readonly byte[] BridgeHardwareAddress = [0x02, 0x42, 0, 0, 0, 1];
 
-    /// <summary>What the tunnel knows. Null: that must be listed.</summary>
+    /// <summary>The remote tasks configured on the tunnel. Null if they must be listed from the kernel.</summary>
     private IReadOnlySet<RemoteTask>? _known;
     private bool _isDoubted;
 
     public RouteSocket Inside => inside;
 
-    /// <summary>In its namespace, when that is new: no device gets an address there. Without IPv6 they would know no IPv6 neighbours.</summary>
+    /// <summary>
+    /// Prepares the network's new namespace so that no device gets an address. IPv6 stays enabled, or the devices could
+    /// not have IPv6 neighbours.
+    /// </summary>
     public static void Prepare()
     {
         DeviceSettings.SetIpv6("default", "addr_gen_mode", "1");
@@ -34,7 +37,10 @@ internal sealed class OverlayNetwork(RouteSocket inside) : IDisposable
         return inside.GetLink(BridgeName);
     }
 
-    /// <summary>The way to the other nodes, and what is where. Without an underlay there is none yet, and one that is there stays.</summary>
+    /// <summary>
+    /// Sets up the tunnel to the other nodes, and the locations of remote tasks. Without an underlay no tunnel is
+    /// created, and an existing one is kept.
+    /// </summary>
     public void Connect(NetworkAssignment network, Underlay? underlay, IReadOnlySet<RemoteTask> wanted, RouteSocket node, SafeFileHandle ownNamespace)
     {
         if (underlay is null) return;
@@ -49,7 +55,8 @@ internal sealed class OverlayNetwork(RouteSocket inside) : IDisposable
             foreach (Neighbour entry in task.Entries(network.Ipv6Subnet)) inside.DeleteNeighbour(tunnel, entry);
         }
 
-        // Also those whose node is reached otherwise now: their entries are replaced, so that no packet is lost.
+        // This includes tasks whose node has a new address. Their entries are replaced in place, so that no packet is
+        // lost.
         foreach (RemoteTask task in wanted.Where(task => _isDoubted || !present.Contains(task)))
         {
             foreach (Neighbour entry in task.Entries(network.Ipv6Subnet)) inside.SetNeighbour(tunnel, entry);
@@ -58,10 +65,12 @@ internal sealed class OverlayNetwork(RouteSocket inside) : IDisposable
         (_known, _isDoubted) = (wanted, false);
     }
 
-    /// <summary>Of what is known of a task, only one entry is looked at: the others are written again.</summary>
+    /// <summary>Forces all entries to be rewritten, because only one entry per task is ever compared.</summary>
     public void Forget() => (_known, _isDoubted) = (null, true);
 
-    /// <summary>The devices at once, so that the VXLAN's number is free again; the kernel takes its time with a namespace.</summary>
+    /// <summary>
+    /// Deletes the devices explicitly to free the VNI at once, because the kernel is slow to tear down a namespace.
+    /// </summary>
     public void RemoveDevices()
     {
         foreach (string name in (string[])[TunnelName, BridgeName])
@@ -72,7 +81,7 @@ internal sealed class OverlayNetwork(RouteSocket inside) : IDisposable
 
     public void Dispose() => inside.Dispose();
 
-    /// <summary>What others have written where only one entry of a task is looked at.</summary>
+    /// <summary>Removes entries that other programs added to the tables that are normally not compared.</summary>
     private void RemoveStrays(Link tunnel, HashSet<Neighbour> wanted)
     {
         foreach (Neighbour stray in inside.Neighbours(tunnel).Where(entry => entry.Table != NeighbourTable.Tunnel && !wanted.Contains(entry)))

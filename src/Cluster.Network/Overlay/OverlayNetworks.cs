@@ -9,10 +9,11 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Network.Overlay;
 
 /// <summary>
-/// The overlay networks that tasks of this node are on. A network comes with its first task here and goes when the managers do not tell of it any
-/// more. Its namespace is the record that it is there. Used under the plane's lock.
+/// Manages the overlay networks that this node's tasks are on. A network is created with its first local task, and
+/// removed when the managers stop reporting it. Its namespace records that it exists. Used under the network driver's
+/// lock.
 /// </summary>
-internal sealed class OverlayNetworks(string directory, RouteSocket node, EncryptedWay encryption) : IDisposable
+internal sealed class OverlayNetworks(string directory, RouteSocket node, WireGuardTunnel encryption) : IDisposable
 {
     private readonly NamespaceStore _namespaces = new(directory);
     private readonly Dictionary<string, OverlayNetwork> _open = new(StringComparer.Ordinal);
@@ -20,7 +21,7 @@ internal sealed class OverlayNetworks(string directory, RouteSocket node, Encryp
     private IReadOnlyDictionary<NetworkId, HashSet<RemoteTask>> _remote = RemoteTask.ByNetwork(NetworkTable.Empty);
     private Underlay? _underlay;
 
-    /// <summary>One for each network, by its id.</summary>
+    /// <summary>One namespace for each network, named by its id.</summary>
     public NamespaceStore Namespaces => _namespaces;
 
     public Task ApplyAsync(NetworkTable table, Underlay? underlay, CancellationToken ct)
@@ -29,40 +30,41 @@ internal sealed class OverlayNetworks(string directory, RouteSocket node, Encryp
         return Steps.DoAllAsync(_namespaces.List().Select(name => (Func<Task>)(() => ApplyAsync(name))), ct);
     }
 
-    /// <summary>Puts a task on a network, with a device of this name in its namespace.</summary>
+    /// <summary>Attaches a task to a network, with a device of this name in the task's namespace.</summary>
     public async Task PlugAsync(
         TaskId taskId, AttachedAddress address, string deviceName, RouteSocket inside, SafeFileHandle taskNamespace)
     {
         NetworkAssignment network = _table.Networks.FirstOrDefault(known => known.Id == address.NetworkId)
             ?? throw new RuntimeException(
-                $"no manager has told this node yet of the network {address.NetworkId} that the task is on", IsTemporary: true);
+                $"this node has not received the task's network {address.NetworkId} from a manager yet", IsTemporary: true);
         if (network.IsEncrypted && encryption.Obstacle is { } obstacle)
-            throw new RuntimeException($"the network {network.Name} is encrypted, and this node cannot be on it: {obstacle}", IsTemporary: false);
+            throw new RuntimeException($"the network {network.Name} is encrypted, and this node cannot use it: {obstacle}", IsTemporary: false);
         OverlayNetwork overlay = await OpenAsync(network.Id.ToString());
         Underlay underlay = _underlay ?? Underlay.Usual;
         int mtu = underlay.For(network).MtuOf(network);
         if (mtu < network.Mtu && overlay.Inside.FindLink(TaskDevice.NameOf(taskId)) is null)
             throw new RuntimeException(
-                $"network {network.Name} has an mtu of {network.Mtu}, and the way from this node to the others carries {mtu}: "
-                    + "make the network anew with less, or let the nodes send larger packets",
+                $"network {network.Name} has an mtu of {network.Mtu}, and the link from this node to the others allows {mtu}: "
+                    + "recreate the network with a smaller mtu, or let the nodes send larger packets",
                 IsTemporary: false);
         Link bridge = overlay.EnsureBridge();
         Connect(network, overlay);
         TaskDevice device = new(taskId, address.Address.ToIPAddress());
-        TaskCable.Plug(
+        VethPair.Plug(
             device, deviceName, overlay.Inside, bridge, inside, taskNamespace, network.Subnet.PrefixLength, network.Ipv6Subnet, mtu);
-        await _namespaces.RunAsync(network.Id.ToString(), () => Nftables.Apply(CableRules.Render(device, null, network.Ipv6Subnet)));
+        await _namespaces.RunAsync(network.Id.ToString(), () => Nftables.Apply(EndpointRules.Render(device, null, network.Ipv6Subnet)));
     }
 
-    /// <param name="taskId">Is taken off its networks.</param>
-    /// <param name="kept">But for these.</param>
+    /// <param name="taskId">The task to detach from its networks.</param>
+    /// <param name="kept">The networks that it stays on.</param>
     public async Task UnplugAsync(TaskId taskId, params IEnumerable<NetworkId> kept)
     {
         foreach (string name in _namespaces.List().Except(kept.Select(static network => network.ToString()), StringComparer.Ordinal))
         {
             RouteSocket inside = (await OpenAsync(name)).Inside;
             if (inside.FindLink(TaskDevice.NameOf(taskId)) is not { } link) continue;
-            await _namespaces.RunAsync(name, () => Nftables.Apply(CableRules.Removal(link.Name)));
+            inside.SwitchOff(link); // no packet may pass while it has no rules
+            await _namespaces.RunAsync(name, () => Nftables.Apply(EndpointRules.Removal(link.Name)));
             inside.Delete(link);
         }
     }
@@ -92,7 +94,7 @@ internal sealed class OverlayNetworks(string directory, RouteSocket node, Encryp
         overlay.Connect(network, UnderlayOf(network), _remote[network.Id], node, ownNamespace);
     }
 
-    /// <summary>For an encrypted network there is none before all other ways are barred.</summary>
+    /// <summary>An encrypted network has no underlay until all other paths are blocked.</summary>
     private Underlay? UnderlayOf(NetworkAssignment network) =>
         !network.IsEncrypted ? _underlay : encryption.IsGuarded ? _underlay?.Encrypted : null;
 

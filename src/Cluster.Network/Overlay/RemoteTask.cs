@@ -4,13 +4,15 @@ using Cluster.Network.Encryption;
 
 namespace Cluster.Network.Overlay;
 
-/// <summary>That packets for an address of an overlay network go to a certain node. Pure.</summary>
+/// <summary>Maps an address on an overlay network to the node that receives its packets. Pure.</summary>
 internal readonly record struct RemoteTask(IPAddress Address, IPAddress Node)
 {
-    /// <summary>Those of one network that are on other nodes, active or not.</summary>
+    /// <summary>Returns a network's tasks on other nodes, whether active or not.</summary>
     public static HashSet<RemoteTask> In(NetworkTable table, NetworkAssignment network) => ByNetwork(table with { Networks = [network] })[network.Id];
 
-    /// <summary>Those of all networks, at the price of one: there may be a hundred thousand tasks.</summary>
+    /// <summary>
+    /// Returns the remote tasks of all networks in one pass, because there may be a hundred thousand tasks.
+    /// </summary>
     public static IReadOnlyDictionary<NetworkId, HashSet<RemoteTask>> ByNetwork(NetworkTable table)
     {
         Func<TaskEndpoint, IPAddress?> placeBehindKeys = PlacesBehindKeys(table);
@@ -30,11 +32,14 @@ internal readonly record struct RemoteTask(IPAddress Address, IPAddress Node)
         return remote;
     }
 
-    /// <summary>What a VXLAN device and its bridge must know for it. The last entry is the one that <see cref="From"/> reads back.</summary>
-    /// <param name="ipv6">The network's IPv6 subnet; none: it has IPv4 only.</param>
+    /// <summary>
+    /// Returns the task's entries for a VXLAN device and its bridge. The last entry is the one that <see cref="From"/>
+    /// reads back.
+    /// </summary>
+    /// <param name="ipv6">The network's IPv6 subnet, or none for IPv4 only.</param>
     public IReadOnlyList<Neighbour> Entries(Model.Addresses.Subnet ipv6)
     {
-        byte[] hardwareAddress = Subnet.HardwareAddress(Address);
+        byte[] hardwareAddress = Ipv4Subnet.HardwareAddress(Address);
         return [
             Neighbour.At(NeighbourTable.Address, hardwareAddress, Address),
             .. ipv6.IsNone ? (Neighbour[])[] : [Neighbour.At(NeighbourTable.Address, hardwareAddress, ipv6.AddressOf(Address))],
@@ -42,10 +47,12 @@ internal readonly record struct RemoteTask(IPAddress Address, IPAddress Node)
             Neighbour.At(NeighbourTable.Tunnel, hardwareAddress, Node)];
     }
 
-    /// <summary>From an entry of <see cref="NeighbourTable.Tunnel"/>: the hardware address holds the IPv4 address.</summary>
+    /// <summary>
+    /// Converts an entry of <see cref="NeighbourTable.Tunnel"/>, whose MAC address contains the IPv4 address.
+    /// </summary>
     public static RemoteTask From(Neighbour entry) => new(new IPAddress(Convert.FromHexString(entry.HardwareAddress).AsSpan(2)), entry.Address!);
 
-    /// <summary>The inner address of a task's node; null while the node has no key.</summary>
+    /// <summary>Maps a task to its node's inner address, or to null while the node has no key.</summary>
     private static Func<TaskEndpoint, IPAddress?> PlacesBehindKeys(NetworkTable table)
     {
         Dictionary<NodeId, IPAddress> places =

@@ -5,9 +5,10 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Overlay;
 
 /// <summary>
-/// A VXLAN device believes whoever sends it a packet. So packets of our networks are taken from nodes of the cluster only, and handed on for them
-/// only: not from machines beside, nor from others behind this node, whom it would lend its own address. The kernel need not remember them as
-/// connections, which would cost each packet time: what they carry is tracked where it belongs. Pure.
+/// Restricts overlay traffic to the cluster's nodes, because a VXLAN device trusts any sender. Packets of our networks
+/// are accepted and forwarded only if they come from a node: not from neighbouring hosts, nor from hosts behind this
+/// node, which would be masqueraded with its address. The outer packets bypass conntrack, which would slow down each of
+/// them; the inner packets are tracked where they belong. Pure.
 /// </summary>
 internal static class TunnelRules
 {
@@ -15,8 +16,8 @@ internal static class TunnelRules
 
     private const string Table = "cluster_tunnels";
 
-    /// <param name="port">Where every node takes them.</param>
-    /// <param name="table">With at least one network.</param>
+    /// <param name="port">The port on which every node receives overlay traffic.</param>
+    /// <param name="table">Must contain at least one network.</param>
     public static string Render(int port, NetworkTable table)
     {
         IReadOnlyCollection<IPAddress> nodes = Underlay.OtherNodes(table);

@@ -5,68 +5,77 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Network.Overlay;
 
-/// <summary>The network between the nodes, as far as this node is on it.</summary>
-/// <param name="Address">Under which the other nodes know this one; ::, if that depends on the way.</param>
-/// <param name="Port">Where every node takes the packets of overlay networks.</param>
+/// <summary>The physical network between the nodes, as this node sees it.</summary>
+/// <param name="Address">The address under which the other nodes know this one, or :: if that depends on the
+/// route.</param>
+/// <param name="Port">The port on which every node receives overlay traffic.</param>
 /// <param name="Mtu">The largest IP packet.</param>
 internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
 {
-    /// <summary>Ethernet, VXLAN and UDP around each packet.</summary>
+    /// <summary>The Ethernet, VXLAN and UDP headers around each packet.</summary>
     private const int Overhead = 14 + 8 + 8;
 
-    /// <summary>WireGuard and UDP.</summary>
+    /// <summary>The WireGuard and UDP headers.</summary>
     private const int EncryptionOverhead = 32 + 8;
 
     private const int UsualMtu = 1500;
 
-    /// <summary>IPv6 does not go with less.</summary>
+    /// <summary>The minimum MTU of IPv6.</summary>
     private const int SmallestEncryptedMtu = 1280;
 
-    /// <summary>Where the way between the nodes is not known yet.</summary>
+    /// <summary>The default while the underlay is not known yet.</summary>
     public static readonly Underlay Usual = new(IPAddress.Any, 0, UsualMtu);
 
-    /// <summary>Where packets come from: 0.0.0.0 where no device has the address, as behind a NAT; then the way to each node says it.</summary>
+    /// <summary>
+    /// The source address of packets. It is 0.0.0.0 if no device has the node's address, as behind a NAT; the route to
+    /// each node then decides.
+    /// </summary>
     public IPAddress Source { get; init; } = Address;
 
     /// <summary>The largest IP packet within a tunnel.</summary>
     public int InnerMtu => Mtu - Overhead - HeaderBytes;
 
-    /// <summary>The same for encrypted networks, whose packets go through WireGuard.</summary>
+    /// <summary>The underlay of encrypted networks, whose packets go through WireGuard.</summary>
     public Underlay Encrypted =>
         new(IPAddress.IPv6Any, EncryptedPort(Port), Math.Max(Mtu - EncryptionOverhead - HeaderBytes, SmallestEncryptedMtu));
 
-    /// <summary>The way that packets of this network take.</summary>
+    /// <summary>Returns the underlay that this network's packets use.</summary>
     public Underlay For(NetworkAssignment network) => network.IsEncrypted ? Encrypted : this;
 
     private int HeaderBytes => Address.AddressFamily == AddressFamily.InterNetwork ? 20 : 40;
 
-    /// <summary>The last of those that the cluster keeps for itself.</summary>
+    /// <summary>Returns the last of the ports that the cluster reserves.</summary>
     public static int EncryptedPort(int tunnelPort) => tunnelPort + ClusterPorts.ForEncryption;
 
-    /// <summary>The largest packet of a network that goes this way: what is asked for, as far as it can be carried.</summary>
+    /// <summary>
+    /// Returns a network's MTU on this underlay: the requested value, capped at what the underlay can carry.
+    /// </summary>
     public int MtuOf(NetworkAssignment network) =>
         network.IsLocal ? network.Mtu == 0 ? UsualMtu : network.Mtu : network.Mtu == 0 ? InnerMtu : Math.Min(network.Mtu, InnerMtu);
 
-    /// <summary>Whether its packets may be of IPv6, which knows no small ones.</summary>
+    /// <summary>Whether the network can carry IPv6, which has a minimum MTU.</summary>
     public bool CarriesIpv6(NetworkAssignment network) => DeviceSettings.HasIpv6 && MtuOf(network) >= NetworkSpecValidator.SmallestIpv6Mtu;
 
-    /// <summary>Who else may send packets of overlay networks, in order.</summary>
+    /// <summary>Returns the other nodes that may send overlay traffic, sorted.</summary>
     public static IReadOnlyList<IPAddress> OtherNodes(NetworkTable table) =>
         [.. table.Nodes.Select(node => node.Address).Where(address => address.IsV4 && address != table.NodeAddress).Distinct().Order()
             .Select(address => address.ToIPAddress())];
 
-    /// <summary>Why no other node can send packets of networks to an address; null: it can, or nobody knows the address yet.</summary>
+    /// <summary>
+    /// Returns the reason why other nodes cannot send overlay traffic to an address. Null if they can, or if the
+    /// address is not known yet.
+    /// </summary>
     public static string? WhyApart(NetworkAddress address) => address switch
     {
         { IsNone: true } => null,
-        { IsV4: false } => $"the managers know this node by {address}, and packets of networks go between nodes over IPv4 only",
-        _ when IPAddress.IsLoopback(address.ToIPAddress()) => $"the managers know this node by {address}, where each machine reaches itself",
+        { IsV4: false } => $"the managers know this node by {address}, and overlay traffic between nodes uses only IPv4",
+        _ when IPAddress.IsLoopback(address.ToIPAddress()) => $"the managers know this node by {address}, which is a loopback address",
         _ => null,
     };
 
     /// <summary>
-    /// Who is on other nodes that no packet reaches is as good as gone; for a node that itself is not reached, so are all of them. What it has itself
-    /// it goes on to serve.
+    /// Removes unreachable nodes and their tasks from the table, or all other nodes if this node is itself unreachable.
+    /// Local tasks are still served.
     /// </summary>
     public static NetworkTable WithinReach(NetworkTable table)
     {
@@ -81,7 +90,10 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
         bool IsWithinReach(NetworkAddress address) => address == table.NodeAddress || (!isApart && !apart.Contains(address));
     }
 
-    /// <summary>Null while the node's address is not known. One that is on no device here (behind a NAT) says nothing of the MTU.</summary>
+    /// <summary>
+    /// Returns null while the node's address is unknown. If no local device has the address (behind a NAT), the MTU
+    /// cannot be derived from it.
+    /// </summary>
     public static Underlay? Find(NetworkAddress address, int port, RouteSocket routes)
     {
         if (address.IsNone) return null;

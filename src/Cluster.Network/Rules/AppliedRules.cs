@@ -4,19 +4,21 @@ using System.Security.Cryptography;
 namespace Cluster.Network.Rules;
 
 /// <summary>
-/// Gives nftables a text unless it is the one that the kernel took last. Of that only a digest is kept: it may name all services of a cluster.
+/// Applies a ruleset to nftables unless it equals the last one applied. Only a digest is kept, because a ruleset may
+/// list all services of a cluster.
 /// </summary>
 internal sealed class AppliedRules
 {
     private byte[]? _current;
 
-    /// <summary>Those that the kernel has by the last text.</summary>
+    /// <summary>The tables that the last ruleset created in the kernel.</summary>
     public IReadOnlyList<string> Tables { get; private set; } = [];
 
     public void Apply(string ruleset) => Apply(ruleset, () => Nftables.Apply(ruleset));
 
-    /// <param name="ruleset">The whole text.</param>
-    /// <param name="apply">Gives it to nftables and does what must follow. When any of that fails, all of it is done again the next time.</param>
+    /// <param name="ruleset">The whole ruleset.</param>
+    /// <param name="apply">Applies it and performs any follow-up work. If any of that fails, all of it is repeated next
+    /// time.</param>
     public void Apply(string ruleset, Action apply)
     {
         if (Has(ruleset)) return;
@@ -27,7 +29,7 @@ internal sealed class AppliedRules
 
     private bool Has(string ruleset) => _current is not null && DigestOf(ruleset).AsSpan().SequenceEqual(_current);
 
-    /// <summary>Somebody else may have changed the rules: they are made anew.</summary>
+    /// <summary>Forces the rules to be rewritten, because another program may have changed them.</summary>
     public void Forget() => (_current, Tables) = (null, []);
 
     private static byte[] DigestOf(string ruleset) => SHA256.HashData(MemoryMarshal.AsBytes(ruleset.AsSpan()));

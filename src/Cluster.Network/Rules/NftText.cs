@@ -3,18 +3,18 @@ using System.Text;
 
 namespace Cluster.Network.Rules;
 
-/// <summary>Parts that all our nftables texts have. Pure.</summary>
+/// <summary>Building blocks shared by all our nftables rulesets. Pure.</summary>
 internal static class NftText
 {
     public static readonly (PortProtocol Protocol, string Name)[] Protocols =
         [(PortProtocol.Tcp, "tcp"), (PortProtocol.Udp, "udp"), (PortProtocol.Sctp, "sctp")];
 
-    /// <summary>In prerouting: what a program of the node itself listens for is not taken from it.</summary>
+    /// <summary>Prerouting rules that leave a packet alone if a local program listens for it.</summary>
     public static readonly string[] SkipOwnSockets = ["socket wildcard 0 return", "socket wildcard 1 return"];
 
     public static string NameOf(PortProtocol protocol) => Array.Find(Protocols, known => known.Protocol == protocol).Name;
 
-    /// <param name="hook">Where the kernel calls it; empty: only other chains do.</param>
+    /// <param name="hook">The chain's kernel hook. Empty if only other chains call it.</param>
     public static void Chain(StringBuilder text, string name, string hook, IEnumerable<string> rules)
     {
         Line(text, $"\tchain {name} {{");
@@ -32,7 +32,7 @@ internal static class NftText
         Line(text, "\t}");
     }
 
-    /// <summary>A different address for each connection.</summary>
+    /// <summary>Returns an expression that picks an address separately for each connection.</summary>
     public static string OneOf(IReadOnlyList<IPAddress> addresses)
     {
         if (addresses.Count == 1) return IpVersion.Of(addresses[0]) == IpVersion.V4 ? addresses[0].ToString() : $"[{addresses[0]}]";
@@ -40,7 +40,9 @@ internal static class NftText
         return string.Create(CultureInfo.InvariantCulture, $"numgen random mod {addresses.Count} map {{ {string.Join(", ", choices)} }}");
     }
 
-    /// <summary>The same address for all connections of a client, on all nodes.</summary>
+    /// <summary>
+    /// Returns an expression that picks the same address for all connections of a client, on all nodes.
+    /// </summary>
     public static string ByClient(IReadOnlyList<IPAddress> addresses)
     {
         IEnumerable<string> choices = addresses.Select((address, i) => string.Create(CultureInfo.InvariantCulture, $"{i} : {address}"));
@@ -51,8 +53,8 @@ internal static class NftText
     /// <summary>Sends a connection to an address.</summary>
     public static string Translate(string protocol, string address, int port) => $"meta l4proto {protocol} dnat to {address}:{port}";
 
-    /// <summary>Expressions that together match the packets to some ports of this machine.</summary>
-    /// <param name="ports">Without an address: at all of them.</param>
+    /// <summary>Returns expressions that together match packets to these ports of this machine.</summary>
+    /// <param name="ports">A null address means all addresses.</param>
     public static IEnumerable<string> ToPorts(IpVersion ip, IEnumerable<(IPAddress? At, PortProtocol Protocol, int Port)> ports)
     {
         ILookup<bool, string> byKind = ports.Distinct().ToLookup(
@@ -61,7 +63,7 @@ internal static class NftText
         if (byKind[false].Any()) yield return $"{ip.Name} daddr . meta l4proto . th dport {{ {string.Join(", ", byKind[false])} }}";
     }
 
-    /// <summary>The tables that a text makes, called as <see cref="Nftables.Tables()"/> does.</summary>
+    /// <summary>Returns the tables that a ruleset creates, named as in <see cref="Nftables.Tables()"/>.</summary>
     public static IReadOnlyList<string> TablesOf(string ruleset)
     {
         const string before = "table ", after = " {";

@@ -3,22 +3,24 @@ using Cluster.Network.Namespaces;
 namespace Cluster.Network.Rules;
 
 /// <summary>
-/// The kernel's rules, in the network namespace of the calling thread. By the library of <c>nft</c>, in this process: a change takes less than a
-/// millisecond, and a process for each would take twenty times that on a node with many tasks.
+/// Reads and changes the nftables rules of the calling thread's network namespace. It calls the <c>nft</c> library
+/// in-process: a change takes less than a millisecond, whereas starting a process would take twenty times as long on a
+/// node with many tasks.
 /// </summary>
 internal static class Nftables
 {
     private const string BeforeTable = "table ", BeforeChain = "\tchain ";
 
     /// <summary>
-    /// The library waits for the kernel with select(2), which ends the process when a socket's number is 1,024 or more. A node with a hundred
-    /// containers has as many files open, so the library runs on a thread that has only the first: the runtime may need its own anywhere.
+    /// The library uses select(2), which kills the process if a socket's descriptor is 1,024 or more. A node with a
+    /// hundred containers has that many files open, so the library runs on a thread that keeps only the lowest
+    /// descriptors, which the runtime may need on any thread.
     /// </summary>
     private const uint KeptFiles = 512;
 
     private static readonly Lock Turn = new(); // it does not promise to serve several threads at a time
 
-    /// <summary>Applies a text in one transaction.</summary>
+    /// <summary>Applies a ruleset in one transaction.</summary>
     public static void Apply(string ruleset)
     {
         (bool isDone, _, string errors) = Run(ruleset, 0);
@@ -28,7 +30,7 @@ internal static class Nftables
     /// <param name="what">Such as <c>chains</c>, or <c>table ip filter</c>.</param>
     public static string List(string what) => Ask($"list {what}", 0);
 
-    /// <summary>An IPv4 table as JSON; null when there is none.</summary>
+    /// <summary>Returns an IPv4 table as JSON, or null if it does not exist.</summary>
     public static string? ReadTable(string table)
     {
         if (!Tables("ip").Contains(table)) return null;
@@ -42,7 +44,7 @@ internal static class Nftables
         return Tables().Where(table => table.StartsWith(before, StringComparison.Ordinal)).Select(table => table[before.Length..]);
     }
 
-    /// <summary>Of the tables of a family, such as <c>netdev cluster_mesh leave</c>.</summary>
+    /// <summary>Returns the chains in a family's tables, such as <c>netdev cluster_mesh leave</c>.</summary>
     public static IEnumerable<string> Chains(string family)
     {
         string table = "";
@@ -65,13 +67,13 @@ internal static class Nftables
 
     private static (bool IsDone, string Output, string Errors) Run(string text, uint outputFlags)
     {
-        // Where the kernel has no such sockets the library would end this process.
+        // If the kernel has no netfilter sockets, the library would kill this process.
         Interop.OpenNetlinkSocket((int)NetlinkProtocol.Netfilter).Dispose();
         try
         {
             lock (Turn)
             {
-                return OwnThread.Run(() =>
+                return NetnsThread.Run(() =>
                 {
                     Interop.LeaveFiles(KeptFiles);
                     return Interop.RunNftables(text, outputFlags);

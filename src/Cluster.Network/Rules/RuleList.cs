@@ -1,15 +1,15 @@
 namespace Cluster.Network.Rules;
 
 /// <summary>
-/// The rules of the calling thread's network namespace, always the same one's: its tables, and the chains at devices. They are listed anew only when
-/// they have changed.
+/// Lists the tables and device chains of the calling thread's network namespace, which must always be the same one. The
+/// list is read again only when the rules have changed.
 /// </summary>
 internal sealed class RuleList
 {
     private uint _version;
     private string[] _rules = [];
 
-    /// <summary>As <see cref="Nftables.Tables()"/> and <see cref="Nftables.Chains"/> call them.</summary>
+    /// <summary>Returns the names as <see cref="Nftables.Tables()"/> and <see cref="Nftables.Chains"/> do.</summary>
     public IReadOnlyList<string> Read()
     {
         using NetfilterSocket rules = new();

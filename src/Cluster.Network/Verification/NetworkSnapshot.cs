@@ -5,20 +5,20 @@ using Cluster.Network.Bridge;
 namespace Cluster.Network.Verification;
 
 /// <summary>
-/// What the kernel has of ours, a line for each thing. Read with the programs that people look with, and not with what this project writes by: a
-/// mistake that both ways had in common would never show.
+/// A snapshot of our network state in the kernel, one line per object. It is read with the standard command-line tools
+/// rather than this project's own code, because a bug shared by the writer and the reader would never show.
 /// </summary>
-internal sealed partial class KernelPicture(IReadOnlySet<string> lines)
+internal sealed partial class NetworkSnapshot(IReadOnlySet<string> lines)
 {
-    // Without -o each thing would take several lines.
+    // Without -o each object would take several lines.
     private const string Things = "link show\naddress show\nneighbour show nud permanent\nroute show table all\nrule show\n";
 
     private const string Ipv6Things = "route show table all\nrule show\n";
 
-    /// <summary>In the calling thread's namespace.</summary>
-    /// <param name="place">How the namespace is called.</param>
-    /// <param name="isOurs">Which lines count.</param>
-    /// <param name="ct">Ends the wait.</param>
+    /// <summary>Reads the state of the calling thread's namespace.</summary>
+    /// <param name="place">The namespace's display name.</param>
+    /// <param name="isOurs">Selects the lines to keep.</param>
+    /// <param name="ct">Cancels the wait.</param>
     public static async Task<IReadOnlyList<string>> ReadAsync(string place, Predicate<string> isOurs, CancellationToken ct)
     {
         Task<string>[] outputs =
@@ -38,11 +38,13 @@ internal sealed partial class KernelPicture(IReadOnlySet<string> lines)
             .Where(line => isOurs(line)).Select(line => $"{place}: {line}")];
     }
 
-    /// <summary>On the node itself, much belongs to others.</summary>
+    /// <summary>In the node's own namespace, much of the state belongs to other programs.</summary>
     public static bool IsOurs(string line, string bridge) => line.Contains(bridge, StringComparison.Ordinal) || OwnNames().IsMatch(line);
 
-    /// <summary>What has come and gone since an earlier one, when something was mended between the two.</summary>
-    public IReadOnlyList<string> Since(KernelPicture before) =>
+    /// <summary>
+    /// Returns the lines added and removed since an earlier snapshot, when a repair happened in between.
+    /// </summary>
+    public IReadOnlyList<string> Since(NetworkSnapshot before) =>
     [
         .. before.Lines.Except(lines).Order(StringComparer.Ordinal).Select(static line => $"should not be there: {line}"),
         .. lines.Except(before.Lines).Order(StringComparer.Ordinal).Select(static line => $"was missing: {line}"),
@@ -56,11 +58,14 @@ internal sealed partial class KernelPicture(IReadOnlySet<string> lines)
         return code == 0 ? output : throw new IOException($"{program} cannot tell what the kernel has: {errors.Trim()}");
     }
 
-    /// <summary>The number of a device, another one when it was made again, and that the kernel still asks whether others have an address.</summary>
+    /// <summary>
+    /// Matches volatile details: the device index, which changes when the device is recreated, and the flag for
+    /// duplicate address detection in progress.
+    /// </summary>
     [GeneratedRegex(@"^\d+: | tentative\b")]
     private static partial Regex Passing();
 
-    /// <summary>Hardware addresses of multicast groups, in which the kernel takes part by itself.</summary>
+    /// <summary>Matches the MAC addresses of multicast groups, which the kernel joins by itself.</summary>
     [GeneratedRegex("^(33:33|01:00:5e):")]
     private static partial Regex Groups();
 

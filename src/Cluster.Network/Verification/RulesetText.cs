@@ -3,8 +3,8 @@ using System.Text;
 namespace Cluster.Network.Verification;
 
 /// <summary>
-/// What <c>nft list ruleset</c> prints, as a line for each thing that says where it stands: table, chain, rule. Without what packets have put into
-/// sets. Pure.
+/// Flattens the output of <c>nft list ruleset</c> to one line per object, prefixed with its location: table, chain,
+/// rule. Set elements added by packets are omitted. Pure.
 /// </summary>
 internal static class RulesetText
 {
@@ -30,7 +30,7 @@ internal static class RulesetText
                 continue;
             }
 
-            // The elements of a set go on over lines, until the brace closes.
+            // A set's elements continue over several lines, until the closing brace.
             statement.Append(statement.Length > 0 ? " " : "").Append(line);
             open += line.Count(letter => letter == '{') - line.Count(letter => letter == '}');
             if (open > 0) continue;

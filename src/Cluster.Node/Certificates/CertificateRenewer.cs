@@ -1,26 +1,30 @@
 using System.Collections.Immutable;
 using Cluster.Model.Time;
-using Cluster.Node.Certificates;
 using Cluster.Node.Keys;
+using Cluster.Node.Lifecycle;
 using Cluster.Node.Roles;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.Node.Lifecycle;
+namespace Cluster.Node.Certificates;
 
 /// <summary>
-/// Keeps the node what the cluster says that it is: the certificate is renewed in time, and at once when another role, other roots or another member
-/// is wanted; the new one brings them all. A task of each active node runs it. What must hold: roots are stored before a certificate that goes with
-/// them is shown, a promotion before the others can count on the manager, and a demotion before the manager role stops.
+/// Keeps the node's identity in line with the cluster. It renews the certificate before it expires, and at once when
+/// the cluster wants another role, other roots or another Raft member; the renewal delivers all of these. Each active
+/// node runs it in a background task. Invariants: roots are stored before a certificate that needs them is presented, a
+/// promotion is stored before other managers can count on this one, and a demotion is stored before the manager role
+/// stops.
 /// </summary>
-internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles files, Random random, TimeProvider timeProvider, ILogger logger)
+internal sealed class CertificateRenewer(RoleHost host, ChangeGate gate, RoleFiles files, Random random, TimeProvider timeProvider, ILogger logger)
 {
     private static readonly TimeSpan ShortestRetryDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestRetryDelay = TimeSpan.FromMinutes(1);
 
-    /// <summary>The longest that a timer is set for: a clock that is put right meanwhile is noticed.</summary>
+    /// <summary>The longest timer interval, so that a clock correction is noticed.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
-    /// <summary>Until the node ends. Tries again later and later, sooner when there is news.</summary>
+    /// <summary>
+    /// Runs until the node stops. Retries with back-off, which is reset when the desired identity changes.
+    /// </summary>
     public async Task FollowAsync(ActiveNode active)
     {
         CancellationToken ct = active.Ending;
@@ -52,20 +56,20 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
     private DateTime NextRenewal(ActiveNode active) =>
         RenewalTime.Of(active.Credentials.NotBeforeUtc, active.Credentials.NotAfterUtc, random.NextDouble());
 
-    /// <summary>False: to be tried again.</summary>
+    /// <summary>Returns false if a retry is needed.</summary>
     private async Task<bool> TryRenewAsync(ActiveNode active, CancellationToken ct)
     {
         try
         {
-            // Asking may take long, and nothing has changed yet: a wish to leave need not wait for it.
+            // The request may be slow and changes nothing yet, so it runs outside the gate and does not block a leave.
             object? wish = active.Wanted;
             if (active.Manager is { } manager && timeProvider.GetUtcNow().UtcDateTime > active.Credentials.NotAfterUtc)
                 await ReplaceEndedAsync(active, manager, ct);
             Result<IssuedIdentity> issued = await new RenewalClient(timeProvider)
                 .RenewAsync(active.Keys, active.Credentials, active.Agent?.ConnectedManager, ct);
-            if (issued.Refusal is { } refusal)
+            if (issued.Error is { } error)
             {
-                logger.LogNotRenewed(refusal.Message);
+                logger.LogNotRenewed(error.Message);
                 return false;
             }
 
@@ -78,6 +82,11 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
         {
             return false;
         }
+        catch (OperationCanceledException) when (active.IsToBe(NodeRole.Worker))
+        {
+            logger.LogPromotionGivenUp();
+            return false;
+        }
         catch (Exception e) // whatever a role's start may throw: the node goes on as it was, and tries again
         {
             logger.LogIdentityFailed(e);
@@ -86,15 +95,15 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
     }
 
     /// <summary>
-    /// A manager that slept beyond its certificate's end is believed by nobody, and cannot even ask itself for the next one. What it gives itself
-    /// is good for that.
+    /// No node trusts a manager whose certificate expired while it was down, so it cannot even request a renewal from
+    /// itself. It issues itself a certificate for that request.
     /// </summary>
     private async Task ReplaceEndedAsync(ActiveNode active, IManagerRole manager, CancellationToken ct)
     {
         Result<ImmutableArray<ImmutableArray<byte>>> issued = await manager.CertifyItselfAsync(ct);
-        if (issued.Refusal is { } refusal)
+        if (issued.Error is { } error)
         {
-            logger.LogNotRenewed(refusal.Message);
+            logger.LogNotRenewed(error.Message);
             return;
         }
 
@@ -106,7 +115,8 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
 
     private async Task TakeAsync(ActiveNode active, IssuedIdentity issued, CancellationToken ct)
     {
-        // What others will show is believed, and known after a restart too, before anything is done with the certificate that goes with it.
+        // Trust and store the new roots, which other nodes will present, before using the certificate that goes with
+        // them.
         if (issued.Roots.Generation != active.Keys.RootGeneration || !active.Keys.Believes(issued.Roots.Digest))
             host.Adopt(active, active.Keys.Believing(issued.Roots));
         NodeKeys keys = active.Keys with
@@ -129,22 +139,22 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
     }
 
     /// <summary>
-    /// The cluster does not take this manager for the member that it is: it was demoted, and promoted again before it noticed, and as a new member it
-    /// has to begin anew. The same for one of another history.
+    /// Returns whether the cluster no longer recognizes this manager's Raft member, so that it must rejoin as a new
+    /// one. That happens if it was demoted and promoted again before it noticed, or belongs to another incarnation.
     /// </summary>
     private static bool IsGivenUp(ManagerKeys member, IssuedIdentity issued) =>
         issued.Incarnation > member.Incarnation
             || (issued.RaftMemberId is { } known && (known != member.RaftMemberId || issued.Incarnation != member.Incarnation));
 
     /// <summary>
-    /// Until it is stored a restart finds a worker, which is promoted anew. It is stored before the others can count on it: whatever happens to this
-    /// machine then, it is the same member afterwards.
+    /// Stores the promotion before other managers can count on this one, so that it is the same member after any crash.
+    /// Before that point, a restart finds a worker, which is promoted again.
     /// </summary>
     private async Task PromoteAsync(ActiveNode active, NodeKeys keys, ulong incarnation, CancellationToken ct)
     {
         string listen = NodeAddresses.Listen(keys.ListenAddress).Value;
         Result<string> advertise = await NodeAddresses.AdvertiseTowardsAsync(keys.AdvertiseAddress, listen, keys.Managers[0], ct);
-        if (advertise.Refusal is { } refusal) throw new InvalidOperationException($"this node cannot become a manager: {refusal.Message}");
+        if (advertise.Error is { } error) throw new InvalidOperationException($"this node cannot become a manager: {error.Message}");
         keys = keys with { ListenAddress = listen, AdvertiseAddress = advertise.Value, Manager = ManagerKeys.Create(incarnation) };
         files.DeleteLogs();
         active.Credentials.Replace(keys);
@@ -155,18 +165,26 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
         }
         catch (Exception e) when (!active.Ending.IsCancellationRequested)
         {
-            // Given up for a leave, or not taken; else the others may count on it.
+            // Roll back if the promotion was cancelled for a leave, or rejected; otherwise other managers may count on
+            // this one.
             if (e is OperationCanceledException || RoleHost.IsNotTaken(e) || active.Keys.Manager is null)
+            {
                 host.Adopt(active, before with { Managers = active.Keys.Managers }, ClusterLock.Open);
-            else host.ManagerEnded(e);
+                files.DeleteLogs();
+            }
+            else
+            {
+                host.ManagerEnded(e);
+            }
+
             throw;
         }
 
-        // The list of managers has changed by this one meanwhile.
+        // The manager list has meanwhile changed to include this node.
         host.Adopt(active, keys with { Managers = active.Keys.Managers });
     }
 
-    /// <summary>This member was removed from the group and must never speak for it again.</summary>
+    /// <summary>This member was removed from the Raft group, and must never take part in it again.</summary>
     private async Task DemoteAsync(ActiveNode active, NodeKeys keys)
     {
         host.Adopt(active, keys with { Manager = null }, ClusterLock.Open);
@@ -178,4 +196,20 @@ internal sealed class IdentityFollower(RoleHost host, ChangeGate gate, RoleFiles
 
         files.DeleteLogs();
     }
+}
+
+/// <summary>
+/// Chooses when to renew a certificate: at a random point between 50 % and 80 % of its lifetime, so that nodes that
+/// joined together do not renew together.
+/// </summary>
+internal static class RenewalTime
+{
+    private const double Earliest = 0.5;
+    private const double Span = 0.3;
+
+    /// <param name="notBefore">When the certificate was issued.</param>
+    /// <param name="notAfter">When it expires.</param>
+    /// <param name="chance">A random number in [0, 1).</param>
+    public static DateTime Of(DateTime notBefore, DateTime notAfter, double chance) =>
+        notBefore + (notAfter - notBefore) * (Earliest + Span * chance);
 }

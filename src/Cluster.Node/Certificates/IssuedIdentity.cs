@@ -8,23 +8,24 @@ using Cluster.Model.Certificates;
 namespace Cluster.Node.Certificates;
 
 /// <summary>
-/// What the authority gave this node, checked: a certificate that the roots vouch for, for this key, what to believe from now on, and where the
-/// managers are.
+/// The CA's validated response to this node: a certificate for this key that chains to the roots, the roots to trust
+/// from now on, and the managers' addresses.
 /// </summary>
 internal sealed record IssuedIdentity(
     CertificateIdentity Identity, ImmutableArray<ImmutableArray<byte>> CertificateChainDer, ImmutableArray<string> Managers, ulong Incarnation)
 {
-    /// <summary>The root, and the next one while it is exchanged.</summary>
+    /// <summary>The current root, and the next one during a rotation.</summary>
     private const int MaxRoots = 2;
 
     public required TrustedRoots Roots { get; init; }
 
     /// <summary>
-    /// The member of the managers' group that the cluster takes this node for; 0: none; null: the manager is of a version that does not say.
+    /// The Raft member that the cluster has on record for this node. 0 if there is none; null if the manager's version
+    /// does not report it.
     /// </summary>
     public ulong? RaftMemberId { get; init; }
 
-    /// <summary>On which every node takes packets of overlay networks.</summary>
+    /// <summary>The port on which every node receives overlay traffic.</summary>
     public int DataPathPort { get; init; } = ClusterPorts.Tunnel;
 
     public static Result<IssuedIdentity> Read(IssueNodeCertificateResponse answer, TrustedRoots present, ECDsa key, TimeProvider timeProvider)
@@ -32,7 +33,8 @@ internal sealed record IssuedIdentity(
         bool isWhole = ClusterId.TryParse(answer.ClusterId, out ClusterId cluster) & NodeId.TryParse(answer.NodeId, out NodeId node);
         if (!isWhole || answer.CertificateChainDer.Count == 0 || answer.RootCertificateDer.Count > MaxRoots)
         {
-            return Refusal.FailedPrecondition("the manager's answer names no cluster, node or certificate: its version does not fit this one");
+            return ClusterError.FailedPrecondition(
+                "the manager's answer names no cluster, node or certificate: its version is incompatible with this node's");
         }
 
         try
@@ -44,16 +46,18 @@ internal sealed record IssuedIdentity(
                 ? present
                 : new TrustedRoots(answer.RootCertificateDer.Select(der => ImmutableArray.Create(der.Span)), [], answer.RootGeneration);
 
-            // The roots that were believed lead to the new ones; nothing is believed that they do not vouch for.
-            CertificateIdentity? identity = new ClusterTrust(present, cluster, timeProvider).Verify(certificate, intermediates, out string refusal);
-            if (identity is not null) identity = new ClusterTrust(roots, cluster, timeProvider).Verify(certificate, intermediates, out refusal);
+            // The certificate must chain to both the previously trusted roots and the new ones; nothing else is
+            // trusted.
+            CertificateIdentity? identity = new ClusterTrust(present, cluster, timeProvider).Verify(certificate, intermediates, out string error);
+            if (identity is not null) identity = new ClusterTrust(roots, cluster, timeProvider).Verify(certificate, intermediates, out error);
             if (identity is null)
-                return Refusal.FailedPrecondition($"the manager issued a certificate that is not good here: {refusal}; check both machines' clocks");
+                return ClusterError.FailedPrecondition(
+                    $"the manager issued a certificate that is not valid here: {error}; check both machines' clocks");
             using ECDsa? issuedFor = certificate.GetECDsaPublicKey();
             if (identity.NodeId != node || issuedFor is null
                 || !issuedFor.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key.ExportSubjectPublicKeyInfo()))
             {
-                return Refusal.FailedPrecondition("the manager issued a certificate for another node or key");
+                return ClusterError.FailedPrecondition("the manager issued a certificate for another node or key");
             }
 
             return new IssuedIdentity(identity, [.. answer.CertificateChainDer.Select(
@@ -66,7 +70,7 @@ internal sealed record IssuedIdentity(
         }
         catch (CryptographicException e)
         {
-            return Refusal.FailedPrecondition($"the manager's answer cannot be read: {e.Message}");
+            return ClusterError.FailedPrecondition($"the manager's answer cannot be read: {e.Message}");
         }
     }
 }

@@ -8,8 +8,8 @@ using Cluster.Rpc;
 namespace Cluster.Node.Certificates;
 
 /// <summary>
-/// The certificate that this node shows and the root that it believes, for every connection that its roles make or take. A new
-/// certificate takes effect with the next connection. Thread-safe.
+/// This node's certificate and trusted roots, for all inbound and outbound connections of its roles. A new certificate
+/// takes effect with the next connection. Thread-safe.
 /// </summary>
 internal sealed class NodeCredentials
 {
@@ -28,7 +28,7 @@ internal sealed class NodeCredentials
 
     public ClusterTrust Trust { get; }
 
-    /// <summary>Shows this node's certificate and takes only managers of this cluster for an answer.</summary>
+    /// <summary>Presents this node's certificate, and accepts only this cluster's managers as servers.</summary>
     public RpcClientTls ClientTls { get; }
 
     public SslStreamCertificateContext ServerCertificate => _current.Context;
@@ -37,7 +37,7 @@ internal sealed class NodeCredentials
 
     public DateTime NotAfterUtc => _current.Certificate.NotAfter.ToUniversalTime();
 
-    /// <summary>Connections that are open go on with the certificate that they began with.</summary>
+    /// <summary>Open connections keep the certificate that they started with.</summary>
     public void Replace(NodeKeys keys)
     {
         Trust.Replace(RootsOf(keys));

@@ -14,14 +14,17 @@ using NodeDescription = Cluster.Api.V1.NodeDescription;
 namespace Cluster.Node.Joining;
 
 /// <summary>
-/// Gets a certificate from a cluster that this node knows only by a join token: fetches the root without trust, compares its digest
-/// with the token's, and sends the secret and the request only over a connection that the root vouches for.
+/// Obtains a certificate from a cluster that this node knows only by a join token. It fetches the root certificate
+/// unverified, compares its digest with the token's, and sends the secret and the request only over a connection
+/// verified against that root.
 /// </summary>
 internal sealed class JoinClient(TimeProvider timeProvider)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Asks the managers in turn. A refusal by the cluster is final; managers that do not answer are passed over.</summary>
+    /// <summary>
+    /// Tries the managers in turn. A rejection by the cluster is final; managers that do not answer are skipped.
+    /// </summary>
     public async Task<Result<IssuedIdentity>> JoinAsync(
         JoinToken token, IReadOnlyList<string> managers, ECDsa key, JoinDetails details, CancellationToken ct)
     {
@@ -38,13 +41,13 @@ internal sealed class JoinClient(TimeProvider timeProvider)
             }
             catch (RpcException e) when (e.StatusCode is not StatusCode.Cancelled)
             {
-                return new Refusal(
-                    e.StatusCode == StatusCode.PermissionDenied ? RefusalKind.PermissionDenied : RefusalKind.FailedPrecondition,
+                return new ClusterError(
+                    e.StatusCode == StatusCode.PermissionDenied ? ErrorKind.PermissionDenied : ErrorKind.FailedPrecondition,
                     $"{manager} refused the join: {e.Status.Detail}");
             }
         }
 
-        return Refusal.FailedPrecondition(
+        return ClusterError.FailedPrecondition(
             $"no manager answered ({string.Join("; ", failures)}): check the address and that port {ClusterPorts.Managers}/tcp is open");
     }
 
@@ -55,9 +58,9 @@ internal sealed class JoinClient(TimeProvider timeProvider)
         byte[] rootDer = fetched.CertificateDer.ToByteArray();
         if (!token.MatchesRoot(rootDer))
         {
-            // What is not verified is good enough for a better word.
+            // The former roots are unverified, but are used only for a better error message.
             bool isFormer = fetched.FormerCertificateDer.Any(former => token.MatchesRoot(former.Span));
-            return new Refusal(RefusalKind.PermissionDenied, isFormer
+            return new ClusterError(ErrorKind.PermissionDenied, isFormer
                 ? JoinToken.OfFormerRoot
                 : $"the cluster at {address} is not the one that the token is for (its root certificate has another digest): "
                     + "check token and address");
@@ -94,7 +97,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
         return await client.GetRootCertificateAsync(new GetRootCertificateRequest(), deadline: Deadline(), cancellationToken: ct);
     }
 
-    /// <summary>Before the cluster id is known only the chain can be checked.</summary>
+    /// <summary>The cluster id is not known yet, so only the chain can be checked.</summary>
     private bool IsIssuedBy(X509Certificate2 root, X509Certificate2? certificate, X509Chain? chain)
     {
         if (certificate is null || CertificateIdentity.TryRead(certificate) is not { Role: Model.States.NodeRole.Manager } identity) return false;

@@ -3,14 +3,15 @@ using System.Security.Cryptography;
 namespace Cluster.Node.Keys;
 
 /// <summary>
-/// Files that only root reads. Every step that changes the disk is a method of its own, so that a test can stop a change behind any of them.
+/// Writes and erases files that only root can read. Every step that changes the disk is a separate method, so that a
+/// test can simulate a crash after any of them.
 /// </summary>
 internal class KeyFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const string Unfinished = ".new";
 
-    /// <summary>The new content or, after a crash, the old one.</summary>
+    /// <summary>Replaces the file atomically: a crash leaves the old or the new content.</summary>
     public void Replace(string path, ReadOnlySpan<byte> content)
     {
         string beside = path + Unfinished;
@@ -20,8 +21,8 @@ internal class KeyFiles
     }
 
     /// <summary>
-    /// Removes a file whose content must not be found any more. What it held is overwritten first; that is all that can be done on a disk which
-    /// writes in place, and less on one that does not.
+    /// Overwrites and then removes a file whose content must not be recoverable. That is the best possible on a disk
+    /// that writes in place, and is less effective on one that does not.
     /// </summary>
     public void Erase(string path)
     {
@@ -41,7 +42,9 @@ internal class KeyFiles
 
     public virtual void Rename(string from, string to) => File.Move(from, to, overwrite: true);
 
-    /// <summary>The rename is in the same journal transaction as the inode's change time, which this forces out.</summary>
+    /// <summary>
+    /// The rename is in the same journal transaction as the inode's change time, which this sync forces to disk.
+    /// </summary>
     public virtual void Sync(string path)
     {
         using FileStream renamed = new(path, FileMode.Open, FileAccess.Write);

@@ -5,9 +5,10 @@ using Google.Protobuf;
 namespace Cluster.Node.Keys;
 
 /// <summary>
-/// The node's keys on disk, in <c>&lt;state&gt;/node</c>: sealed under a key that stands beside them in a file of its own, or, when the cluster
-/// locks its managers, under the cluster's unlock key, which is on no disk in clear. One writer at a time: the node's life cycle. What must hold:
-/// whatever moment the machine stops at, the keys are there under the old or the new key, and the old one is still known to whoever needs it.
+/// Stores the node's keys in <c>&lt;state&gt;/node</c>. They are sealed under a local key in a separate file or, with
+/// autolock, under the cluster's unlock key, which is never on disk in plaintext. The node lifecycle is the only
+/// writer, one change at a time. Invariant: after a crash at any moment, the keys are readable with the old or the new
+/// key, and the old key is still available where it is needed.
 /// </summary>
 internal sealed class KeyStore
 {
@@ -34,13 +35,17 @@ internal sealed class KeyStore
         _ownKeyPath = Path.Combine(directory, "key-encryption-key");
     }
 
-    public bool HasKeys => _keys.Exists;
+    /// <summary>
+    /// Whether this machine is a node. If that cannot be determined, it counts as a node whose keys are unreadable.
+    /// </summary>
+    public bool HasKeys => _keys.MayExist || new DirectoryInfo(_directory) is { LinkTarget: not null, Exists: false };
 
-    /// <summary>Only the unlock key opens it, and it was not given since the start.</summary>
+    /// <summary>The store needs the unlock key, which has not been given since startup.</summary>
     public bool IsLocked => _keys.Exists && !_lock.IsLocked && _keys.ReadGeneration() is not null;
 
     /// <summary>
-    /// Opens the store with the cluster's unlock key as it was when the store was sealed; false: it is another one, and nothing has changed.
+    /// Opens the store with the unlock key that it was sealed with. Returns false and changes nothing for any other
+    /// key.
     /// </summary>
     public bool TryUnlock(ReadOnlySpan<byte> unlockKey)
     {
@@ -49,7 +54,7 @@ internal sealed class KeyStore
         CryptographicOperations.ZeroMemory(content);
         _lock = new ClusterLock(generation, [.. unlockKey]);
 
-        // Left over when the machine stopped while it was being locked.
+        // The local key is left over if the machine crashed while the store was being locked.
         EraseOwnKey();
         return true;
     }
@@ -57,6 +62,7 @@ internal sealed class KeyStore
     public NodeKeys Load()
     {
         if (IsLocked) throw new KeyStoreException($"{_keys.Path} is locked: 'cluster node unlock' opens it");
+        _keys.ReadGeneration(); // says why it cannot be read, before another key is made for it
         byte[] content = _keys.Read(_lock.IsLocked ? _lock.UnlockKey.AsSpan() : OwnKey());
         try
         {
@@ -68,10 +74,10 @@ internal sealed class KeyStore
         }
     }
 
-    /// <summary>Under the key that seals it now.</summary>
+    /// <summary>Saves under the key that currently seals the store.</summary>
     public void Save(NodeKeys keys) => Save(keys, _lock);
 
-    /// <summary>Under the lock's unlock key; under a key of this machine when the lock is open.</summary>
+    /// <summary>Saves under the lock's unlock key, or under a local key if the lock is open.</summary>
     public void Save(NodeKeys keys, ClusterLock sealedBy)
     {
         byte[] content = NodeKeysCodec.ToStored(keys).ToByteArray();
@@ -96,14 +102,17 @@ internal sealed class KeyStore
         }
     }
 
-    /// <summary>The cluster has not taken this node. What a join begins with stays.</summary>
+    /// <summary>Deletes the keys after the cluster did not accept this node. The pending join key is kept.</summary>
     public void ForgetKeys()
     {
         _keys.Delete();
         _lock = ClusterLock.Open;
     }
 
-    /// <summary>The key pair of a join that may have reached the cluster, or a new one that is stored before it is used.</summary>
+    /// <summary>
+    /// Returns the key pair of an earlier join that may have reached the cluster, or a new one that is stored before
+    /// use.
+    /// </summary>
     public ECDsa PendingJoinKey()
     {
         if (_pending.Exists)
@@ -119,14 +128,16 @@ internal sealed class KeyStore
         return key;
     }
 
-    /// <summary>Of a machine that is in no cluster nothing stays, nor what sealed the pair.</summary>
+    /// <summary>
+    /// Deletes the pending join key. On a machine that is in no cluster, also deletes the key that sealed it.
+    /// </summary>
     public void ForgetPendingJoin()
     {
         if (HasKeys) _pending.Delete();
         else Clear();
     }
 
-    /// <summary>Forgets the cluster: nothing of it stays.</summary>
+    /// <summary>Deletes all keys of the cluster.</summary>
     public void Clear()
     {
         _lock = ClusterLock.Open;
@@ -156,10 +167,13 @@ internal sealed class KeyStore
         return key;
     }
 
-    /// <summary>What is sealed under it is no use any more either.</summary>
+    /// <summary>Also deletes the pending join, which is sealed under that key.</summary>
     private void EraseOwnKey()
     {
         _pending.Delete();
         _files.Erase(_ownKeyPath);
     }
 }
+
+/// <summary>The key store cannot be read. The message names the file, the reason and the remedy.</summary>
+public sealed class KeyStoreException(string message, Exception? cause = null) : Exception(message, cause);

@@ -5,7 +5,9 @@ using Cluster.Model.Certificates;
 
 namespace Cluster.Node.Keys;
 
-/// <summary>All that makes this machine a certain node of a certain cluster. Never printed.</summary>
+/// <summary>
+/// The keys and settings that identify this machine as a particular node of a particular cluster. Never printed.
+/// </summary>
 internal sealed record NodeKeys
 {
     public required ClusterId ClusterId { get; init; }
@@ -16,20 +18,20 @@ internal sealed record NodeKeys
 
     public required ImmutableArray<byte> RootCertificateDer { get; init; }
 
-    /// <summary>While the root is exchanged for another one: that one, else empty.</summary>
+    /// <summary>The next root during a root rotation; otherwise empty.</summary>
     public ImmutableArray<byte> NextRootCertificateDer { get; init; } = [];
 
     /// <summary>Counts the changes of the roots.</summary>
     public ulong RootGeneration { get; init; }
 
-    /// <summary>The roots that this node believes.</summary>
+    /// <summary>The roots that this node trusts.</summary>
     public ImmutableArray<ImmutableArray<byte>> RootsDer =>
         NextRootCertificateDer.IsEmpty ? [RootCertificateDer] : [RootCertificateDer, NextRootCertificateDer];
 
-    /// <param name="rootsDigest">As <see cref="TrustedRoots.Digest"/>.</param>
+    /// <param name="rootsDigest">A digest as in <see cref="TrustedRoots.Digest"/>.</param>
     public bool Believes(ImmutableArray<byte> rootsDigest) => rootsDigest.AsSpan().SequenceEqual(TrustedRoots.DigestOf(RootsDer).AsSpan());
 
-    /// <summary>The same keys with other roots.</summary>
+    /// <summary>Returns the same keys with different roots.</summary>
     public NodeKeys Believing(TrustedRoots roots) => this with
     {
         RootCertificateDer = roots.TrustedDer[0],
@@ -42,44 +44,49 @@ internal sealed record NodeKeys
 
     public required ImmutableArray<byte> PrivateKeyPkcs8 { get; init; }
 
-    /// <summary>host:port of the managers, as last heard.</summary>
+    /// <summary>The last known host:port addresses of the managers.</summary>
     public ImmutableArray<string> Managers { get; init; } = [];
 
-    /// <summary>host:port on which this node listens as a manager; empty: the default.</summary>
+    /// <summary>The host:port on which this node listens as a manager. Empty means the default.</summary>
     public string ListenAddress { get; init; } = "";
 
-    /// <summary>host:port by which others reach this node as a manager; on a worker it may be empty: found out when it is promoted.</summary>
+    /// <summary>
+    /// The host:port at which other nodes reach this one as a manager. It may be empty on a worker, and is then
+    /// determined on promotion.
+    /// </summary>
     public string AdvertiseAddress { get; init; } = "";
 
-    /// <summary>Address or device for packets of overlay networks, as given; empty: the address that the session comes from.</summary>
+    /// <summary>
+    /// The address or device for overlay traffic, as the user gave it. Empty means the session's source address.
+    /// </summary>
     public string DataPathAddress { get; init; } = "";
 
-    /// <summary>On which every node of the cluster takes those packets.</summary>
+    /// <summary>The port on which every node of the cluster receives overlay traffic.</summary>
     public int DataPathPort { get; init; } = ClusterPorts.Tunnel;
 
-    /// <summary>Set on managers.</summary>
+    /// <summary>Set only on managers.</summary>
     public ManagerKeys? Manager { get; init; }
 
     public override string ToString() => $"keys of node {NodeId}";
 }
 
-/// <summary>What the manager role needs beside the node's identity.</summary>
+/// <summary>The keys and ids that the manager role needs in addition to the node's identity.</summary>
 internal sealed record ManagerKeys
 {
     public required ulong RaftMemberId { get; init; }
 
     public required ulong Incarnation { get; init; }
 
-    /// <summary>32 bytes: seals what is written of log and snapshots from now on.</summary>
+    /// <summary>The 32-byte key that seals new log and snapshot data.</summary>
     public required ImmutableArray<byte> DataKey { get; init; }
 
-    /// <summary>Those that a file of log or snapshots is still sealed under, the newest first.</summary>
+    /// <summary>Earlier keys that log or snapshot files are still sealed under, newest first.</summary>
     public ImmutableArray<ImmutableArray<byte>> OlderDataKeys { get; init; } = [];
 
-    /// <summary>The newest lock of the cluster's that this store has followed.</summary>
+    /// <summary>The generation of the newest cluster lock that this store has applied.</summary>
     public ulong LockGeneration { get; init; }
 
-    /// <summary>Of a new member, with a data key of its own.</summary>
+    /// <summary>Creates the keys of a new Raft member, with its own data key.</summary>
     public static ManagerKeys Create(ulong incarnation) => new()
     {
         RaftMemberId = Math.Max(1, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),

@@ -5,7 +5,7 @@ using V1 = Cluster.Api.V1;
 
 namespace Cluster.Node.Keys;
 
-/// <summary>The content of the key store.</summary>
+/// <summary>Encodes and decodes the content of the key store.</summary>
 internal static class NodeKeysCodec
 {
     public static Api.Storage.NodeKeys ToStored(NodeKeys keys)

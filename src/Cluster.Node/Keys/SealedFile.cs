@@ -4,9 +4,10 @@ using System.Security.Cryptography;
 namespace Cluster.Node.Keys;
 
 /// <summary>
-/// A small secret file: magic, format version, then the content under AES-256-GCM with the header as associated data. Written beside,
-/// synced and renamed, so that a crash leaves the old or the new content, never a mixture. Format 1 is sealed under a key of this machine;
-/// format 2 under the cluster's unlock key, whose generation is in the header.
+/// A small encrypted file: magic, format version, then the content under AES-256-GCM with the header as associated
+/// data. It is written to a temporary file, synced and renamed, so that a crash leaves the old or the new content,
+/// never a mixture. Format 1 is sealed under a local key; format 2 under the cluster's unlock key, whose generation is
+/// in the header.
 /// </summary>
 internal sealed class SealedFile(string path, string purpose, KeyFiles files)
 {
@@ -25,18 +26,42 @@ internal sealed class SealedFile(string path, string purpose, KeyFiles files)
 
     public bool Exists => File.Exists(path);
 
-    /// <summary>Of the unlock key that opens it; null: a key of this machine does.</summary>
+    /// <summary>
+    /// The file exists, or that cannot be determined because the disk fails or the directory is not one.
+    /// </summary>
+    public bool MayExist
+    {
+        get
+        {
+            try
+            {
+                File.GetUnixFileMode(path);
+                return true;
+            }
+            catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+            {
+                return false;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return true;
+            }
+        }
+    }
+
+    /// <summary>Returns the generation of the unlock key that opens the file, or null if a local key does.</summary>
     public ulong? ReadGeneration()
     {
         byte[] file = File.ReadAllBytes(path);
         return CheckHeader(file) == OwnKeyHeaderBytes ? null : BinaryPrimitives.ReadUInt64BigEndian(file.AsSpan(GenerationAt));
     }
 
-    /// <exception cref="KeyStoreException">It is not such a file, or of another format, or this is not its key.</exception>
+    /// <exception cref="KeyStoreException">The file is not a sealed file, has an unknown format, or has a different
+    /// key.</exception>
     public byte[] Read(ReadOnlySpan<byte> key) => TryRead(key, out AuthenticationTagMismatchException? mismatch)
         ?? throw new KeyStoreException($"{path} cannot be opened: it was changed, or its key is not this machine's", mismatch);
 
-    /// <returns>Null: it is sealed under another key, or was changed.</returns>
+    /// <returns>Null if the file is sealed under another key, or was modified.</returns>
     public byte[]? TryRead(ReadOnlySpan<byte> key, out AuthenticationTagMismatchException? mismatch)
     {
         byte[] file = File.ReadAllBytes(path);
@@ -59,7 +84,7 @@ internal sealed class SealedFile(string path, string purpose, KeyFiles files)
         }
     }
 
-    /// <summary>Under a key of this machine, or with a generation under that unlock key.</summary>
+    /// <summary>Writes under a local key or, if a generation is given, under that unlock key.</summary>
     public void Write(ReadOnlySpan<byte> content, ReadOnlySpan<byte> key, ulong? generation)
     {
         int header = generation is null ? OwnKeyHeaderBytes : UnlockKeyHeaderBytes;

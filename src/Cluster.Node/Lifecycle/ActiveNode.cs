@@ -5,7 +5,7 @@ using Cluster.Node.Roles;
 
 namespace Cluster.Node.Lifecycle;
 
-/// <summary>The roles that run, with the keys that they run with.</summary>
+/// <summary>A node's running roles, and the keys that they use.</summary>
 internal sealed class ActiveNode(NodeKeys keys, NodeCredentials credentials) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _ending = new();
@@ -24,18 +24,23 @@ internal sealed class ActiveNode(NodeKeys keys, NodeCredentials credentials) : I
 
     public IAgentRole? Agent { get; set; }
 
-    /// <summary>What follows the cluster's wishes for this node; ends with it.</summary>
+    /// <summary>
+    /// The background work that applies the cluster's desired state to this node. It ends with the node.
+    /// </summary>
     public Task Following { get; set; } = Task.CompletedTask;
 
     public CancellationToken Ending => _ending.Token;
 
-    /// <summary>Another role is wanted until this node has it; other roots, until a renewal has brought what there was to bring.</summary>
+    /// <summary>
+    /// Whether a renewal is needed: for a role change, until the node has that role; for new roots, until one renewal
+    /// has completed.
+    /// </summary>
     public bool WantsRenewal => _wanted is { } wanted && (wanted.Role is { } role && role != Keys.Role || wanted.IsOpen);
 
-    /// <summary>Whether the cluster has said last that this node is to have this role.</summary>
+    /// <summary>Returns whether this is the role that the cluster last requested for this node.</summary>
     public bool IsToBe(NodeRole role) => _wanted?.Role == role;
 
-    /// <summary>The manager role is about to start, which lasts until the others count on it.</summary>
+    /// <summary>The manager role is starting. That lasts until the other managers count on it.</summary>
     public bool IsBecomingManager
     {
         get
@@ -44,12 +49,17 @@ internal sealed class ActiveNode(NodeKeys keys, NodeCredentials credentials) : I
         }
     }
 
-    /// <param name="promote">Makes it a manager.</param>
-    /// <param name="ct">Gives up, as does <see cref="GiveUpPromotionAsync"/>.</param>
+    /// <param name="promote">Makes the node a manager.</param>
+    /// <param name="ct">Cancels the promotion, as do a demotion and <see cref="GiveUpPromotionAsync"/>.</param>
     public async Task PromoteAsync(Func<CancellationToken, Task> promote, CancellationToken ct)
     {
         using CancellationTokenSource promotion = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        lock (_lock) _promotion = promotion;
+        lock (_lock)
+        {
+            _promotion = promotion;
+            if (IsToBe(NodeRole.Worker)) promotion.CancelAfter(TimeSpan.Zero);
+        }
+
         try
         {
             await promote(promotion.Token);
@@ -65,35 +75,43 @@ internal sealed class ActiveNode(NodeKeys keys, NodeCredentials credentials) : I
         lock (_lock) return _promotion?.CancelAsync() ?? Task.CompletedTask;
     }
 
-    /// <summary>The cluster says what this node is to be and to believe. Any thread.</summary>
-    public void WantIdentity(WantedIdentity wanted)
+    /// <summary>Records the role and roots that the cluster wants this node to have. Thread-safe.</summary>
+    public void WantIdentity(DesiredIdentity wanted)
     {
         NodeKeys keys = Keys;
         bool saysRoots = !wanted.RootsDigest.IsEmpty;
         bool isOther = saysRoots && !keys.Believes(wanted.RootsDigest) || keys.Manager is { } member && IsGivenUp(member, wanted);
-        lock (_lock) _wanted = new Wish(wanted.Role, isOther || _wanted is { IsOpen: true } && !saysRoots);
+        lock (_lock)
+        {
+            _wanted = new Wish(wanted.Role, isOther || _wanted is { IsOpen: true } && !saysRoots);
+
+            // The desired role is worker only once the Raft group no longer has this member, so the promotion has
+            // nothing left to wait for.
+            if (wanted.Role == NodeRole.Worker) _promotion?.CancelAfter(TimeSpan.Zero);
+        }
+
         Wake();
     }
 
     /// <summary>
-    /// The group that this node is a manager in is over, or goes on without its member: one that was demoted and promoted
-    /// again hears of no other role.
+    /// Returns whether this manager's Raft group has been replaced, or continues without its member. A node that was
+    /// demoted and promoted again never sees a role change.
     /// </summary>
-    private static bool IsGivenUp(ManagerKeys member, WantedIdentity wanted) =>
+    private static bool IsGivenUp(ManagerKeys member, DesiredIdentity wanted) =>
         wanted.Incarnation > member.Incarnation
             || wanted.Incarnation == member.Incarnation && wanted.RaftMemberId is { } known && known != member.RaftMemberId;
 
-    /// <summary>A manager takes this node's certificate only for its renewal. Any thread.</summary>
+    /// <summary>Records that a manager accepts this node's certificate only for renewal. Thread-safe.</summary>
     public void WantRenewal()
     {
         lock (_lock) _wanted = new Wish(_wanted?.Role, IsOpen: true);
         Wake();
     }
 
-    /// <summary>What is wanted at this moment, for <see cref="Renewed"/>.</summary>
+    /// <summary>The current request, to be passed to <see cref="Renewed"/>.</summary>
     public object? Wanted => _wanted;
 
-    /// <summary>A renewal that began when this was wanted has brought what the cluster had to give; what was wanted since stays.</summary>
+    /// <summary>Marks the request that a renewal started with as fulfilled. A newer request stays pending.</summary>
     public void Renewed(object? wanted)
     {
         lock (_lock)
@@ -102,26 +120,26 @@ internal sealed class ActiveNode(NodeKeys keys, NodeCredentials credentials) : I
         }
     }
 
-    /// <summary>Completes when something was wanted since the last call that completed.</summary>
+    /// <summary>Completes when there has been a request since the last completed call.</summary>
     public Task IdentityWantedAsync(CancellationToken ct) => _woken.WaitAsync(ct);
 
-    /// <summary>How the cluster wants its managers' keys sealed; null: it has not said yet.</summary>
+    /// <summary>How the cluster wants its managers' keys sealed. Null if that is not known yet.</summary>
     public ClusterLock? WantedLock => _wantedLock;
 
-    /// <summary>The manager role has committed state that says so. Any thread.</summary>
+    /// <summary>Records the lock from the manager's committed state. Thread-safe.</summary>
     public void WantLock(ClusterLock wanted)
     {
         _wantedLock = wanted;
         if (_lockWanted.CurrentCount == 0) _lockWanted.Release();
     }
 
-    /// <summary>Completes when a lock was wanted since the last call that completed.</summary>
+    /// <summary>Completes when a lock has been requested since the last completed call.</summary>
     public Task LockWantedAsync(CancellationToken ct) => _lockWanted.WaitAsync(ct);
 
-    /// <summary>Gives up what is under way; the roles go on until they are disposed.</summary>
+    /// <summary>Cancels the work in progress. The roles keep running until they are disposed.</summary>
     public Task EndAsync() => _ending.CancelAsync();
 
-    /// <summary>The agent first, so that its last reports still find a manager.</summary>
+    /// <summary>Stops the agent first, so that its last reports still reach a manager.</summary>
     public async ValueTask DisposeAsync()
     {
         await EndAsync();
@@ -138,6 +156,6 @@ internal sealed class ActiveNode(NodeKeys keys, NodeCredentials credentials) : I
         if (_woken.CurrentCount == 0) _woken.Release();
     }
 
-    /// <param name="IsOpen">A renewal is wanted, whatever the role.</param>
+    /// <param name="IsOpen">A renewal is needed regardless of the role.</param>
     private sealed record Wish(NodeRole? Role, bool IsOpen);
 }

@@ -6,15 +6,18 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Node.Lifecycle;
 
 /// <summary>
-/// How the keys are sealed follows what the cluster's row says (autolock, and the generation of its unlock key): both are compared, and when they
-/// differ the store is sealed anew. A task of each active node runs it. What must hold: a lock brings a new data key for log and snapshots in the
-/// same write, and older ones stay in the store until no file needs them.
+/// Reseals the key store whenever it differs from the cluster record's autolock setting and unlock key generation. Each
+/// active node runs it in a background task. Invariants: locking stores a new data key for the log and snapshots in the
+/// same write, and older data keys stay in the store until no file needs them.
 /// </summary>
-internal sealed class LockFollower(RoleHost host, ChangeGate gate, TimeProvider timeProvider, ILogger logger)
+internal sealed class AutolockWatcher(RoleHost host, ChangeGate gate, TimeProvider timeProvider, ILogger logger)
 {
     private static readonly TimeSpan ShortestRetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Each try writes a snapshot; what keeps an old file on the disk may be an entry that only further changes push out.</summary>
+    /// <summary>
+    /// The delay is long because each attempt writes a snapshot, and an old file may be held by an entry that only
+    /// further changes displace.
+    /// </summary>
     private static readonly TimeSpan LongestRetryDelay = TimeSpan.FromMinutes(5);
 
     public async Task FollowAsync(ActiveNode active)
@@ -36,7 +39,7 @@ internal sealed class LockFollower(RoleHost host, ChangeGate gate, TimeProvider 
         }
     }
 
-    /// <summary>False: to be tried again.</summary>
+    /// <summary>Returns false if a retry is needed.</summary>
     private async Task<bool> TryFollowAsync(ActiveNode active, CancellationToken ct)
     {
         try
@@ -44,7 +47,7 @@ internal sealed class LockFollower(RoleHost host, ChangeGate gate, TimeProvider 
             using (await gate.EnterAsync("a change of its lock", ct)) TakeLock(active);
             if (active.Keys.Manager is not { OlderDataKeys.IsEmpty: false } || active.Manager is not { } manager) return true;
 
-            // May take long with a large state, so a wish to leave need not wait for it.
+            // This may be slow with a large state, so it runs outside the gate and does not block a leave.
             await manager.SaveSnapshotAsync(ct);
             using (await gate.EnterAsync("a change of its lock", ct)) ForgetDataKeys(active);
             return active.Keys.Manager is not { OlderDataKeys.IsEmpty: false };
@@ -67,7 +70,8 @@ internal sealed class LockFollower(RoleHost host, ChangeGate gate, TimeProvider 
             return;
         ManagerKeys next = manager with { LockGeneration = wanted.Generation };
 
-        // What was sealed while the keys lay open, or under a key that somebody may have, is not to be read with what is found on the disk.
+        // Rotate the data key: the old one was stored unlocked, or under an unlock key that may have leaked, and must
+        // not decrypt what is on the disk.
         if (wanted.IsLocked) next = next with { DataKey = ManagerKeys.NewDataKey(), OlderDataKeys = [manager.DataKey, .. manager.OlderDataKeys] };
         host.Store(active, keys => keys with { Manager = next }, wanted);
         if (wanted.IsLocked) role.UseDataKey(next.DataKey);

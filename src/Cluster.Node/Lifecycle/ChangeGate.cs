@@ -1,24 +1,27 @@
 namespace Cluster.Node.Lifecycle;
 
-/// <summary>One change of a node's life at a time: who is in may change roles, keys and status until it disposes what it was given.</summary>
+/// <summary>
+/// Serializes changes to the node's lifecycle. The holder may change roles, keys and status until it disposes its
+/// handle.
+/// </summary>
 internal sealed class ChangeGate : IDisposable
 {
     /// <summary>
-    /// What the node does by itself (a renewal, new seals) holds the gate for a moment: that is no reason to refuse what somebody asks for.
+    /// The node's own work (a renewal, resealing) holds the gate briefly, and that must not make a user's request fail.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     private readonly SemaphoreSlim _free = new(1, 1);
     private volatile string _present = "";
 
-    /// <summary>To be said when it was in vain to wait.</summary>
-    public Refusal Busy => Refusal.FailedPrecondition($"{_present} is under way on this node: wait for it");
+    /// <summary>The error to return after waiting timed out.</summary>
+    public ClusterError Busy => ClusterError.FailedPrecondition($"{_present} is in progress on this node: wait for it");
 
-    /// <param name="change">What is about to begin, such as <c>a join</c>.</param>
-    /// <param name="ct">Gives up.</param>
-    /// <returns>Null: <see cref="Busy"/>.</returns>
+    /// <param name="change">Names the change, such as <c>a join</c>.</param>
+    /// <param name="ct">Cancels the wait.</param>
+    /// <returns>Null on timeout; see <see cref="Busy"/>.</returns>
     public async Task<IDisposable?> TryEnterAsync(string change, CancellationToken ct) =>
-        await _free.WaitAsync(Patience, ct) ? new Turn(this, change) : null;
+        await _free.WaitAsync(Timeout, ct) ? new Turn(this, change) : null;
 
     /// <inheritdoc cref="TryEnterAsync"/>
     public async Task<IDisposable> EnterAsync(string change, CancellationToken ct)

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Node.Lifecycle;
 
 /// <summary>
-/// Makes this machine a node of a cluster that is there. Runs for who asked, in the gate. What must hold: a join that is tried again is one with the
-/// same key pair, which the cluster gives the same node.
+/// Joins this machine to an existing cluster. Runs in the caller's request, holding the gate. Invariant: a retried join
+/// uses the same key pair, so the cluster returns the same node.
 /// </summary>
 internal sealed class ClusterJoiner(RoleHost host, KeyStore keyStore, RoleFiles files, TimeProvider timeProvider, ILogger logger)
 {
@@ -19,23 +19,23 @@ internal sealed class ClusterJoiner(RoleHost host, KeyStore keyStore, RoleFiles 
         foreach (string manager in settings.Managers)
         {
             Result<string> address = NodeAddresses.WithPort(manager, "manager address");
-            if (!address.IsOk) return address.Refusal!;
+            if (!address.IsOk) return address.Error!;
             managers.Add(address.Value);
         }
 
-        if (managers.Count == 0) return Refusal.Invalid("give the address of a manager, HOST:PORT");
+        if (managers.Count == 0) return ClusterError.Invalid("give the address of a manager, HOST:PORT");
         Result<string> listen = NodeAddresses.Listen(settings.ListenAddress);
-        if (!listen.IsOk) return listen.Refusal!;
+        if (!listen.IsOk) return listen.Error!;
         Result<string> advertise = await NodeAddresses.AdvertiseTowardsAsync(settings.AdvertiseAddress, listen.Value, managers[0], ct);
-        if (!advertise.IsOk) return advertise.Refusal!;
-        if (DataPath.Resolve(settings.DataPathAddress).Refusal is { } unfit) return unfit;
+        if (!advertise.IsOk) return advertise.Error!;
+        if (DataPath.Resolve(settings.DataPathAddress).Error is { } unfit) return unfit;
 
         using ECDsa key = keyStore.PendingJoinKey();
         Result<IssuedIdentity> joined = await new JoinClient(timeProvider).JoinAsync(settings.Token, managers, key, settings.Details, ct);
-        if (joined.Refusal is { } refusal)
+        if (joined.Error is { } error)
         {
-            if (refusal.Kind == RefusalKind.PermissionDenied) keyStore.ForgetPendingJoin();
-            return refusal;
+            if (error.Kind == ErrorKind.PermissionDenied) keyStore.ForgetPendingJoin();
+            return error;
         }
 
         IssuedIdentity issued = joined.Value;
@@ -55,7 +55,7 @@ internal sealed class ClusterJoiner(RoleHost host, KeyStore keyStore, RoleFiles 
             DataPathPort = issued.DataPathPort,
             Manager = isManager ? ManagerKeys.Create(issued.Incarnation) : null,
         }.Believing(issued.Roots);
-        files.DeleteAll();
+        if (files.SetLogAside() is { } aside) logger.LogSetAside(aside);
         await host.EstablishAsync(keys, foundation: null, isManager ? [.. managers] : [], ClusterLock.Open, ct);
         logger.LogJoined(keys.ClusterId.ToString(), keys.NodeId.ToString(), keys.Role);
         return new JoinOutcome(keys.NodeId, keys.Role);

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Cluster.Api.Roles;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;
 using Cluster.Node.Certificates;
@@ -9,8 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Node.Lifecycle;
 
 /// <summary>
-/// Makes this machine the only manager of a cluster: of a new one, or of one that goes on from its own log or from a backup. Runs for who asked, in
-/// the gate. What must hold: the key store names the log that counts, so saving it is the moment of change.
+/// Makes this machine the only manager of a cluster: a new one, or one that continues from this machine's log or from a
+/// backup. Runs in the caller's request, holding the gate. Invariant: the key store names the valid log, so saving it
+/// is the commit point.
 /// </summary>
 internal sealed class ClusterStarter(INodeRoles roles, RoleHost host, KeyStore keyStore, RoleFiles files, ILogger logger)
 {
@@ -18,22 +20,22 @@ internal sealed class ClusterStarter(INodeRoles roles, RoleHost host, KeyStore k
     {
         if (host.Status.CheckFree("start a new cluster") is { } occupied) return occupied;
         Result<string> listen = NodeAddresses.Listen(settings.ListenAddress);
-        if (!listen.IsOk) return listen.Refusal!;
+        if (!listen.IsOk) return listen.Error!;
         Result<string> advertise = NodeAddresses.Advertise(settings.AdvertiseAddress, listen.Value);
-        if (!advertise.IsOk) return advertise.Refusal!;
-        if (DataPath.Resolve(settings.DataPathAddress).Refusal is { } unfit) return unfit;
+        if (!advertise.IsOk) return advertise.Error!;
+        if (DataPath.Resolve(settings.DataPathAddress).Error is { } unfit) return unfit;
 
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         ManagerKeys manager = ManagerKeys.Create(incarnation: 1);
-        FoundationRequest request = new(
+        BootstrapRequest request = new(
             CertificateRequests.Create(key), advertise.Value, manager.RaftMemberId, settings.Spec, settings.Availability, settings.Name)
             {
                 Root = settings.Root,
             };
-        Result<Foundation> founded = await roles.FoundAsync(request, ct);
-        if (founded.Refusal is { } refusal) return refusal;
+        Result<BootstrapState> founded = await roles.BootstrapAsync(request, ct);
+        if (founded.Error is { } error) return error;
         (ClusterRecord cluster, NodeRecord node) = founded.Value;
-        files.DeleteAll();
+        if (files.SetLogAside() is { } aside) logger.LogSetAside(aside);
         NodeKeys keys = KeysOf(cluster, node, key, manager, listen.Value, advertise.Value) with { DataPathAddress = settings.DataPathAddress };
         await host.EstablishAsync(keys, founded.Value, joinThrough: [], cluster.Lock, ct);
         logger.LogInitialised(cluster.Id.ToString(), node.Id.ToString(), advertise.Value);
@@ -41,22 +43,23 @@ internal sealed class ClusterStarter(INodeRoles roles, RoleHost host, KeyStore k
     }
 
     /// <summary>
-    /// This machine becomes the only manager of the cluster that the backup is of. Nodes of it that reach this address come back by themselves.
+    /// Makes this machine the only manager of the cluster in the backup. Nodes of that cluster that can reach this
+    /// address reconnect automatically.
     /// </summary>
     public async Task<Result<InitOutcome>> RestoreAsync(Stream backup, RestoreSettings settings, CancellationToken ct)
     {
         if (host.Status.CheckFree("restore a cluster") is { } occupied) return occupied;
         if (NodeSpecValidator.Validate(new NodeSpec { Name = settings.Name }) is { } unnameable) return unnameable;
-        if (DataPath.Resolve(settings.DataPathAddress).Refusal is { } unfit) return unfit;
+        if (DataPath.Resolve(settings.DataPathAddress).Error is { } unfit) return unfit;
         Result<string> listen = NodeAddresses.Listen(settings.ListenAddress);
-        if (!listen.IsOk) return listen.Refusal!;
+        if (!listen.IsOk) return listen.Error!;
         Result<string> advertise = NodeAddresses.Advertise(settings.AdvertiseAddress, listen.Value);
-        if (!advertise.IsOk) return advertise.Refusal!;
+        if (!advertise.IsOk) return advertise.Error!;
 
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        files.DeleteAll();
+        if (files.SetLogAside() is { } aside) logger.LogSetAside(aside);
         ManagerKeys manager = ManagerKeys.Create(incarnation: 0);
-        Result<RestoredCluster> result = Refusal.Invalid("nothing was restored");
+        Result<RestoredCluster> result = ClusterError.Invalid("nothing was restored");
         try
         {
             result = await roles.RestoreAsync(new RestoreRequest(
@@ -68,52 +71,55 @@ internal sealed class ClusterStarter(INodeRoles roles, RoleHost host, KeyStore k
             if (!result.IsOk) files.DeleteAll();
         }
 
-        if (result.Refusal is { } refusal) return refusal;
+        if (result.Error is { } error) return error;
         (ClusterRecord cluster, NodeRecord node, ulong incarnation) = result.Value;
         NodeKeys keys = KeysOf(cluster, node, key, manager with { Incarnation = incarnation }, listen.Value, advertise.Value) with
         {
             DataPathAddress = settings.DataPathAddress,
         };
         await host.EstablishAsync(keys, foundation: null, joinThrough: [], cluster.Lock, ct);
-        logger.LogRevived(cluster.Id.ToString(), incarnation);
+        logger.LogForcedNewCluster(cluster.Id.ToString(), incarnation);
         return new InitOutcome(node.Id, cluster, advertise.Value);
     }
 
-    /// <summary>This manager becomes the only one; everything that its log holds stays, and containers notice nothing.</summary>
+    /// <summary>
+    /// Makes this manager the only one. Everything in its log is kept, and containers are unaffected.
+    /// </summary>
     public async Task<Result<InitOutcome>> ForceNewClusterAsync(CancellationToken ct)
     {
         if (!keyStore.HasKeys)
-            return Refusal.FailedPrecondition(
+            return ClusterError.FailedPrecondition(
                 "this node is not part of a cluster: --force-new-cluster is for a manager whose cluster has lost its quorum");
         if (host.Status.State == LifecycleState.Locked)
-            return Refusal.FailedPrecondition("this node is locked: 'cluster node unlock' first, then --force-new-cluster");
+            return ClusterError.FailedPrecondition("this node is locked: run 'cluster node unlock' first, then --force-new-cluster");
         NodeKeys keys = host.Active?.Keys ?? keyStore.Load();
-        if (keys.Manager is not { } manager) return Refusal.FailedPrecondition("this node is a worker: --force-new-cluster needs a manager's log");
+        if (keys.Manager is not { } manager)
+            return ClusterError.FailedPrecondition("this node is a worker: --force-new-cluster needs a manager's log");
         await host.StopAsync();
         try
         {
-            ulong incarnation = Revive(keys, manager);
+            ulong incarnation = ForceNewCluster(keys, manager);
             NodeKeys revived = keys with { Manager = manager with { Incarnation = incarnation }, Managers = [keys.AdvertiseAddress] };
             keyStore.Save(revived);
             keys = revived;
             files.DeleteOtherLogs(incarnation); // not before the keys are there for certain, which name the log that counts
-            logger.LogRevived(keys.ClusterId.ToString(), incarnation);
+            logger.LogForcedNewCluster(keys.ClusterId.ToString(), incarnation);
         }
         finally
         {
-            // Also when it failed, as the node that it was; and when who asked has gone.
+            // Restart the roles even if the caller has disconnected, and after a failure with the previous keys.
             await host.StartAsync(keys, foundation: null, joinThrough: [], CancellationToken.None);
         }
 
         return new InitOutcome(keys.NodeId, null, keys.AdvertiseAddress);
     }
 
-    /// <summary>What a full disk, say, has left of the new log goes at once.</summary>
-    private ulong Revive(NodeKeys keys, ManagerKeys manager)
+    /// <summary>After a failure, such as a full disk, deletes the partial new log at once.</summary>
+    private ulong ForceNewCluster(NodeKeys keys, ManagerKeys manager)
     {
         try
         {
-            return roles.Revive(new RevivalRequest(
+            return roles.ForceNewCluster(new ForceNewClusterRequest(
                 keys.ClusterId, keys.NodeId, manager.Incarnation, manager.RaftMemberId, manager.DataKey, manager.OlderDataKeys, keys.AdvertiseAddress,
                 files.LogDirectoryOf));
         }

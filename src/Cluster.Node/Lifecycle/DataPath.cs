@@ -5,22 +5,26 @@ using Cluster.Model.Addresses;
 
 namespace Cluster.Node.Lifecycle;
 
-/// <summary>The address of this machine for packets of overlay networks. One agent asks, on any thread.</summary>
-/// <param name="given">An address, or a device, which may get another address; empty: that which the node's session comes from.</param>
-/// <param name="advertised">HOST:PORT by which others reach this node, and it reaches itself; empty: it need not.</param>
-/// <param name="managers">The same of all that are known: the way to the others says which of several addresses it is.</param>
+/// <summary>Determines this machine's address for overlay traffic. One agent uses it, on any thread.</summary>
+/// <param name="given">An address, or a device whose address may change. Empty means the source address of the node's
+/// session.</param>
+/// <param name="advertised">The HOST:PORT at which other nodes, and this node itself, reach it. Empty if it need not be
+/// reachable.</param>
+/// <param name="managers">The addresses of all known managers. The route to them selects among several local
+/// addresses.</param>
 internal sealed class DataPath(string given, string advertised, Func<ImmutableArray<string>> managers)
 {
     private const string Option = "data-path-addr";
 
-    /// <summary>Nobody's (RFC 5737): the way there is the usual one out of this machine.</summary>
+    /// <summary>An unassigned address (RFC 5737), so the route to it is this machine's default route.</summary>
     private static readonly IPAddress Elsewhere = IPAddress.Parse("198.51.100.1");
 
     private NetworkAddress _last;
     private bool _isSession;
 
     /// <summary>
-    /// None: where the session comes from. A device that has lost its address keeps it here: packets are not to go another way meanwhile.
+    /// Returns none if the session's source address is to be used. If the device has lost its address, returns the last
+    /// one, so that traffic does not take another route meanwhile.
     /// </summary>
     public NetworkAddress Find()
     {
@@ -28,27 +32,27 @@ internal sealed class DataPath(string given, string advertised, Func<ImmutableAr
         return _last = found.IsOk ? found.Value : _last;
     }
 
-    /// <summary>None when nothing is given.</summary>
+    /// <summary>Returns none if nothing is given.</summary>
     public static Result<NetworkAddress> Resolve(string given)
     {
         if (given.Length == 0) return default(NetworkAddress);
         if (!IPAddress.TryParse(given, out IPAddress? address))
         {
             if (OwnDevices.FindAddress(given, Option) is not { } found)
-                return Refusal.Invalid($"{Option}: '{given}' is neither an address nor a network device of this machine");
-            if (found.Refusal is { } without) return without;
+                return ClusterError.Invalid($"{Option}: '{given}' is neither an address nor a network device of this machine");
+            if (found.Error is { } without) return without;
             address = found.Value;
         }
 
-        if (!IsIpv4(address)) return Refusal.Unsupported($"{Option}: '{given}' is not an IPv4 address, and others are not built yet");
+        if (!IsIpv4(address)) return ClusterError.Unsupported($"{Option}: '{given}' is not an IPv4 address, and only IPv4 is supported");
         return address.Equals(IPAddress.Any) || IPAddress.IsLoopback(address)
-            ? Refusal.Invalid($"{Option}: other nodes cannot reach '{given}': give an address that this machine has between them")
+            ? ClusterError.Invalid($"{Option}: other nodes cannot reach '{given}': give an address of this machine on the network between the nodes")
             : NetworkAddress.From(address);
     }
 
     /// <summary>
-    /// Debian gives a machine's own name an address of its loopback. Where a manager is called so, its session to itself comes from there, and others
-    /// could not answer. The same goes for IPv6.
+    /// Debian maps a machine's own name to a loopback address. If a manager advertises that name, its session to itself
+    /// comes from an address that other nodes cannot reach. The same applies to IPv6.
     /// </summary>
     private Result<NetworkAddress> FindBeside()
     {
@@ -65,13 +69,13 @@ internal sealed class DataPath(string given, string advertised, Func<ImmutableAr
         }
         catch (SocketException e)
         {
-            return Refusal.FailedPrecondition($"{Option}: {advertised}: {e.Message}");
+            return ClusterError.FailedPrecondition($"{Option}: {advertised}: {e.Message}");
         }
     }
 
     private static string HostOf(string endpoint) => endpoint[..endpoint.LastIndexOf(':')].Trim('[', ']');
 
-    /// <summary>By which another machine can reach it.</summary>
+    /// <summary>Returns an IPv4 address of the endpoint that another machine can reach.</summary>
     private static IPAddress? FindIpv4(string endpoint) =>
         Array.Find(Dns.GetHostAddresses(HostOf(endpoint)), static address => IsIpv4(address) && !IPAddress.IsLoopback(address));
 

@@ -8,7 +8,7 @@ internal sealed record LifecycleStatus
 {
     public static readonly LifecycleStatus Inactive = new();
 
-    /// <summary>Before it is read who the node is.</summary>
+    /// <summary>The status before the node's identity has been read.</summary>
     public static readonly LifecycleStatus Starting = new() { State = LifecycleState.Starting };
 
     public static readonly LifecycleStatus Locked =
@@ -30,14 +30,16 @@ internal sealed record LifecycleStatus
 
     public DateTime CertificateNotAfterUtc { get; init; }
 
-    /// <summary>Null: this machine belongs to no cluster.</summary>
-    public Refusal? CheckFree(string wish) => State switch
+    /// <summary>Returns null if this machine belongs to no cluster.</summary>
+    public ClusterError? CheckFree(string wish) => State switch
     {
         LifecycleState.Inactive => null,
-        LifecycleState.Error => Refusal.FailedPrecondition(
-            $"this node belongs to a cluster that it cannot start ({Error}): mend that, or 'cluster node leave --force' before you {wish}"),
-        LifecycleState.Locked => Refusal.FailedPrecondition(
-            $"this node belongs to a cluster and is locked: 'cluster node unlock', or 'cluster node leave --force' before you {wish}"),
-        _ => Refusal.FailedPrecondition($"this node is already part of cluster {ClusterId}: 'cluster node leave' before you {wish}"),
+        LifecycleState.Starting => ClusterError.FailedPrecondition($"you cannot {wish} here: this node belongs to a cluster, and is starting"),
+        LifecycleState.Error => ClusterError.FailedPrecondition(
+            $"you cannot {wish} here: this node belongs to a cluster, and is not running ({Error.TrimEnd('.')}): "
+                + "it starts automatically once that is fixed"),
+        LifecycleState.Locked => ClusterError.FailedPrecondition(
+            $"you cannot {wish} here: this node belongs to a cluster and is locked; 'cluster node unlock' starts it"),
+        _ => ClusterError.FailedPrecondition($"this node is already part of cluster {ClusterId}: run 'cluster node leave' before you {wish}"),
     };
 }

@@ -6,12 +6,14 @@ using Cluster.Model.Addresses;
 
 namespace Cluster.Node.Lifecycle;
 
-/// <summary>Reads the addresses that a user gives to init and join, and finds the obvious one when none is given.</summary>
+/// <summary>
+/// Parses the addresses that a user gives to init and join, and picks the obvious one if none is given.
+/// </summary>
 internal static class NodeAddresses
 {
     private const string DefaultListen = "0.0.0.0:2377";
 
-    /// <summary>host, host:port, IPv6 with or without brackets; gives host:port.</summary>
+    /// <summary>Normalizes host, host:port, or IPv6 with or without brackets, to host:port.</summary>
     public static Result<string> WithPort(string text, string field)
     {
         string host = text.Trim();
@@ -23,21 +25,21 @@ internal static class NodeAddresses
         {
             if (!int.TryParse(host.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out port) || port is < 1 or > 65535)
             {
-                return Refusal.Invalid($"{field}: '{text}' has no valid port; write HOST:PORT with a port of 1-65535");
+                return ClusterError.Invalid($"{field}: '{text}' has no valid port; write HOST:PORT with a port of 1-65535");
             }
 
             host = host[..colon].Trim('[', ']');
         }
 
         return Uri.CheckHostName(host) == UriHostNameType.Unknown
-            ? Refusal.Invalid($"{field}: '{text}' is neither an address nor a host name")
+            ? ClusterError.Invalid($"{field}: '{text}' is neither an address nor a host name")
             : Format(host, port);
     }
 
-    /// <summary>The address that a manager listens on; that which is usual when none is given.</summary>
+    /// <summary>Returns the address that a manager listens on, or the default if none is given.</summary>
     public static Result<string> Listen(string given) => OwnWithPort(given.Length > 0 ? given : DefaultListen, "listen-addr");
 
-    /// <summary>The address that other nodes reach this one by.</summary>
+    /// <summary>Returns the address at which other nodes reach this one.</summary>
     public static Result<string> Advertise(string given, string listenAddress)
     {
         if (given.Length > 0) return OwnWithPort(given, "advertise-addr");
@@ -55,12 +57,15 @@ internal static class NodeAddresses
         return candidates.Count switch
         {
             1 => $"{candidates[0]}:{port}",
-            0 => Refusal.FailedPrecondition("this machine has no IPv4 address besides loopback: give --advertise-addr"),
-            _ => Refusal.Invalid($"this machine has several addresses ({string.Join(", ", candidates)}): choose one with --advertise-addr"),
+            0 => ClusterError.FailedPrecondition("this machine has no IPv4 address besides loopback: give --advertise-addr"),
+            _ => ClusterError.Invalid($"this machine has several addresses ({string.Join(", ", candidates)}): choose one with --advertise-addr"),
         };
     }
 
-    /// <summary>The same for a node that knows a manager: the address that its connections to that one come from is the obvious one.</summary>
+    /// <summary>
+    /// Like <see cref="Advertise"/>, for a node that knows a manager: the default is the source address of connections
+    /// to that manager.
+    /// </summary>
     public static async Task<Result<string>> AdvertiseTowardsAsync(string given, string listenAddress, string manager, CancellationToken ct)
     {
         if (given.Length > 0) return Advertise(given, listenAddress);
@@ -77,22 +82,50 @@ internal static class NodeAddresses
         }
         catch (SocketException)
         {
-            // Found out below, or asked for.
+            // The fallback below finds the address, or asks the user for it.
         }
 
         return Advertise(given, listenAddress);
     }
 
-    /// <summary>An address of this machine may also be called by its device, which goes before a host of that name.</summary>
+    /// <summary>
+    /// A local address may also be given as a device name, which takes precedence over a host of that name.
+    /// </summary>
     private static Result<string> OwnWithPort(string text, string field)
     {
         Result<string> address = WithPort(text, field);
         if (!address.IsOk) return address;
         int colon = address.Value.LastIndexOf(':');
         if (OwnDevices.FindAddress(address.Value[..colon], field) is not { } device) return address;
-        return device.Refusal is { } without ? without : $"{device.Value}{address.Value[colon..]}";
+        return device.Error is { } without ? without : $"{device.Value}{address.Value[colon..]}";
     }
 
     private static string Format(string host, int port) =>
         host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
+}
+
+/// <summary>Looks up this machine's network devices, whose names users may give in place of addresses.</summary>
+internal static class OwnDevices
+{
+    /// <summary>Returns the device's first IPv4 address, or null if no device has that name.</summary>
+    public static Result<IPAddress>? FindAddress(string name, string option)
+    {
+        NetworkInterface? device = Array.Find(NetworkInterface.GetAllNetworkInterfaces(), device => device.Name == name);
+        if (device is null) return null;
+        IPAddress? address = device.GetIPProperties().UnicastAddresses.Select(static own => own.Address)
+            .FirstOrDefault(static own => own.AddressFamily == AddressFamily.InterNetwork);
+        return address is null ? ClusterError.FailedPrecondition($"{option}: the device {name} has no IPv4 address") : address;
+    }
+
+    /// <summary>
+    /// Returns the source address for traffic to the target. Connecting a datagram socket sends nothing; it only
+    /// selects the route.
+    /// </summary>
+    /// <exception cref="SocketException">There is no route.</exception>
+    public static IPAddress FindAddressTowards(IPAddress target)
+    {
+        using Socket probe = new(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        probe.Connect(target, ClusterPorts.Managers);
+        return ((IPEndPoint)probe.LocalEndPoint!).Address;
+    }
 }

@@ -1,4 +1,5 @@
 using Cluster.Model.Time;
+using Cluster.Node.Certificates;
 using Cluster.Node.Keys;
 using Cluster.Node.Roles;
 using Microsoft.Extensions.Logging;
@@ -6,8 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Node.Lifecycle;
 
 /// <summary>
-/// Whether this machine is a node of a cluster, and which roles run. Any thread may ask for a change; they are made one at a time. What must hold: a
-/// machine without a key store belongs to no cluster, whatever else is in its state directory.
+/// Tracks whether this machine is a node of a cluster, and which roles run. Any thread may request a change; changes
+/// are made one at a time. Invariant: a machine without a key store belongs to no cluster, whatever else is in its
+/// state directory.
 /// </summary>
 internal sealed class NodeLifecycle : IAsyncDisposable
 {
@@ -23,8 +25,8 @@ internal sealed class NodeLifecycle : IAsyncDisposable
     private readonly ClusterStarter _starter;
     private readonly ClusterJoiner _joiner;
     private readonly ClusterLeaver _leaver;
-    private readonly IdentityFollower _identity;
-    private readonly LockFollower _lock;
+    private readonly CertificateRenewer _identity;
+    private readonly AutolockWatcher _lock;
     private readonly CancellationTokenSource _ending = new();
     private Task _retrying = Task.CompletedTask;
     private string? _obstacle;
@@ -37,8 +39,9 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         _starter = new ClusterStarter(roles, _host, _keyStore, _files, logger);
         _joiner = new ClusterJoiner(_host, _keyStore, _files, timeProvider, logger);
         _leaver = new ClusterLeaver(roles, _host, _gate, _keyStore, _files, timeProvider, logger, _ending.Token);
-        _identity = new IdentityFollower(_host, _gate, _files, random, timeProvider, logger);
-        _lock = new LockFollower(_host, _gate, timeProvider, logger);
+        _identity = new CertificateRenewer(_host, _gate, _files, random, timeProvider, logger);
+        _lock = new AutolockWatcher(_host, _gate, timeProvider, logger);
+        if (_keyStore.HasKeys) _host.Status = LifecycleStatus.Starting; // who asks before it is resumed must not hear that it is nobody
     }
 
     public LifecycleStatus Status => _host.Status;
@@ -61,11 +64,11 @@ internal sealed class NodeLifecycle : IAsyncDisposable
     public Task<Result<JoinOutcome>> JoinAsync(JoinSettings settings, CancellationToken ct) =>
         AloneAsync("a join", () => _joiner.JoinAsync(settings, ct), ct);
 
-    public Task<Refusal?> LeaveAsync(bool force, CancellationToken ct) => _leaver.LeaveAsync(force, ct);
+    public Task<ClusterError?> LeaveAsync(bool force, CancellationToken ct) => _leaver.LeaveAsync(force, ct);
 
     /// <summary>
-    /// Starts the roles of a node that was in a cluster before. What fails is kept as the status, so that it can be asked for, and tried again: a
-    /// disk may have room by then, and an address be there.
+    /// Starts the roles of a node that is already in a cluster. A failure is kept as the status, so that it can be
+    /// queried, and is retried: disk space or a missing address may become available.
     /// </summary>
     public async Task ResumeAsync(CancellationToken ct)
     {
@@ -73,23 +76,23 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         if (_keyStore.HasKeys) await TryStartAsync(ct);
     }
 
-    /// <summary>Opens the keys and starts the roles, as at a start of the daemon. A key that is not the right one changes nothing.</summary>
-    public async Task<Refusal?> UnlockAsync(ReadOnlyMemory<byte> unlockKey, CancellationToken ct)
+    /// <summary>Unlocks the keys and starts the roles, as at daemon startup. A wrong key changes nothing.</summary>
+    public async Task<ClusterError?> UnlockAsync(ReadOnlyMemory<byte> unlockKey, CancellationToken ct)
     {
         using IDisposable? turn = await _gate.TryEnterAsync("an unlock", ct);
         if (turn is null) return _gate.Busy;
-        if (Status.State != LifecycleState.Locked) return Refusal.FailedPrecondition("this node is not locked");
+        if (Status.State != LifecycleState.Locked) return ClusterError.FailedPrecondition("this node is not locked");
         if (!_keyStore.TryUnlock(unlockKey.Span))
         {
-            return new Refusal(
-                RefusalKind.PermissionDenied,
+            return new ClusterError(
+                ErrorKind.PermissionDenied,
                 "this is not the unlock key that this node was locked with; if the key was rotated while this node was down, "
-                    + "it is the one from before");
+                    + "use the old key");
         }
 
-        // Not given up half-way when the caller goes.
+        // The start is not cancelled halfway if the caller disconnects.
         return await TryStartAsync(CancellationToken.None) is { } error
-            ? Refusal.FailedPrecondition($"this node is unlocked, but its roles could not be started: {error.Message}")
+            ? ClusterError.FailedPrecondition($"this node is unlocked, but its roles could not be started: {error.Message}")
             : null;
     }
 
@@ -98,7 +101,7 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         await _ending.CancelAsync();
         await _retrying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // A change of role may be under way, which can take minutes.
+        // A role change may be in progress, and can take minutes.
         if (_host.Active is { } changing) await changing.EndAsync();
         await _gate.EnterAsync("its end", CancellationToken.None);
         await _host.StopAsync();
@@ -134,7 +137,7 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         }
     }
 
-    /// <summary>By who is in the gate, after a start that failed.</summary>
+    /// <summary>Starts retrying after a failed start. The caller must hold the gate.</summary>
     private void KeepTrying()
     {
         if (_retrying.IsCompleted && !_ending.IsCancellationRequested)
@@ -145,7 +148,7 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         Task.WhenAll(
             Task.Run(() => _identity.FollowAsync(active), CancellationToken.None), Task.Run(() => _lock.FollowAsync(active), CancellationToken.None));
 
-    /// <summary>Null: the roles run, or the keys are locked.</summary>
+    /// <summary>Returns null if the roles are running, or the keys are locked.</summary>
     private async Task<Exception?> TryStartAsync(CancellationToken ct)
     {
         try
@@ -175,8 +178,8 @@ internal sealed class NodeLifecycle : IAsyncDisposable
     }
 
     /// <summary>
-    /// A machine that has got another address: the cluster hears of it when the manager announces itself. Stored, so that
-    /// the next start needs no option.
+    /// Applies changed listen and advertise addresses; the cluster learns of them when the manager registers. They are
+    /// stored, so that the next start needs no option.
     /// </summary>
     private NodeKeys Moved(NodeKeys keys)
     {
@@ -197,21 +200,23 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         _keyStore.Save(keys);
         return keys;
 
-        // A device may get its address later than this starts: it is the one that it had, then.
-        static string Given(Result<string> address, string before) => address.Refusal switch
+        // A device may get its address only after the daemon starts; use the previous address in that case.
+        static string Given(Result<string> address, string before) => address.Error switch
         {
             null => address.Value,
-            { Kind: RefusalKind.FailedPrecondition } => before,
-            { } refusal => throw new InvalidOperationException($"clusterd's option {refusal.Message}"),
+            { Kind: ErrorKind.FailedPrecondition } => before,
+            { } error => throw new InvalidOperationException($"clusterd's option {error.Message}"),
         };
     }
 
-    /// <summary>The same for packets of overlay networks. A device that is known already may lack its address for a while.</summary>
+    /// <summary>
+    /// Applies a changed data path address. A device that is already stored may lack its address for a while.
+    /// </summary>
     private NodeKeys WithDataPath(NodeKeys keys)
     {
         string given = _options.DataPathAddress;
         if (given.Length == 0 || given == keys.DataPathAddress) return keys;
-        if (DataPath.Resolve(given).Refusal is { } refusal) throw new InvalidOperationException($"clusterd's option {refusal.Message}");
+        if (DataPath.Resolve(given).Error is { } error) throw new InvalidOperationException($"clusterd's option {error.Message}");
         keys = keys with { DataPathAddress = given };
         _keyStore.Save(keys);
         return keys;

@@ -4,7 +4,7 @@ namespace Cluster.Node.Lifecycle;
 
 internal static class ProcessorArchitecture
 {
-    /// <summary>As image manifests name it.</summary>
+    /// <summary>The architecture's name in image manifests.</summary>
     public static string Name => RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => "amd64",

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Cluster.Node.Lifecycle;
 
 /// <summary>
-/// What the roles keep on the disk. The key store names the log that counts: one of another incarnation, half written or given up, is nobody's.
+/// Manages the roles' files on disk. The key store names the valid log; a log of another incarnation, half written or
+/// abandoned, is an orphan.
 /// </summary>
 internal sealed class RoleFiles(NodeOptions options)
 {
@@ -16,6 +17,22 @@ internal sealed class RoleFiles(NodeOptions options)
         {
             if (directory != LogDirectoryOf(incarnation)) Directory.Delete(directory, recursive: true);
         }
+    }
+
+    /// <summary>
+    /// Renames an existing log when the machine becomes a node. Such a log has no keys: it was abandoned, or its keys
+    /// are lost. It is kept because they may be found again.
+    /// </summary>
+    /// <returns>The new path, or null if there was no log.</returns>
+    public string? SetLogAside()
+    {
+        Delete(options.AgentDirectory);
+        if (!Directory.Exists(options.LogDirectory)) return null;
+        string aside = Enumerable.Range(1, int.MaxValue)
+            .Select(i => string.Create(CultureInfo.InvariantCulture, $"{options.LogDirectory}.without-keys-{i}"))
+            .First(static path => !Directory.Exists(path));
+        Directory.Move(options.LogDirectory, aside);
+        return aside;
     }
 
     public void DeleteLogs() => Delete(options.LogDirectory);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Cluster.Api.Roles;
 using Cluster.Node.Certificates;
 using Cluster.Node.Keys;
 using Cluster.Node.Roles;
@@ -8,11 +9,11 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Node.Lifecycle;
 
 /// <summary>
-/// The roles that run, the keys that they run with, and what is said of both. Who is in the <see cref="ChangeGate"/> starts and stops them;
-/// any thread reads, and changes keys by <see cref="Store"/>. What must hold: a start that fails leaves nothing behind that others do not
-/// count on, and what a node does with its keys, it does with those on the disk.
+/// Holds the running roles, their keys and the node's status. Only the holder of the <see cref="ChangeGate"/> starts
+/// and stops roles; any thread may read, and may change keys through <see cref="Store"/>. Invariants: a failed start
+/// leaves behind only what other managers count on, and a node uses only keys that are on disk.
 /// </summary>
-/// <param name="follow">Keeps the node as the cluster wants it while the roles run.</param>
+/// <param name="follow">Applies the cluster's desired state to the node while the roles run.</param>
 internal sealed class RoleHost(
     NodeOptions options, INodeRoles roles, KeyStore keyStore, RoleFiles files, Func<ActiveNode, Task> follow, TimeProvider timeProvider,
     ILogger logger)
@@ -37,18 +38,21 @@ internal sealed class RoleHost(
         set => _status = value;
     }
 
-    /// <summary>Faults when a running manager role fails: only a new start of the daemon reads the log again from the disk.</summary>
+    /// <summary>
+    /// Faults when a running manager role fails. Only a restart of the daemon rereads the log from disk.
+    /// </summary>
     public Task ManagerFailed => _managerFailed.Task;
 
-    /// <summary>Completes when every role has ended that was started.</summary>
+    /// <summary>Completes when every role that was started has ended.</summary>
     public Task Watching { get; private set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Starts the roles with new keys, and stores the keys when they run; those of a further manager before the others can count on it. From then on
-    /// it goes on without who asked, and after a restart.
+    /// Starts the roles with new keys, and stores the keys once the roles run. A joining manager's keys are stored
+    /// before other managers can count on it; from then on the join continues even if the caller disconnects or the
+    /// daemon restarts.
     /// </summary>
     public async Task EstablishAsync(
-        NodeKeys keys, Foundation? foundation, ImmutableArray<string> joinThrough, ClusterLock sealedBy, CancellationToken ct)
+        NodeKeys keys, BootstrapState? foundation, ImmutableArray<string> joinThrough, ClusterLock sealedBy, CancellationToken ct)
     {
         using CancellationTokenSource giveUp = new();
         CancellationTokenRegistration asked = ct.Register(giveUp.Cancel);
@@ -66,7 +70,7 @@ internal sealed class RoleHost(
         }
         catch (Exception e)
         {
-            // The others may count on it by now: it is tried again as what it is.
+            // Other managers may already count on this one, so it is retried as the same member.
             bool isMember = hasBegun && (_active is { Manager: not null } or { Ending.IsCancellationRequested: true } || !IsNotTaken(e));
             await StopAsync();
             if (isMember)
@@ -91,14 +95,17 @@ internal sealed class RoleHost(
         }
     }
 
-    /// <summary>The others have refused a new manager, or never reached it.</summary>
+    /// <summary>Returns whether the other managers rejected a new manager, or never reached it.</summary>
     public static bool IsNotTaken(Exception failure) => failure is RpcException or TimeoutException;
 
-    /// <summary>A member that the others may count on does not run: only a new start of the daemon reads its log again.</summary>
+    /// <summary>
+    /// Reports that a member that other managers may count on has stopped. Only a restart of the daemon rereads its
+    /// log.
+    /// </summary>
     public void ManagerEnded(Exception error) => _managerFailed.TrySetException(error);
 
     public async Task StartAsync(
-        NodeKeys keys, Foundation? foundation, ImmutableArray<string> joinThrough, CancellationToken ct, Action? joinBegins = null)
+        NodeKeys keys, BootstrapState? foundation, ImmutableArray<string> joinThrough, CancellationToken ct, Action? joinBegins = null)
     {
         _status = new LifecycleStatus { State = LifecycleState.Starting, NodeId = keys.NodeId, ClusterId = keys.ClusterId, Role = keys.Role };
         ActiveNode active = new(keys, new NodeCredentials(keys, timeProvider));
@@ -106,7 +113,7 @@ internal sealed class RoleHost(
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, active.Ending);
         if (keys.Manager is not null) await StartManagerAsync(active, keys, foundation, joinThrough, joinBegins, either.Token);
         active.Agent = await roles.StartAgentAsync(
-            new AgentRoleSettings
+            new AgentRoleOptions
             {
                 ClusterId = keys.ClusterId,
                 NodeId = keys.NodeId,
@@ -126,11 +133,11 @@ internal sealed class RoleHost(
     }
 
     public async Task StartManagerAsync(
-        ActiveNode active, NodeKeys keys, Foundation? foundation, ImmutableArray<string> joinThrough, Action? joinBegins, CancellationToken ct)
+        ActiveNode active, NodeKeys keys, BootstrapState? foundation, ImmutableArray<string> joinThrough, Action? joinBegins, CancellationToken ct)
     {
         ManagerKeys manager = keys.Manager!;
         active.Manager = await roles.StartManagerAsync(
-            new ManagerRoleSettings
+            new ManagerRoleOptions
             {
                 ClusterId = keys.ClusterId,
                 NodeId = keys.NodeId,
@@ -144,7 +151,7 @@ internal sealed class RoleHost(
                 Trust = active.Credentials.Trust,
                 ServerCertificate = () => active.Credentials.ServerCertificate,
                 LogDirectory = files.LogDirectoryOf(manager.Incarnation),
-                Foundation = foundation,
+                Bootstrap = foundation,
                 JoinThrough = joinThrough,
                 JoinBegins = joinBegins ?? (static () => { }),
                 Managers = keys.Managers,
@@ -159,12 +166,12 @@ internal sealed class RoleHost(
         _active = null;
     }
 
-    /// <summary>The node is there, but its roles are not: that is said until they are.</summary>
+    /// <summary>Sets the error status, which stays until the node's roles run.</summary>
     public void Failed(Exception error) => _status = _status with { State = LifecycleState.Error, Error = error.Message };
 
     /// <param name="active">The node.</param>
     /// <param name="keys">Its new keys.</param>
-    /// <param name="sealedBy">Null: as they are sealed now. A worker's keys are never locked.</param>
+    /// <param name="sealedBy">Null keeps the current sealing. A worker's keys are never locked.</param>
     public void Adopt(ActiveNode active, NodeKeys keys, ClusterLock? sealedBy = null)
     {
         Store(active, _ => keys, sealedBy);
@@ -172,7 +179,9 @@ internal sealed class RoleHost(
         _status = _status with { Role = keys.Role };
     }
 
-    /// <summary>The only way to change the keys of a node that runs: what one of its threads changes, another does not undo.</summary>
+    /// <summary>
+    /// The only way to change a running node's keys, so that one thread never undoes another's change.
+    /// </summary>
     public void Store(ActiveNode active, Func<NodeKeys, NodeKeys> change, ClusterLock? sealedBy = null)
     {
         lock (_storing)
@@ -187,7 +196,14 @@ internal sealed class RoleHost(
     private void ManagersChanged(ActiveNode active, ImmutableArray<string> managers)
     {
         if (managers.IsEmpty || managers.SequenceEqual(active.Keys.Managers) || _status.State != LifecycleState.Active) return;
-        Store(active, keys => keys with { Managers = managers });
+        try
+        {
+            Store(active, keys => keys with { Managers = managers });
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException) // a full disk must not end the agent's session
+        {
+            logger.LogManagersNotStored(e.Message);
+        }
     }
 
     private async Task WatchManagerAsync(IManagerRole manager)
@@ -195,7 +211,7 @@ internal sealed class RoleHost(
         if (await EndOfAsync(manager.Completion) is { } error) ManagerEnded(error);
     }
 
-    /// <summary>An agent ends by itself when the cluster refuses this node.</summary>
+    /// <summary>An agent exits on its own when the cluster rejects this node.</summary>
     private async Task WatchAgentAsync(ActiveNode active)
     {
         if (await EndOfAsync(active.Agent!.Completion) is not { } error) return;
@@ -203,7 +219,7 @@ internal sealed class RoleHost(
         if (ReferenceEquals(_active, active)) Failed(error);
     }
 
-    /// <summary>Null: it was told to stop.</summary>
+    /// <summary>Returns the role's error, or null if it was asked to stop.</summary>
     private static async Task<Exception?> EndOfAsync(Task role)
     {
         await role.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);

@@ -25,7 +25,7 @@ internal static class InitRequests
         }
         catch (CodecException e)
         {
-            return Refusal.Invalid(e.Message);
+            return ClusterError.Invalid(e.Message);
         }
     }
 }

@@ -13,12 +13,12 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Node.Local;
 
-/// <summary>This node's life, for root on this machine.</summary>
+/// <summary>The gRPC service through which root on this machine manages the node's lifecycle.</summary>
 internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions options) : LocalNode.LocalNodeBase
 {
     public override Task<GetNodeStatusResponse> GetStatus(GetNodeStatusRequest request, ServerCallContext context)
     {
-        NodeStatusSnapshot snapshot = new(lifecycle.Status, lifecycle.Agent?.ConnectedManager);
+        NodeStatusSnapshot snapshot = new(lifecycle.Status, lifecycle.Agent?.ConnectedManager, lifecycle.Agent?.ConnectionError);
         return Task.FromResult(snapshot.ToResponse(options.Version));
     }
 
@@ -31,7 +31,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
 
     public override async Task<InitResponse> Restore(IAsyncStreamReader<RestoreRequest> requestStream, ServerCallContext context)
     {
-        if (!await requestStream.MoveNext(context.CancellationToken)) throw Refusal.Invalid("the first message is missing").ToRpcException();
+        if (!await requestStream.MoveNext(context.CancellationToken)) throw ClusterError.Invalid("the first message is missing").ToRpcException();
         RestoreRequest settings = requestStream.Current;
         Pipe pipe = new();
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
@@ -51,7 +51,9 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
         }
     }
 
-    /// <summary>Passes on a backup as it comes: it holds all keys in clear, and no file may.</summary>
+    /// <summary>
+    /// Streams the backup through as it arrives: it holds all keys in plaintext, and must never be written to a file.
+    /// </summary>
     private static async Task ReceiveAsync(IAsyncStreamReader<RestoreRequest> parts, PipeWriter backup, CancellationToken ct)
     {
         try
@@ -81,8 +83,8 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     {
         if (!JoinToken.TryParse(request.Token, out JoinToken? token))
         {
-            throw Refusal.Invalid(
-                "token: this is not a join token (SWMTKN-1-…): copy the whole of what 'cluster node join-token worker' prints on a manager")
+            throw ClusterError.Invalid(
+                "token: this is not a join token (SWMTKN-1-…): copy the whole token that 'cluster node join-token worker' prints on a manager")
                 .ToRpcException();
         }
 
@@ -103,7 +105,8 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     }
 
     /// <summary>
-    /// What a role's start meets on this machine (a port in use, a full disk, managers that do not reach it) is for root to mend, who asks.
+    /// Returns local startup failures (a port in use, a full disk, managers that cannot reach this node) to the caller,
+    /// who is root and can fix them.
     /// </summary>
     private static async Task<T> ToldAsync<T>(Func<Task<Result<T>>> change)
     {
@@ -114,7 +117,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
         catch (Exception e) when (e is IOException or SocketException or TimeoutException or UnauthorizedAccessException or InvalidOperationException
             or KeyStoreException)
         {
-            throw Refusal.FailedPrecondition(e.Message).ToRpcException();
+            throw ClusterError.FailedPrecondition(e.Message).ToRpcException();
         }
     }
 
@@ -122,25 +125,25 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     {
         if (!UnlockKeyText.TryParse(request.UnlockKey.Trim(), out byte[]? key))
         {
-            throw Refusal.Invalid(
-                "unlock_key: this is not an unlock key (SWMKEY-1-…): copy the whole of what 'cluster node unlock-key' printed on a manager")
+            throw ClusterError.Invalid(
+                "unlock_key: this is not an unlock key (SWMKEY-1-…): copy the whole key that 'cluster node unlock-key' printed on a manager")
                 .ToRpcException();
         }
 
-        Refusal? refusal = await lifecycle.UnlockAsync(key, context.CancellationToken);
-        return refusal is null ? new UnlockResponse() : throw refusal.ToRpcException();
+        ClusterError? error = await lifecycle.UnlockAsync(key, context.CancellationToken);
+        return error is null ? new UnlockResponse() : throw error.ToRpcException();
     }
 
     public override async Task<LeaveResponse> Leave(LeaveRequest request, ServerCallContext context)
     {
-        Refusal? refusal = await lifecycle.LeaveAsync(request.Force, context.CancellationToken);
-        return refusal is null ? new LeaveResponse() : throw refusal.ToRpcException();
+        ClusterError? error = await lifecycle.LeaveAsync(request.Force, context.CancellationToken);
+        return error is null ? new LeaveResponse() : throw error.ToRpcException();
     }
 
     public override async Task<VerifyNetworksResponse> VerifyNetworks(VerifyNetworksRequest request, ServerCallContext context)
     {
         if (lifecycle.Agent is not { } agent)
-            throw Refusal.FailedPrecondition("this node is in no cluster, or is locked: it has no networks").ToRpcException();
+            throw ClusterError.FailedPrecondition("this node is in no cluster, or is locked: it has no networks").ToRpcException();
         try
         {
             return new VerifyNetworksResponse { Differences = { await agent.VerifyNetworksAsync(context.CancellationToken) } };
@@ -154,7 +157,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     public override async Task<ListOwnedResponse> ListOwned(ListOwnedRequest request, ServerCallContext context)
     {
         if (lifecycle.Status.State == LifecycleState.Locked)
-            throw Refusal.FailedPrecondition("this node is locked: what it holds is known when 'cluster node unlock' was run").ToRpcException();
+            throw ClusterError.FailedPrecondition("this node is locked: run 'cluster node unlock' to see its tasks").ToRpcException();
         ListOwnedResponse response = new() { ContainerNamespace = options.ContainerNamespace };
         if (lifecycle.Agent is { } agent)
             response.TaskIds.Add((await agent.ListOwnedAsync(context.CancellationToken)).Order().Select(id => id.ToString()));

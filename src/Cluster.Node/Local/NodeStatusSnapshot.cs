@@ -5,7 +5,7 @@ using NodeRole = Cluster.Api.V1.NodeRole;
 
 namespace Cluster.Node.Local;
 
-internal sealed record NodeStatusSnapshot(LifecycleStatus Status, string? ConnectedManager)
+internal sealed record NodeStatusSnapshot(LifecycleStatus Status, string? ConnectedManager, string? ConnectionError)
 {
     public GetNodeStatusResponse ToResponse(string version)
     {
@@ -22,6 +22,7 @@ internal sealed record NodeStatusSnapshot(LifecycleStatus Status, string? Connec
             Error = Status.Error,
             DaemonVersion = version,
             ConnectedManager = ConnectedManager ?? "",
+            ConnectionError = ConnectionError ?? "",
         };
         if (Status.NodeId.IsNone) return response;
         response.NodeId = Status.NodeId.ToString();

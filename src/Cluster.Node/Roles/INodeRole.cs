@@ -3,49 +3,60 @@ using Cluster.Rpc.Server;
 
 namespace Cluster.Node.Roles;
 
-/// <summary>A role that runs in this daemon. Disposing stops it; containers go on.</summary>
+/// <summary>A role that runs in this daemon. Disposing it stops the role; containers keep running.</summary>
 public interface INodeRole : IAsyncDisposable
 {
-    /// <summary>Completes when the role has ended, with the error when it failed.</summary>
+    /// <summary>Completes when the role has ended, and faults if it failed.</summary>
     Task Completion { get; }
 }
 
 public interface IManagerRole : INodeRole
 {
-    /// <summary>Answers on the daemon's local socket, too, while the role runs.</summary>
+    /// <summary>The manager's server, which also answers on the daemon's local socket while the role runs.</summary>
     RpcServer Server { get; }
 
-    /// <summary>Seals what is written of log and snapshots from now on under another key, which is stored already.</summary>
+    /// <summary>Seals new log and snapshot data under another key, which must already be stored.</summary>
     void UseDataKey(ImmutableArray<byte> dataKey);
 
     /// <summary>
-    /// Writes a snapshot of all that is committed here, so that the log before it, and the keys that it is sealed under, can be forgotten.
+    /// Writes a snapshot of all committed state, so that the log before it, and the keys that seal that log, can be
+    /// deleted.
     /// </summary>
     Task SaveSnapshotAsync(CancellationToken ct);
 
     /// <summary>
-    /// A short certificate for this node, of what the manager holds itself, for when the node's has ended; then what leads to roots of before. DER.
+    /// Issues a short-lived certificate for this node from the manager's own state, for use after the node's has
+    /// expired. Returns it followed by the chain to earlier roots, in DER.
     /// </summary>
     Task<Result<ImmutableArray<ImmutableArray<byte>>>> CertifyItselfAsync(CancellationToken ct);
 
-    /// <summary>Whether a file of log or snapshots is sealed under this key.</summary>
+    /// <summary>Returns whether any log or snapshot file is sealed under this key.</summary>
     bool NeedsDataKey(ImmutableArray<byte> dataKey);
 }
 
 public interface IAgentRole : INodeRole
 {
-    /// <summary>host:port of the manager that serves the session; null while there is none.</summary>
+    /// <summary>The host:port of the manager that serves the session. Null while there is none.</summary>
     string? ConnectedManager { get; }
 
-    /// <summary>The tasks of which this machine may hold anything with good reason.</summary>
+    /// <summary>Why the last attempt to open a session failed; null if it succeeded.</summary>
+    string? ConnectionError => null;
+
+    /// <summary>Whether this node is leaving, and a volume has yet to move away from it.</summary>
+    bool IsMovingVolumes => false;
+
+    /// <summary>Returns the tasks that may legitimately have resources on this machine.</summary>
     Task<IReadOnlyList<Model.Ids.TaskId>> ListOwnedAsync(CancellationToken ct);
 
-    /// <summary>Compares the kernel's networks with what they should be, and mends them. What was otherwise, a line each.</summary>
-    /// <exception cref="IOException">Something could not be mended.</exception>
+    /// <summary>
+    /// Compares the kernel's networks with the desired state, and repairs them. Returns one line for each difference.
+    /// </summary>
+    /// <exception cref="IOException">A difference could not be repaired.</exception>
     Task<IReadOnlyList<string>> VerifyNetworksAsync(CancellationToken ct);
 
     /// <summary>
-    /// Has the cluster run this machine's tasks elsewhere; returns when all have ended here and a manager knows that the node has left.
+    /// Has the cluster reschedule this machine's tasks. Returns when all have stopped here and a manager knows that the
+    /// node has left.
     /// </summary>
     Task LeaveAsync(CancellationToken ct);
 }

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace Cluster.Raft.Members;
 
 /// <summary>
-/// Who takes part. All lists are sorted and free of duplicates, so equal memberships have equal bytes. While <see cref="Outgoing"/> is not empty the
-/// configuration is joint: decisions need a majority of both <see cref="Voters"/> and <see cref="Outgoing"/>.
+/// The group's configuration. All lists are sorted and free of duplicates, so equal memberships have equal bytes. While
+/// <see cref="Outgoing"/> is not empty the configuration is joint: decisions need a majority of both
+/// <see cref="Voters"/> and <see cref="Outgoing"/>.
 /// </summary>
 public sealed class Membership : IEquatable<Membership>
 {
@@ -30,16 +31,16 @@ public sealed class Membership : IEquatable<Membership>
     /// <summary>The voters before a joint change.</summary>
     public ImmutableArray<MemberId> Outgoing { get; }
 
-    /// <summary>Receive the log, do not count.</summary>
+    /// <summary>Members that receive the log but do not vote.</summary>
     public ImmutableArray<MemberId> Learners { get; }
 
     /// <summary>Outgoing voters that become learners when the joint configuration is left.</summary>
     public ImmutableArray<MemberId> LearnersNext { get; }
 
-    /// <summary>Refused for ever.</summary>
+    /// <summary>Ids that are rejected permanently.</summary>
     public ImmutableArray<MemberId> Removed { get; }
 
-    /// <summary>Everyone who receives the log.</summary>
+    /// <summary>All members that receive the log.</summary>
     public ImmutableArray<MemberId> Members { get; }
 
     public bool IsJoint => !Outgoing.IsEmpty;

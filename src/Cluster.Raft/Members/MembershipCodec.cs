@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace Cluster.Raft.Members;
 
-/// <summary>The bytes of a membership: in configuration entries, snapshots and messages.</summary>
+/// <summary>Encodes a membership for configuration entries, snapshots and messages.</summary>
 public static class MembershipCodec
 {
     private const byte Version = 1;
@@ -15,7 +15,7 @@ public static class MembershipCodec
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <exception cref="InvalidDataException">Not a membership, or of a later version.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a membership, or are of a later version.</exception>
     public static Membership Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new WireReader(bytes);

@@ -1,6 +1,9 @@
 namespace Cluster.Raft.Members;
 
-/// <summary>The configurations in the log and the one before it. The newest counts once appended; a truncation brings back the one before.</summary>
+/// <summary>
+/// The configurations in the log, and the one before the log. The newest takes effect once it is appended; a truncation
+/// restores the previous one.
+/// </summary>
 internal sealed class MembershipHistory
 {
     private readonly List<(ulong Index, Membership Membership)> _items = [];
@@ -11,7 +14,7 @@ internal sealed class MembershipHistory
 
     public ulong LatestIndex => _items[^1].Index;
 
-    /// <summary>The one before the latest; the latest when there is no other.</summary>
+    /// <summary>The configuration before the latest, or the latest if there is no other.</summary>
     public Membership Previous => _items[_items.Count > 1 ? ^2 : ^1].Membership;
 
     public void Append(ulong index, Membership membership)
@@ -37,7 +40,7 @@ internal sealed class MembershipHistory
         Invariant.Check(_items[^1].Index < index);
     }
 
-    /// <summary>Forgets what is before the one in force at <paramref name="index"/>.</summary>
+    /// <summary>Drops the configurations before the one in force at <paramref name="index"/>.</summary>
     public void Compact(ulong index)
     {
         while (_items.Count > 1 && _items[1].Index <= index) _items.RemoveAt(0);

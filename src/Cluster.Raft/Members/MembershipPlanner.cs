@@ -24,7 +24,8 @@ internal static class MembershipPlanner
         var dropped = current.Voters.Except(voters).Count();
         if (added + dropped <= 1) return target;
 
-        // Joint. A voter that will be a learner stays an outgoing voter until then; members that leave are named as removed when it is left.
+        // A joint configuration. A voter that will be a learner stays an outgoing voter until the joint configuration
+        // is left; departing members are marked as removed at that point.
         var learnersNext = learners.Where(id => current.Voters.Contains(id)).ToList();
         return new Membership(voters, current.Voters, learners.Except(learnersNext), learnersNext, removed.Where(id => !current.Voters.Contains(id)));
     }

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Cluster.Raft.Members;
 
-/// <summary>Majorities, of both halves in a joint configuration.</summary>
+/// <summary>Computes majorities. A joint configuration needs a majority in both halves.</summary>
 internal static class Quorum
 {
-    /// <summary>Whether those who satisfy <paramref name="has"/> can decide.</summary>
+    /// <summary>Returns whether the members that satisfy <paramref name="has"/> form a quorum.</summary>
     public static bool IsReached(Membership membership, Func<MemberId, bool> has) =>
         HasMajority(membership.Voters, has) && (!membership.IsJoint || HasMajority(membership.Outgoing, has));
 

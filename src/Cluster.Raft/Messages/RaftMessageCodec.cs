@@ -3,7 +3,9 @@ using Cluster.Raft.Members;
 
 namespace Cluster.Raft.Messages;
 
-/// <summary>The bytes of messages. Framing, its bounds, identity and checksums are the transport's matter.</summary>
+/// <summary>
+/// Encodes messages. Framing, size limits, identity and checksums are the transport's responsibility.
+/// </summary>
 public static class RaftMessageCodec
 {
     private const byte Version = 1;
@@ -69,8 +71,8 @@ public static class RaftMessageCodec
         }
     }
 
-    /// <summary>The entries' data refer to <paramref name="bytes"/>, which must not change afterwards.</summary>
-    /// <exception cref="InvalidDataException">Not a message, or of a later version.</exception>
+    /// <summary>The entries' data refers to <paramref name="bytes"/>, which must not change afterwards.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not a message, or are of a later version.</exception>
     public static RaftMessage Decode(ReadOnlyMemory<byte> bytes)
     {
         var reader = new WireReader(bytes.Span);
@@ -132,4 +134,21 @@ public static class RaftMessageCodec
         ReadIndexResponse => RaftMessageKind.ReadIndexResponse,
         _ => throw new ArgumentException($"Unknown message {message.GetType().Name}.", nameof(message)),
     };
+}
+
+/// <summary>The kinds of messages. The numbers are sent on the wire, and are never reused.</summary>
+internal enum RaftMessageKind : byte
+{
+    Unspecified = 0,
+    VoteRequest = 1,
+    VoteResponse = 2,
+    AppendRequest = 3,
+    AppendResponse = 4,
+    Heartbeat = 5,
+    HeartbeatResponse = 6,
+    InstallSnapshot = 7,
+    TimeoutNow = 8,
+    ReadIndexRequest = 9,
+    ReadIndexResponse = 10,
+    CommitNotice = 11,
 }

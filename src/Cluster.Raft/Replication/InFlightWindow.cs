@@ -1,6 +1,6 @@
 namespace Cluster.Raft.Replication;
 
-/// <summary>Append messages without an answer, bounded in number and bytes.</summary>
+/// <summary>Tracks unacknowledged append messages, bounded in number and bytes.</summary>
 internal sealed class InFlightWindow(int maxMessages, long maxBytes)
 {
     private readonly Queue<(ulong LastIndex, long Bytes)> _messages = new();

@@ -1,6 +1,6 @@
 namespace Cluster.Raft.Replication;
 
-/// <summary>What a leader knows of one member. Match never decreases within a term.</summary>
+/// <summary>A leader's view of one member's progress. Match never decreases within a term.</summary>
 internal sealed class MemberProgress(RaftOptions options, ulong next)
 {
     public ulong Match { get; private set; }
@@ -9,15 +9,19 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
 
     public MemberState State { get; private set; }
 
-    /// <summary>While probing: a message is out, the next one waits for an answer or a heartbeat's.</summary>
+    /// <summary>
+    /// While probing, a message is in flight; the next waits for its response or for a heartbeat response.
+    /// </summary>
     public bool ProbeSent { get; set; }
 
     public ulong PendingSnapshot { get; private set; }
 
-    /// <summary>Heard of since the last quorum check.</summary>
+    /// <summary>The member has responded since the last quorum check.</summary>
     public bool IsActive { get; set; }
 
-    /// <summary>Has answered this leader. Until then <see cref="IsActive"/> is only patience.</summary>
+    /// <summary>
+    /// The member has responded to this leader. Until then, <see cref="IsActive"/> is only a grace period.
+    /// </summary>
     public bool HasAnswered { get; private set; }
 
     public void Answered() => (IsActive, HasAnswered) = (true, true);
@@ -46,7 +50,7 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
         InFlight.Add(lastIndex, bytes);
     }
 
-    /// <returns>Whether this was news.</returns>
+    /// <returns>Whether the match index advanced.</returns>
     public bool Acknowledge(ulong index)
     {
         InFlight.FreeThrough(index);
@@ -57,7 +61,9 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
         return true;
     }
 
-    /// <summary>A refusal: back to where the logs may agree. Old refusals, which say nothing new, change nothing.</summary>
+    /// <summary>
+    /// Handles a rejected append by going back to where the logs may match. Stale rejections are ignored.
+    /// </summary>
     /// <returns>Whether to send again.</returns>
     public bool Refuse(ulong refusedIndex, ulong possibleMatch)
     {
@@ -93,7 +99,7 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
         PendingSnapshot = index;
     }
 
-    /// <summary>The snapshot did not arrive: probe from what is known.</summary>
+    /// <summary>Returns to probing from the known match index after a snapshot did not arrive.</summary>
     public void AbortSnapshot()
     {
         PendingSnapshot = 0;
@@ -107,4 +113,17 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
         PendingSnapshot = 0;
         InFlight.Clear();
     }
+}
+
+/// <summary>How a leader sends to a member.</summary>
+public enum MemberState
+{
+    /// <summary>The leader is searching for the position where the logs match, one message at a time.</summary>
+    Probe = 0,
+
+    /// <summary>The logs are known to match, and appends are pipelined within a window.</summary>
+    Replicate = 1,
+
+    /// <summary>A snapshot is being sent, and nothing else is.</summary>
+    Snapshot = 2,
 }

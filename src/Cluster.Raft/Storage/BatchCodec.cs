@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The payload of a batch record: hard state, mark and entries, each optional.</summary>
+/// <summary>Encodes the payload of a batch record: hard state, snapshot mark and entries, each optional.</summary>
 internal static class BatchCodec
 {
     private const byte HasHardState = 1;
@@ -28,7 +28,7 @@ internal static class BatchCodec
         LogEntryCodec.Write(buffer, entries);
     }
 
-    /// <exception cref="InvalidDataException">Not a batch.</exception>
+    /// <exception cref="InvalidDataException">The payload is not a batch.</exception>
     public static PersistBatch Read(ReadOnlyMemory<byte> payload)
     {
         var reader = new WireReader(payload.Span);

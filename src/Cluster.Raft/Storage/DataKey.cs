@@ -2,7 +2,10 @@ using System.Security.Cryptography;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The member's data key. It seals nothing directly: each opening of a file gets a key of its own, so that nonces can count.</summary>
+/// <summary>
+/// The member's data key. It encrypts nothing directly: each opening of a file derives its own key, so that nonces can
+/// be counters.
+/// </summary>
 internal sealed class DataKey : IDisposable
 {
     public const int Bytes = 32;
@@ -18,7 +21,7 @@ internal sealed class DataKey : IDisposable
         Fingerprint = HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, FingerprintBytes, info: "cluster raft data key fingerprint"u8.ToArray());
     }
 
-    /// <summary>Says which key it is and nothing about it.</summary>
+    /// <summary>Identifies the key without revealing anything about it.</summary>
     public byte[] Fingerprint { get; }
 
     public AesGcm DeriveSegmentKey(ReadOnlySpan<byte> salt) => Derive(salt, "cluster raft segment"u8);

@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The data keys that are known: the newest seals, all open. Any thread; a key that was in it stays until it is disposed.</summary>
+/// <summary>
+/// The known data keys. The newest seals new data, and all can open existing data. Thread-safe; a key stays in the ring
+/// until the ring is disposed.
+/// </summary>
 internal sealed class DataKeyRing : IDisposable
 {
     private readonly Lock _lock = new();
@@ -12,7 +16,7 @@ internal sealed class DataKeyRing : IDisposable
 
     public DataKey Newest => _keys[0];
 
-    /// <summary>The key of a file that has this fingerprint in its header; null when it is not here.</summary>
+    /// <summary>Returns the key for the fingerprint in a file's header, or null if it is unknown.</summary>
     public DataKey? Find(ReadOnlySpan<byte> fingerprint)
     {
         foreach (var key in _keys)
@@ -23,7 +27,7 @@ internal sealed class DataKeyRing : IDisposable
         return null;
     }
 
-    /// <summary>Seals from now on.</summary>
+    /// <summary>Adds the key that seals new data from now on.</summary>
     public void Use(ReadOnlySpan<byte> newest)
     {
         var key = new DataKey(newest);
@@ -36,4 +40,14 @@ internal sealed class DataKeyRing : IDisposable
     {
         foreach (var key in _keys) key.Dispose();
     }
+}
+
+/// <summary>
+/// The keys of a member's storage, 32 bytes each. An older key may be discarded only when no file needs it any more.
+/// </summary>
+/// <param name="Newest">The key that seals new data.</param>
+/// <param name="Older">The keys that open earlier data.</param>
+public sealed record RaftDataKeys(ImmutableArray<byte> Newest, ImmutableArray<ImmutableArray<byte>> Older)
+{
+    public override string ToString() => "***";
 }

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>Every change that the storage makes on the disk goes through here, so that a test can let any of them fail.</summary>
+/// <summary>Performs all of the storage's disk changes, so that a test can make any of them fail.</summary>
 internal class DiskFiles
 {
     /// <summary>Creates or empties a file that only its owner may read.</summary>
@@ -43,7 +43,7 @@ internal class DiskFiles
         if (directory.IsInvalid || Files.Sync(directory) != 0) throw Failure("sync the directory", path, Marshal.GetLastPInvokeError());
     }
 
-    /// <summary>What any failure of the disk becomes.</summary>
+    /// <summary>Converts any disk failure to a <see cref="RaftStorageException"/>.</summary>
     public static RaftStorageException Classify(Exception cause, string path)
     {
         if (cause is RaftStorageException known) return known;

@@ -3,7 +3,7 @@ using Cluster.Model.Hashing;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The beginning of every file: what it is, in which format, whose, and under which data key.</summary>
+/// <summary>The header of every storage file: its kind, format, owner and data key.</summary>
 internal static class FileHeader
 {
     public const int Length = 80;
@@ -28,12 +28,14 @@ internal static class FileHeader
         BinaryPrimitives.WriteUInt32LittleEndian(header[72..], Crc32C.Of(header[..72]));
     }
 
-    /// <summary>Says which key the file is sealed under; see <see cref="DataKey.Fingerprint"/>.</summary>
+    /// <summary>
+    /// Returns the fingerprint of the key that the file is sealed under; see <see cref="DataKey.Fingerprint"/>.
+    /// </summary>
     public static ReadOnlySpan<byte> FingerprintIn(ReadOnlySpan<byte> header) => header.Slice(56, DataKey.FingerprintBytes);
 
-    /// <returns>The file's number, and its key.</returns>
-    /// <exception cref="RaftStorageException">It is not such a file, of a later format, someone else's, damaged, or under
-    /// a key that is not here.</exception>
+    /// <returns>The file's number and its key.</returns>
+    /// <exception cref="RaftStorageException">The file is of another kind or a later format, belongs to another member,
+    /// is damaged, or is sealed under an unknown key.</exception>
     public static (ulong Number, DataKey Key) Check(
         ReadOnlySpan<byte> header, ReadOnlySpan<byte> magic, StorageIdentity identity, DataKeyRing keys, string path)
     {
@@ -61,4 +63,16 @@ internal static class FileHeader
             ?? throw new RaftStorageException($"{path} is sealed under another data key.", RaftStorageError.WrongKey);
         return (BinaryPrimitives.ReadUInt64LittleEndian(header[48..]), key);
     }
+}
+
+/// <summary>
+/// Identifies a storage's owner. All three values are in every file's header, and a file with different ones is
+/// rejected.
+/// </summary>
+/// <param name="Incarnation">Incremented by a restore and by force-new-cluster, so that earlier members count as
+/// foreign.</param>
+public readonly record struct StorageIdentity(UInt128 ClusterId, ulong Incarnation, MemberId Member)
+{
+    public override string ToString() =>
+        string.Create(System.Globalization.CultureInfo.InvariantCulture, $"cluster {ClusterId:x32}, incarnation {Incarnation}, member {Member}");
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>What a start finds in the directory.</summary>
+/// <summary>Recovers the log and snapshot from the directory at startup.</summary>
 public sealed partial class FileRaftStorage
 {
     private void Recover()
@@ -55,7 +55,8 @@ public sealed partial class FileRaftStorage
             return;
         }
 
-        // Sealed, but its successor was not put in place: what was written is made sure of, then it is closed.
+        // Reopening makes the written data durable. A sealed segment whose successor was never put in place is then
+        // closed.
         var segment = SegmentWriter.Reopen(_disk, scan, content, key);
         if (!scan.IsSealed)
         {
@@ -67,7 +68,7 @@ public sealed partial class FileRaftStorage
         _closed.Enqueue((number, path, scan.MaxIndex));
     }
 
-    /// <summary>What a shorter file lacks counts as zeros.</summary>
+    /// <summary>A short file is padded with zeros.</summary>
     private byte[] ReadSegment(string path)
     {
         using var file = File.OpenHandle(path);
@@ -95,7 +96,7 @@ public sealed partial class FileRaftStorage
                 $"{_paths.Snapshot(_mark.Value.Position)} holds the snapshot {snapshot.Position}.", RaftStorageError.Corrupt);
         }
 
-        // Others are older, or arrived and were never made the log's beginning.
+        // Other snapshots are older, or were received but never became the start of the log.
         foreach (var (position, path) in _paths.Snapshots())
         {
             if (position != snapshot?.Position) _disk.Delete(path);

@@ -1,14 +1,22 @@
 using System.Buffers;
+using Cluster.Raft.Storage.Interop;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Raft.Storage;
 
 /// <summary>
-/// The log and snapshots in a directory; see the README beside this file. One writer calls <see cref="Append"/> and <see cref="Sync"/>; the snapshot
-/// methods may be called from any thread.
+/// Stores the log and snapshots in a directory; see the README beside this file. One writer calls <see cref="Append"/>
+/// and <see cref="Sync"/>; the snapshot methods may be called from any thread.
 /// </summary>
 public sealed partial class FileRaftStorage : IRaftStorage
 {
     private const long ChunkBytes = 1 << 20;
+
+    /// <summary>
+    /// The maximum space in a segment that is reserved for what a member must write even on a full disk: terms, votes,
+    /// and a new leader's first entry, without which even reads are impossible.
+    /// </summary>
+    private const int VitalBytes = 64 << 10;
 
     private readonly DiskFiles _disk;
     private readonly StoragePaths _paths;
@@ -36,22 +44,23 @@ public sealed partial class FileRaftStorage : IRaftStorage
 
     public bool HasFailed => _hasFailed;
 
-    /// <summary>Whether opening cut a torn tail: the last process died while it wrote.</summary>
+    /// <summary>Whether opening truncated a torn tail, left by a process that died while writing.</summary>
     public bool HadTornTail { get; private set; }
 
-    /// <summary>Whether a storage was made in this directory before, though nothing may have been written to it.</summary>
+    /// <summary>Returns whether a storage was created in this directory, even if nothing was written to it.</summary>
     public static bool Exists(string directory) =>
         Directory.Exists(directory) && new StoragePaths(Path.GetFullPath(directory)).Segments().Count > 0;
 
-    /// <summary>Opens or creates the storage of one member. It is locked until it is disposed.</summary>
-    /// <param name="directory">Its own; created when missing.</param>
-    /// <param name="identity">Must be what the files say.</param>
-    /// <param name="keys">All that any of the files may be sealed under.</param>
-    /// <exception cref="RaftStorageException">Another process has it, it is someone else's, or it is damaged.</exception>
+    /// <summary>Opens or creates the storage of one member, and locks it until it is disposed.</summary>
+    /// <param name="directory">The storage's own directory; created if missing.</param>
+    /// <param name="identity">Must match the identity in the files.</param>
+    /// <param name="keys">All keys that any of the files may be sealed under.</param>
+    /// <exception cref="RaftStorageException">The storage is in use by another process, belongs to another member, or
+    /// is damaged.</exception>
     public static FileRaftStorage Open(string directory, StorageIdentity identity, RaftDataKeys keys, FileRaftStorageOptions options) =>
         Open(directory, identity, keys, options, new DiskFiles());
 
-    /// <summary>With one key that was never changed.</summary>
+    /// <summary>Opens a storage that has only ever had one key.</summary>
     public static FileRaftStorage Open(string directory, StorageIdentity identity, ReadOnlySpan<byte> dataKey, FileRaftStorageOptions options) =>
         Open(directory, identity, new RaftDataKeys([.. dataKey], []), options);
 
@@ -93,7 +102,9 @@ public sealed partial class FileRaftStorage : IRaftStorage
             var count = CountOfChunk(entries, from);
             _payload.ResetWrittenCount();
             BatchCodec.Write(_payload, isFirst ? batch.HardState : null, isFirst ? batch.Snapshot : null, Slice(entries, from, count));
-            if (!_segment!.Fits(_payload.WrittenCount) || _segment.DataKey != _keys.Newest) Rotate(_payload.WrittenCount);
+            var isVital = entries.All(entry => entry.Kind != EntryKind.Data);
+            if (!_segment!.Fits(_payload.WrittenCount + (isVital ? 0 : RoomForVital)) || _segment.DataKey != _keys.Newest)
+                Rotate(_payload.WrittenCount);
             _segment.Append(RecordType.Batch, _payload.WrittenSpan);
             if (count > 0) _segment.MaxIndex = Math.Max(_segment.MaxIndex, entries[from + count - 1].Index);
             from += count;
@@ -120,15 +131,15 @@ public sealed partial class FileRaftStorage : IRaftStorage
         SnapshotReader.Open(_paths.Snapshot(snapshot.Position), _identity, _keys);
 
     /// <summary>
-    /// Seals all that is begun from now on under another key: the log goes on in a new segment with the next batch. Whoever calls it has stored
-    /// the key before, beside those that are in use. Any thread.
+    /// Seals all new files under another key; the next batch starts a new segment. The caller must already have stored
+    /// the key alongside those in use. Thread-safe.
     /// </summary>
     public void UseDataKey(ReadOnlySpan<byte> dataKey)
     {
         lock (_beginningFile) _keys.Use(dataKey);
     }
 
-    /// <summary>Whether a file that is there, or is being written, is sealed under this key. Any thread.</summary>
+    /// <summary>Returns whether any existing or unfinished file is sealed under this key. Thread-safe.</summary>
     public bool NeedsDataKey(ReadOnlySpan<byte> dataKey)
     {
         using var key = new DataKey(dataKey);
@@ -159,13 +170,15 @@ public sealed partial class FileRaftStorage : IRaftStorage
         }
     }
 
+    private int RoomForVital => Math.Min(VitalBytes, _options.SegmentBytes / 16);
+
     private static FileStream TakeLock(StoragePaths paths)
     {
         try
         {
             return new FileStream(paths.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException e) when (File.Exists(paths.Lock))
+        catch (IOException e) when ((e.HResult & 0xffff) == Files.WouldBlock)
         {
             throw new RaftStorageException($"{paths.Directory} is in use by another process.", RaftStorageError.Locked, e);
         }
@@ -194,33 +207,69 @@ public sealed partial class FileRaftStorage : IRaftStorage
         {
             action();
         }
+        catch (RaftStorageException e) when (e.MayBeRepeated)
+        {
+            throw;
+        }
         catch (Exception e)
         {
-            // Nobody knows now what is on the disk: nothing may be built on it before it was read again.
+            // The disk's contents are now unknown, so nothing may be written until they have been read again.
             _hasFailed = true;
             if (e is IOException or UnauthorizedAccessException) throw DiskFiles.Classify(e, _paths.Directory);
             throw;
         }
     }
 
+    /// <summary>
+    /// Seals the full segment only once there is room for the next; until then, vital records can still go into it.
+    /// </summary>
     private void Rotate(int payloadBytes)
     {
         var full = _segment!;
-        full.Seal();
-        _segment = CreateSegment(full.Number + 1, payloadBytes);
+        _segment = CreateSegment(full.Number + 1, payloadBytes, full.Seal);
         _closed.Enqueue((full.Number, full.Path, full.MaxIndex));
         full.Dispose();
     }
 
-    private SegmentWriter CreateSegment(ulong number, int payloadBytes)
+    /// <param name="number">The segment's number.</param>
+    /// <param name="payloadBytes">The payload size of the record that it must hold.</param>
+    /// <param name="begins">Runs once its space is reserved.</param>
+    private SegmentWriter CreateSegment(ulong number, int payloadBytes, Action? begins = null)
     {
         var head = new ArrayBufferWriter<byte>();
         BatchCodec.Write(head, _hardState, _mark is { } mark ? mark with { ResetsLog = false } : null, []);
-        var length = Math.Max(_options.SegmentBytes, payloadBytes + (4L << 10));
-        return SegmentWriter.Create(_disk, _paths, number, _identity, _keys.Newest, length, head.WrittenSpan);
+        var length = Math.Max(
+            Math.Max(_options.SegmentBytes, payloadBytes + RoomForVital + (4L << 10)), SegmentWriter.LengthWith(head.WrittenCount));
+        var file = Reserve(number, length);
+        try
+        {
+            begins?.Invoke();
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+
+        return SegmentWriter.Create(_disk, _paths, number, _identity, _keys.Newest, file, length, head.WrittenSpan);
     }
 
-    /// <summary>Oldest first, so that what is left has no gap. Every segment begins with the hard state and the mark of its time.</summary>
+    private SafeFileHandle Reserve(ulong number, long length)
+    {
+        try
+        {
+            return SegmentWriter.Reserve(_disk, _paths, number, length);
+        }
+        catch (Exception e) when (DiskFiles.Classify(e, _paths.Segment(number)) is { Error: RaftStorageError.DiskFull } full)
+        {
+            throw new RaftStorageException(full.Message, full.Error, e) { MayBeRepeated = true };
+        }
+    }
+
+    /// <summary>
+    /// Deletes the oldest segments first, so that the rest has no gap. Every segment begins with the hard state and
+    /// snapshot mark of its time.
+    /// </summary>
     private void RemoveObsolete()
     {
         var mark = _mark!.Value;
@@ -240,4 +289,10 @@ public sealed partial class FileRaftStorage : IRaftStorage
 
         if (any) _disk.SyncDirectory(_paths.Directory);
     }
+}
+
+public sealed record FileRaftStorageOptions
+{
+    /// <summary>A segment's size. A segment is larger if it must hold a larger record.</summary>
+    public int SegmentBytes { get; init; } = 64 << 20;
 }

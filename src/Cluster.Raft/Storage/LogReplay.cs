@@ -1,6 +1,9 @@
 namespace Cluster.Raft.Storage;
 
-/// <summary>Folds the batches of a log, oldest first, into what it holds. What cannot follow from what came before is damage.</summary>
+/// <summary>
+/// Replays a log's batches, oldest first, to rebuild its contents. A batch that cannot follow the earlier ones
+/// indicates corruption.
+/// </summary>
 internal sealed class LogReplay
 {
     private readonly List<LogEntry> _entries = [];
@@ -10,7 +13,7 @@ internal sealed class LogReplay
 
     public SnapshotMark? Mark { get; private set; }
 
-    /// <exception cref="InvalidDataException">It does not fit.</exception>
+    /// <exception cref="InvalidDataException">The batch cannot follow the earlier ones.</exception>
     public void Apply(PersistBatch batch)
     {
         if (batch.Snapshot is { } mark) Apply(mark);
@@ -18,7 +21,7 @@ internal sealed class LogReplay
         HardState = batch.HardState ?? HardState;
     }
 
-    /// <exception cref="InvalidDataException">It does not add up.</exception>
+    /// <exception cref="InvalidDataException">The entries and the snapshot are inconsistent.</exception>
     public (LogPosition Begin, IReadOnlyList<LogEntry> Entries) Finish()
     {
         var snapshot = Mark?.Position ?? LogPosition.Zero;
@@ -33,7 +36,8 @@ internal sealed class LogReplay
         if (first.Index == snapshot.Index + 1) return (snapshot, _entries);
         if (first.Index == 1) return (LogPosition.Zero, _entries);
 
-        // What lies before is compacted; if its term is not known any more, the first entry itself is where the log begins.
+        // Earlier entries are compacted. If the previous entry's term is no longer known, the first entry itself
+        // becomes the start of the log.
         if (_before is { } before && before.Index == first.Index - 1) return (before, _entries);
         return (first.Position, _entries.GetRange(1, _entries.Count - 1));
     }
@@ -71,7 +75,8 @@ internal sealed class LogReplay
         var (first, last) = (_entries[0].Index, _entries[^1].Index);
         if (entry.Index < first && _before is null)
         {
-            // It cut the log further back than the oldest segment that is left reaches; a later mark must have compacted what lay before.
+            // This entry truncated the log to before the oldest remaining segment; a later mark must have compacted the
+            // entries before it.
             _entries.Clear();
             _entries.Add(entry);
             return;

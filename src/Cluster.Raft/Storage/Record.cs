@@ -4,7 +4,7 @@ using Cluster.Model.Hashing;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The bytes of one record; see the README beside this file. Pure.</summary>
+/// <summary>Encodes and decodes one record; see the README beside this file. Pure.</summary>
 internal static class Record
 {
     public const int HeaderBytes = 40;
@@ -18,13 +18,16 @@ internal static class Record
     private const uint HeaderEnd = 0x5a5a_5a5a;
     private const byte EndMarker = 0xa5;
 
-    /// <summary>What a record of this payload takes in the file.</summary>
+    /// <summary>Returns the size in the file of a record with this payload.</summary>
     public static int SizeOf(int payloadBytes) => (ExtentOf(payloadBytes) + Alignment - 1) / Alignment * Alignment;
 
-    /// <summary>Without the padding.</summary>
+    /// <summary>Returns a record's size without padding.</summary>
     public static int ExtentOf(int payloadBytes) => HeaderBytes + payloadBytes + TagBytes + 1;
 
-    /// <summary>Seals <paramref name="payload"/> into <paramref name="target"/>, which has its size and is all zeros.</summary>
+    /// <summary>
+    /// Seals <paramref name="payload"/> into <paramref name="target"/>, which must have the record's size and be all
+    /// zeros.
+    /// </summary>
     public static void Write(Span<byte> target, RecordType type, ReadOnlySpan<byte> payload, RecordHeader header, AesGcm key)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(target, Magic);
@@ -55,7 +58,7 @@ internal static class Record
         BinaryPrimitives.WriteUInt32LittleEndian(target[36..], HeaderEnd);
     }
 
-    /// <summary>Whether an intact header is at the beginning of <paramref name="bytes"/>.</summary>
+    /// <summary>Returns whether <paramref name="bytes"/> begins with an intact header.</summary>
     public static bool TryReadHeader(ReadOnlySpan<byte> bytes, out RecordHeader header)
     {
         header = default;
@@ -72,7 +75,7 @@ internal static class Record
         return header.PayloadBytes >= 0;
     }
 
-    /// <summary>Whether the body that follows an intact header is there and checks.</summary>
+    /// <summary>Returns whether the body after an intact header is complete and passes its checksum.</summary>
     public static bool HasIntactBody(ReadOnlySpan<byte> bytes, RecordHeader header)
     {
         if (bytes.Length - ExtentOf(0) < header.PayloadBytes) return false;
@@ -80,7 +83,8 @@ internal static class Record
         return body[^1] == EndMarker && BinaryPrimitives.ReadUInt32LittleEndian(bytes[BodyCrcAt..]) == Crc32C.Of(body);
     }
 
-    /// <exception cref="AuthenticationTagMismatchException">It was changed, or is not of this key.</exception>
+    /// <exception cref="AuthenticationTagMismatchException">The record was modified, or is sealed under another
+    /// key.</exception>
     public static byte[] Open(ReadOnlySpan<byte> bytes, RecordHeader header, AesGcm key)
     {
         Span<byte> nonce = stackalloc byte[NonceBytes];
@@ -100,11 +104,11 @@ internal static class Record
     }
 
     /// <summary>
-    /// Whether a bad record looks like one that was being written when the power went: the disk writes sectors, a dying process a beginning, so
-    /// something of it is still zero where a complete record never is.
+    /// Returns whether a bad record looks like a torn write. A power failure leaves whole sectors unwritten, and a
+    /// dying process leaves the end unwritten, so some part is still zero that is never zero in a complete record.
     /// </summary>
     /// <param name="segment">The whole segment.</param>
-    /// <param name="at">Where the bad record begins.</param>
+    /// <param name="at">The offset of the bad record.</param>
     public static bool LooksTorn(ReadOnlySpan<byte> segment, int at)
     {
         const int Sector = 512;
@@ -123,7 +127,9 @@ internal static class Record
         return false;
     }
 
-    /// <summary>What the tag vouches for beside the payload: the header, and in an epoch record the salt itself.</summary>
+    /// <summary>
+    /// Returns the associated data that the tag authenticates: the header and, in an epoch record, the salt.
+    /// </summary>
     private static ReadOnlySpan<byte> Associated(ReadOnlySpan<byte> record, Span<byte> target, RecordType type, ReadOnlySpan<byte> payload)
     {
         record[..HeaderCrcAt].CopyTo(target);
@@ -138,4 +144,23 @@ internal static class Record
         nonce.Clear();
         BinaryPrimitives.WriteUInt64LittleEndian(nonce, number);
     }
+}
+
+/// <param name="PayloadBytes">The payload's size, without tag and padding.</param>
+/// <param name="KnownDurable">How far the segment was synced when the record was written.</param>
+/// <param name="Number">Counts from 1 in each segment, across all its openings.</param>
+internal readonly record struct RecordHeader(RecordType Type, int PayloadBytes, long KnownDurable, ulong Number);
+
+/// <summary>The kinds of records in a segment. The numbers are stored on disk.</summary>
+internal enum RecordType : byte
+{
+    Unspecified = 0,
+
+    /// <summary>A salt: the records after it are sealed under the key derived from it.</summary>
+    Epoch = 1,
+
+    Batch = 2,
+
+    /// <summary>The segment is complete.</summary>
+    Seal = 3,
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>Reads a segment from its beginning to its tail, and tells a torn tail from damage.</summary>
+/// <summary>Reads a segment from its beginning to its tail, and distinguishes a torn tail from corruption.</summary>
 internal sealed class SegmentScan
 {
     private readonly DataKey _dataKey;
@@ -18,7 +18,7 @@ internal sealed class SegmentScan
 
     public ulong Number { get; }
 
-    /// <summary>Behind the last good record.</summary>
+    /// <summary>The offset after the last good record.</summary>
     public long Tail { get; private set; }
 
     /// <summary>How far the file is known to have been synced.</summary>
@@ -30,15 +30,15 @@ internal sealed class SegmentScan
 
     public bool IsSealed { get; private set; }
 
-    /// <summary>Whether something behind the tail was cut.</summary>
+    /// <summary>Whether data after the tail was discarded.</summary>
     public bool IsTorn { get; private set; }
 
-    /// <param name="path">The file, for complaints.</param>
-    /// <param name="number">From its name and header.</param>
-    /// <param name="content">All of it; where the file was cut short, zeros.</param>
+    /// <param name="path">The file's path, for error messages.</param>
+    /// <param name="number">The segment's number, from its name and header.</param>
+    /// <param name="content">The whole segment, padded with zeros if the file was short.</param>
     /// <param name="isNewest">Only the newest segment may have a torn tail or no seal.</param>
     /// <param name="replay">Receives the batches.</param>
-    /// <exception cref="RaftStorageException">It is damaged.</exception>
+    /// <exception cref="RaftStorageException">The segment is damaged.</exception>
     public static SegmentScan Read(string path, ulong number, ReadOnlySpan<byte> content, bool isNewest, DataKey key, LogReplay replay)
     {
         var scan = new SegmentScan(path, number, key);
@@ -125,7 +125,7 @@ internal sealed class SegmentScan
         }
     }
 
-    /// <summary>Whether a record behind the tail was written after what lies at the tail had been synced.</summary>
+    /// <summary>Returns whether a record after the tail shows that the data at the tail had been synced.</summary>
     private bool WasSynced(ReadOnlySpan<byte> content)
     {
         for (var at = (int)Tail + Record.Alignment; at + Record.HeaderBytes <= content.Length; at += Record.Alignment)
@@ -138,7 +138,7 @@ internal sealed class SegmentScan
 
     private RaftStorageException Damaged(long offset, string what, Exception? inner = null) => new(
         string.Create(CultureInfo.InvariantCulture, $"{Path} is damaged at offset {offset}: {what}. ") +
-        "Acknowledged writes may be lost; remove this member and join it anew, or restore a backup.",
+        "Acknowledged writes may be lost; remove this member and join it again, or restore a backup.",
         RaftStorageError.Corrupt,
         inner);
 }

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Raft.Storage;
 
 /// <summary>
-/// The segment that is being written. Records gather in memory and go out in one write before a sync. A record's number is its nonce, so each opening
-/// begins with a fresh key.
+/// Writes the current segment. Records are buffered in memory and written in one call before a sync. A record's number
+/// is its nonce, so each opening starts with a fresh key.
 /// </summary>
 internal sealed class SegmentWriter : IDisposable
 {
@@ -36,25 +36,49 @@ internal sealed class SegmentWriter : IDisposable
 
     public ulong Number { get; }
 
-    /// <summary>What all of it is sealed under; its header says so.</summary>
+    /// <summary>The key that the whole segment is sealed under, as its header records.</summary>
     public DataKey DataKey { get; }
 
-    /// <summary>The highest entry in it.</summary>
+    /// <summary>The highest entry index in the segment.</summary>
     public ulong MaxIndex { get; set; }
 
     private long End => _written + _buffered;
 
-    /// <summary>Puts a new segment in place: complete with its first records, synced, and known to the directory.</summary>
-    public static SegmentWriter Create(
-        DiskFiles disk, StoragePaths paths, ulong number, StorageIdentity identity, DataKey key, long length, ReadOnlySpan<byte> head)
+    /// <summary>Reserves disk space for a new segment, without affecting the earlier segments.</summary>
+    public static SafeFileHandle Reserve(DiskFiles disk, StoragePaths paths, ulong number, long length)
     {
-        var path = paths.Segment(number);
-        var unfinished = path + StoragePaths.Unfinished;
-        length = Math.Max(length, FileHeader.Length + Record.SizeOf(Storage.DataKey.SaltBytes) + Record.SizeOf(head.Length) + SealBytes);
+        var unfinished = paths.Segment(number) + StoragePaths.Unfinished;
         var file = disk.Create(unfinished);
         try
         {
             disk.Allocate(file, length, unfinished);
+            return file;
+        }
+        catch
+        {
+            file.Dispose();
+            disk.Delete(unfinished);
+            throw;
+        }
+    }
+
+    /// <summary>Puts a new segment in place: with its first records, synced, and linked in the directory.</summary>
+    /// <param name="disk">The disk operations.</param>
+    /// <param name="paths">The storage's paths.</param>
+    /// <param name="number">The segment's number.</param>
+    /// <param name="identity">The storage's identity.</param>
+    /// <param name="key">The key that seals it.</param>
+    /// <param name="file">The file from <see cref="Reserve"/>.</param>
+    /// <param name="length">The reserved length, which must fit the first records.</param>
+    /// <param name="head">The first records.</param>
+    public static SegmentWriter Create(
+        DiskFiles disk, StoragePaths paths, ulong number, StorageIdentity identity, DataKey key, SafeFileHandle file, long length,
+        ReadOnlySpan<byte> head)
+    {
+        var path = paths.Segment(number);
+        var unfinished = path + StoragePaths.Unfinished;
+        try
+        {
             Span<byte> header = stackalloc byte[FileHeader.Length];
             FileHeader.Write(header, FileHeader.SegmentMagic, identity, number, key);
             disk.Write(file, header, 0);
@@ -75,15 +99,15 @@ internal sealed class SegmentWriter : IDisposable
     }
 
     /// <summary>
-    /// Goes on behind the tail of a segment. What the last process wrote and may not have synced is written again, and what lies behind the tail is
-    /// zeroed, all synced before anything can be built on it.
+    /// Continues a segment after its tail. Data that the last process may not have synced is rewritten, the space after
+    /// the tail is zeroed, and both are synced before anything is appended.
     /// </summary>
     public static SegmentWriter Reopen(DiskFiles disk, SegmentScan scan, ReadOnlySpan<byte> content, DataKey key)
     {
         var file = File.OpenHandle(scan.Path, FileMode.Open, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete);
         try
         {
-            // A new epoch and the seal must fit, however full it was when the last process ended.
+            // A new epoch and the seal must fit, however full the segment was when the last process exited.
             var length = Math.Max(content.Length, scan.Tail + Record.SizeOf(Storage.DataKey.SaltBytes) + SealBytes);
             if (RandomAccess.GetLength(file) < length) disk.Allocate(file, length, scan.Path);
             disk.Write(file, content[(int)scan.KnownDurable..(int)scan.Tail], scan.KnownDurable);
@@ -98,7 +122,11 @@ internal sealed class SegmentWriter : IDisposable
         }
     }
 
-    /// <summary>Whether a record of this payload fits, and the seal behind it.</summary>
+    /// <summary>Returns the minimum length of a segment with these first records.</summary>
+    public static long LengthWith(int headBytes) =>
+        FileHeader.Length + Record.SizeOf(Storage.DataKey.SaltBytes) + Record.SizeOf(headBytes) + SealBytes;
+
+    /// <summary>Returns whether a record with this payload fits, along with the seal after it.</summary>
     public bool Fits(int payloadBytes) => End + Record.SizeOf(payloadBytes) + SealBytes <= _length;
 
     public void Append(RecordType type, ReadOnlySpan<byte> payload)

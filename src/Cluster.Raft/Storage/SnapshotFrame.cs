@@ -1,9 +1,14 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Cluster.Raft.Members;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>A sealed piece of a snapshot: length, whether it is the last, bytes, tag. Its number is the nonce, which fixes its place.</summary>
+/// <summary>
+/// A sealed frame of a snapshot: length, last-frame flag, bytes, tag. The frame's number is the nonce, which fixes its
+/// position.
+/// </summary>
 internal static class SnapshotFrame
 {
     public const int ContentBytes = 1 << 20;
@@ -20,7 +25,7 @@ internal static class SnapshotFrame
         key.Encrypt(nonce, content, frame.Slice(HeaderBytes, content.Length), tag, frame[..HeaderBytes]);
     }
 
-    /// <returns>Whether it is intact.</returns>
+    /// <returns>Whether the frame is intact.</returns>
     public static bool TryRead(ReadOnlySpan<byte> frame, Span<byte> content, ulong number, bool isLast, AesGcm key)
     {
         Span<byte> header = stackalloc byte[HeaderBytes];
@@ -50,5 +55,25 @@ internal static class SnapshotFrame
     {
         nonce.Clear();
         BinaryPrimitives.WriteUInt64LittleEndian(nonce, number);
+    }
+}
+
+/// <summary>Encodes the metadata in the first frame of a snapshot file.</summary>
+internal static class SnapshotMetadataCodec
+{
+    public static byte[] Encode(SnapshotMetadata snapshot)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        buffer.WritePosition(snapshot.Position);
+        MembershipCodec.Write(buffer, snapshot.Membership);
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    public static SnapshotMetadata Decode(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new WireReader(bytes);
+        var snapshot = new SnapshotMetadata(reader.ReadPosition(), MembershipCodec.Read(ref reader));
+        reader.ExpectEnd();
+        return snapshot;
     }
 }

@@ -4,7 +4,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The content of a snapshot file, as a stream that can seek. Each frame is checked when read; a damaged one is an exception.</summary>
+/// <summary>
+/// Reads the content of a snapshot file as a seekable stream. Each frame is verified when it is read, and a damaged one
+/// throws.
+/// </summary>
 internal sealed class SnapshotReader : Stream
 {
     private readonly string _path;
@@ -157,5 +160,5 @@ internal sealed class SnapshotReader : Stream
     }
 
     private RaftStorageException Damaged(long at) =>
-        new($"{_path} is damaged at offset {at}. Remove this member and join it anew, or restore a backup.", RaftStorageError.Corrupt);
+        new($"{_path} is damaged at offset {at}. Remove this member and join it again, or restore a backup.", RaftStorageError.Corrupt);
 }

@@ -5,7 +5,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>Writes a snapshot beside the others and puts it in place when it is complete. One thread at a time.</summary>
+/// <summary>
+/// Writes a snapshot to a temporary file, and puts it in place when it is complete. One thread at a time.
+/// </summary>
 internal sealed class SnapshotWriter : IRaftSnapshotWriter
 {
     private static int _writers;

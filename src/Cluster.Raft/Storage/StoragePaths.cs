@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Raft.Storage;
 
-/// <summary>The names in a storage's directory.</summary>
+/// <summary>The file names in a storage's directory.</summary>
 internal sealed class StoragePaths(string directory)
 {
     public const string Unfinished = ".tmp";
@@ -16,7 +16,7 @@ internal sealed class StoragePaths(string directory)
     public string Snapshot(LogPosition position) =>
         Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"snap-{position.Index:x16}-{position.Term:x16}.snap"));
 
-    /// <summary>In order of number.</summary>
+    /// <summary>Returns the segments, sorted by number.</summary>
     public IReadOnlyList<(ulong Number, string Path)> Segments() =>
     [
         .. System.IO.Directory.EnumerateFiles(directory, "log-*.seg")
@@ -34,7 +34,7 @@ internal sealed class StoragePaths(string directory)
             .ThenBy(s => s.Item1.Term),
     ];
 
-    /// <summary>All that is sealed, finished or not.</summary>
+    /// <summary>Returns all encrypted files, finished or not.</summary>
     public IEnumerable<string> AllFiles() =>
         System.IO.Directory.EnumerateFiles(directory, "log-*").Concat(System.IO.Directory.EnumerateFiles(directory, "snap-*"));
 

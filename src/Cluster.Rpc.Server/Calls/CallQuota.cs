@@ -5,15 +5,17 @@ using Grpc.Core;
 
 namespace Cluster.Rpc.Server.Calls;
 
-/// <summary>Counts what each identity has in flight, so that one client cannot take all. Any thread.</summary>
+/// <summary>
+/// Counts each identity's calls and bytes in flight, so that one client cannot take all capacity. Safe on any thread.
+/// </summary>
 internal sealed class CallQuota(RpcServerOptions options)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, InFlight> _identities = [];
-    private readonly FairShare _ofStrangers = new(options.MaxHeldBytesOfStrangers);
+    private readonly FairShare _unauthenticated = new(options.MaxUnauthenticatedBytes);
     private long _heldBytes;
 
-    /// <summary>Every call that is let in is to be ended with <see cref="Leave"/>.</summary>
+    /// <summary>Admits a call. Every admitted call must be ended with <see cref="Leave"/>.</summary>
     public Status Enter(string identity, bool isStream)
     {
         lock (_gate)
@@ -37,7 +39,10 @@ internal sealed class CallQuota(RpcServerOptions options)
         }
     }
 
-    /// <summary>Adds to the bytes of large requests held for an identity with a call in flight; less than 0 gives back, never refused.</summary>
+    /// <summary>
+    /// Adds to the large-request bytes held for an identity with a call in flight. A negative value releases bytes and
+    /// never fails.
+    /// </summary>
     public Status Hold(string identity, long bytes)
     {
         lock (_gate)
@@ -45,7 +50,7 @@ internal sealed class CallQuota(RpcServerOptions options)
             ref InFlight inFlight = ref CollectionsMarshal.GetValueRefOrNullRef(_identities, identity);
             if (bytes > 0 && inFlight.HeldBytes + bytes > options.MaxHeldBytesPerIdentity)
             {
-                // What is answered soon makes room: the caller may try again by itself.
+                // Requests in flight will soon free room, so the caller may retry automatically.
                 return new Status(
                     inFlight.HeldBytes > 0 ? StatusCode.Unavailable : StatusCode.ResourceExhausted,
                     $"{identity} has requests of {inFlight.HeldBytes} bytes in flight at this server, too many for {bytes} more: "
@@ -60,11 +65,11 @@ internal sealed class CallQuota(RpcServerOptions options)
         }
     }
 
-    /// <summary>The same for requests, also small ones, of somebody whom nobody knows.</summary>
-    public Status HoldOfStranger(IPAddress network, long bytes)
+    /// <summary>Accounts for the request bytes of an unauthenticated client, including small requests.</summary>
+    public Status HoldUnauthenticated(IPAddress network, long bytes)
     {
-        if (bytes < 0) _ofStrangers.GiveBack(network, -bytes);
-        else if (!_ofStrangers.TryTake(network, bytes))
+        if (bytes < 0) _unauthenticated.GiveBack(network, -bytes);
+        else if (!_unauthenticated.TryTake(network, bytes))
             return new Status(StatusCode.Unavailable, "The server answers too many callers whom it does not know; try again later.");
         return Status.DefaultSuccess;
     }

@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
+using Cluster.Rpc.Server.Listening;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Cluster.Rpc.Server.Calls;
 
-/// <summary>Whatever goes on at a server, so that it can be judged again. Thread-safe.</summary>
+/// <summary>Tracks a server's open calls and connections, so that they can be re-authorized. Thread-safe.</summary>
 internal sealed class OpenCalls(RpcServerOptions options)
 {
     private readonly ConcurrentDictionary<IOpenCall, bool> _open = new();
@@ -12,8 +15,8 @@ internal sealed class OpenCalls(RpcServerOptions options)
 
     public void Remove(IOpenCall call) => _open.TryRemove(call, out _);
 
-    /// <summary>What the authoriser says; when it fails, a refusal.</summary>
-    public Status Judge(string method, RpcPeer peer)
+    /// <summary>Returns the authorizer's decision, or an error if the authorizer throws.</summary>
+    public Status Authorize(string method, RpcPeer peer)
     {
         if (options.Authorize is null) return Status.DefaultSuccess;
         try
@@ -27,20 +30,100 @@ internal sealed class OpenCalls(RpcServerOptions options)
         }
     }
 
-    /// <summary>Ends what would be refused if it began now.</summary>
-    public void JudgeAgain()
+    /// <summary>Ends the calls that would be rejected if they started now.</summary>
+    public void Reauthorize()
     {
         foreach (IOpenCall call in _open.Keys)
         {
-            if (Judge(call.MethodName, call.RpcPeer) is not { StatusCode: not StatusCode.OK } refusal) continue;
+            if (Authorize(call.MethodName, call.RpcPeer) is not { StatusCode: not StatusCode.OK } error) continue;
             try
             {
-                call.Refuse(refusal);
+                call.Refuse(error);
             }
             catch (Exception e) // of whoever is told of the end: the others are to be judged all the same
             {
                 options.OnUnhandled?.Invoke(call.MethodName, e);
             }
         }
+    }
+}
+
+/// <summary>An open call or connection that can be ended when it is no longer authorized.</summary>
+internal interface IOpenCall
+{
+    string MethodName { get; }
+
+    RpcPeer RpcPeer { get; }
+
+    /// <summary>Ends the call, reporting the error if the protocol allows it. Safe on any thread.</summary>
+    void Refuse(Status error);
+}
+
+/// <summary>This server's own state for a call. It is stored under its type in the context's user state.</summary>
+internal sealed class OpenCall : IOpenCall, IDisposable
+{
+    private const int Http2Cancel = 8;
+
+    private readonly Lock _gate = new();
+    private readonly HttpContext _http;
+    private readonly CancellationTokenSource? _refused;
+    private bool _isHandled, _isOver;
+
+    public OpenCall(HttpContext http, IMethod method, CancellationToken stopToken)
+    {
+        (_http, Method, StopToken) = (http, method, stopToken);
+        RpcPeer = ConnectionPeer.Of(http);
+        if (method.Type == MethodType.Unary) return;
+        // The handler sees this token as the context's, so that a stream can report why it ends.
+        _refused = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        http.RequestAborted = _refused.Token;
+    }
+
+    public IMethod Method { get; }
+
+    public string MethodName => Method.FullName;
+
+    public RpcPeer RpcPeer { get; }
+
+    public CancellationToken StopToken { get; }
+
+    public Status? Error { get; private set; }
+
+    /// <summary>Marks the start of the handler. From now on, a rejection ends the handler.</summary>
+    /// <exception cref="RpcException">The call was rejected while its request was being read.</exception>
+    public void BeginHandling()
+    {
+        lock (_gate)
+        {
+            if (Error is { } error) throw new RpcException(error);
+            _isHandled = true;
+        }
+    }
+
+    /// <summary>Rejects the call unless its handler has started.</summary>
+    public void RefuseUnhandled(Status error)
+    {
+        lock (_gate)
+        {
+            if (!_isHandled) Refuse(error);
+        }
+    }
+
+    public void Refuse(Status error)
+    {
+        lock (_gate)
+        {
+            if (_isOver || Error is not null) return;
+            Error = error;
+            if (!_isHandled) _http.Request.BodyReader.CancelPendingRead(); // gRPC gives up its request, and the admission says why
+            else if (_refused is null) _http.Features.Get<IHttpResetFeature>()?.Reset(Http2Cancel);
+            else _refused.Cancel();
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate) _isOver = true;
+        _refused?.Dispose();
     }
 }

@@ -8,12 +8,13 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Cluster.Rpc.Server.Calls;
 
 /// <summary>
-/// The body of one call as gRPC reads it. As soon as the length of a message is known, refuses one that is larger than the method takes, and puts a
-/// large one on the caller's account: in a stream until the handler asks for the next, else until the call ends. Small ones, and those of a
-/// method with a limit of its own, are free, so that a heartbeat waits for nobody: the number of calls bounds them. All of a stranger's count. gRPC
-/// takes whole messages out, so what is left always begins with one.
+/// Wraps the body of one call as gRPC reads it. Once a message's length is known, it rejects a message above the
+/// method's limit and charges a large one to the caller's quota: in a stream until the handler asks for the next,
+/// otherwise until the call ends. Small messages and those of methods with their own limit are free, so that a
+/// heartbeat never waits; the number of calls bounds them. All messages of unauthenticated clients are charged. gRPC
+/// consumes whole messages, so the remaining bytes always start with one.
 /// </summary>
-/// <param name="stranger">Where they are; null: it is known who calls.</param>
+/// <param name="stranger">The network of an unauthenticated client, or null if the caller is authenticated.</param>
 internal sealed class RequestBody(
     PipeReader body, string method, bool isStream, int? maxMessageBytes, CallQuota quota, string identity, IPAddress? stranger)
     : PipeReader, IRequestBodyPipeFeature, IDisposable
@@ -74,14 +75,14 @@ internal sealed class RequestBody(
     {
         if (bytes == _heldBytes) return;
         long more = bytes - _heldBytes;
-        Status verdict = stranger is null ? quota.Hold(identity, more) : quota.HoldOfStranger(stranger, more);
+        Status verdict = stranger is null ? quota.Hold(identity, more) : quota.HoldUnauthenticated(stranger, more);
         if (verdict.StatusCode != StatusCode.OK) Refuse(verdict);
         _heldBytes = bytes;
     }
 
-    private void Refuse(Status refusal)
+    private void Refuse(Status error)
     {
         body.AdvanceTo(_start);
-        throw new RpcException(refusal);
+        throw new RpcException(error);
     }
 }

@@ -1,14 +1,16 @@
 namespace Cluster.Rpc.Server.Listening;
 
-/// <summary>How many connections are open with each certificate, so that nobody takes all there are. Any thread.</summary>
-public sealed class GuestBook
+/// <summary>
+/// Limits the open connections per certificate, so that one client cannot take them all. Safe on any thread.
+/// </summary>
+public sealed class ClientConnectionLimit
 {
-    /// <summary>Boards have one open for each thing that they follow.</summary>
+    /// <summary>A dashboard keeps one connection open for each thing that it follows.</summary>
     public const int MaxEach = 50;
 
     private readonly Dictionary<string, int> _open = new(StringComparer.Ordinal);
 
-    /// <returns>False: there are too many. Otherwise <see cref="Leave"/> is to follow.</returns>
+    /// <returns>False if there are too many connections. Otherwise <see cref="Leave"/> must follow.</returns>
     public bool TryEnter(string thumbprint)
     {
         lock (_open)

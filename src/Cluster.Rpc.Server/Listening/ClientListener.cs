@@ -12,27 +12,30 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 namespace Cluster.Rpc.Server.Listening;
 
 /// <summary>
-/// HTTPS for people. Any certificate, and none, gets through the handshake, so that who is refused hears why: each connection has a guest, who is
-/// among its items by type, and is disposed of with it. Until the cluster has let them in, and the server says so, guests are strangers.
+/// An HTTPS listener for users. The handshake accepts any certificate or none, so that a rejected client can be told
+/// why. Each connection has a client object, which is stored in its items by type and disposed with it. A connection
+/// counts as unauthenticated until the server reports that the cluster has admitted its client.
 /// </summary>
-/// <param name="address">Where it listens.</param>
-/// <param name="protocols">That clients may choose of.</param>
-/// <param name="certify">What to show to a client that has reached this address of the machine; null: it is sent away.</param>
-/// <param name="receive">Told where they are and which certificate the handshake has proved to be theirs, whatever it is worth; null: none.</param>
-/// <param name="patience">For the handshake, and until they are let in.</param>
-/// <param name="clock">Measures it.</param>
-public sealed class GuestListener<TGuest>(
+/// <param name="address">The listen address.</param>
+/// <param name="protocols">The protocols that clients may choose from.</param>
+/// <param name="certify">Returns the certificate for a client that reached this local address, or null to reject the
+/// client.</param>
+/// <param name="receive">Creates the client object from the remote address and the certificate that the handshake
+/// proved, which is not validated and is null if there is none.</param>
+/// <param name="timeout">The timeouts for the handshake and for admission.</param>
+/// <param name="clock">Measures the timeouts.</param>
+public sealed class ClientListener<TClient>(
     IPEndPoint address, HttpProtocols protocols, Func<IPAddress, CancellationToken, Task<SslStreamCertificateContext?>> certify,
-    Func<IPEndPoint, X509Certificate2?, TGuest> receive, (TimeSpan Handshake, TimeSpan Admission) patience, TimeProvider clock)
-    where TGuest : class, IDisposable
+    Func<IPEndPoint, X509Certificate2?, TClient> receive, (TimeSpan Handshake, TimeSpan Admission) timeout, TimeProvider clock)
+    where TClient : class, IDisposable
 {
-    /// <summary>Clients open a few each. Whoever comes may have sent a long address before anybody knows who it is.</summary>
-    private const int MaxConnections = 300, MaxStrangers = 200;
+    /// <summary>Each client opens a few connections. Any client may send a long URL before it is identified.</summary>
+    private const int MaxConnections = 300, MaxUnauthenticated = 200;
 
     private const int KeepAliveSeconds = 30;
 
-    /// <param name="kestrel">Serves.</param>
-    /// <param name="count">Makes the listener tell of each connection; null: nobody wants to know.</param>
+    /// <param name="kestrel">The server.</param>
+    /// <param name="count">Configures the listener to report each connection, or null if that is not needed.</param>
     public void AddTo(KestrelServerOptions kestrel, Action<ListenOptions>? count = null)
     {
         kestrel.Limits.MaxConcurrentConnections = MaxConnections;
@@ -40,15 +43,15 @@ public sealed class GuestListener<TGuest>(
         {
             listener.Protocols = protocols;
             count?.Invoke(listener);
-            new StrangerGate(MaxStrangers, patience.Admission, clock).AddTo(listener);
-            listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = AcceptAsync, HandshakeTimeout = patience.Handshake });
+            new UnauthenticatedLimit(MaxUnauthenticated, timeout.Admission, clock).AddTo(listener);
+            listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = AcceptAsync, HandshakeTimeout = timeout.Handshake });
             listener.Use(next => async connection =>
             {
-                // Logs and events may be silent for long: the kernel finds out when the other machine is gone.
+                // Log and event streams may be idle for long, so TCP keep-alive detects when the other machine is gone.
                 if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket) KeepAlive(socket);
-                using TGuest guest = receive(
+                using TClient client = receive(
                     (IPEndPoint)connection.RemoteEndPoint!, connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate);
-                connection.Items[typeof(TGuest)] = guest;
+                connection.Items[typeof(TClient)] = client;
                 await next(connection);
             });
         });

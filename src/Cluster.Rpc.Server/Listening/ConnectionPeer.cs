@@ -9,7 +9,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Cluster.Rpc.Server.Listening;
 
 /// <summary>
-/// The <see cref="RpcPeer"/> of a connection, made at its first call and kept with it; on unix sockets also those that its caller vouches for.
+/// Creates a connection's <see cref="RpcPeer"/> at its first call and stores it with the connection. On unix sockets it
+/// also stores the identities that the caller delegates.
 /// </summary>
 internal static class ConnectionPeer
 {
@@ -22,18 +23,18 @@ internal static class ConnectionPeer
     public static RpcPeer Of(HttpContext http)
     {
         IDictionary<object, object?> items = http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;
-        string? vouched = http.Connection.RemoteIpAddress is null ? VouchedPeer.Read(http.Request.Headers) : null;
+        string? vouched = http.Connection.RemoteIpAddress is null ? DelegatedIdentity.Read(http.Request.Headers) : null;
         object key = vouched ?? Key;
         lock (items)
         {
             if (items.TryGetValue(key, out object? known)) return (RpcPeer)known!;
-            RpcPeer peer = vouched is null ? Create(http, items) : VouchedPeer.Parse(vouched);
+            RpcPeer peer = vouched is null ? Create(http, items) : DelegatedIdentity.Parse(vouched);
             items[key] = peer;
             return peer;
         }
     }
 
-    /// <summary>By TLS, also before anything was asked.</summary>
+    /// <summary>Returns the peer of a TLS connection, even before its first request.</summary>
     public static RpcPeer Of(ConnectionContext connection)
     {
         lock (connection.Items)

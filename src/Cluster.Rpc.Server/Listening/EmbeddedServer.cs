@@ -7,26 +7,52 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Rpc.Server.Listening;
 
-/// <summary>A web server within a program: several can run in one, none takes its signals, reads configuration, or logs unless told to.</summary>
-public static class UnattendedServer
+/// <summary>
+/// A web server embedded in a program. Several can run in one process: none handles signals, reads configuration, or
+/// logs unless told to.
+/// </summary>
+public static class EmbeddedServer
 {
-    /// <param name="stopGrace">How long requests may go on when it is told to stop.</param>
-    /// <param name="loggers">Null: it does not log.</param>
+    /// <param name="stopGrace">How long requests may continue after the server is told to stop.</param>
+    /// <param name="loggers">Null disables logging.</param>
     public static WebApplicationBuilder CreateBuilder(TimeSpan stopGrace, ILoggerFactory? loggers = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers ?? NullLoggerFactory.Instance);
-        builder.Services.AddSingleton<IHostLifetime, UnattendedLifetime>();
+        builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = stopGrace);
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
         return builder;
     }
 
-    /// <summary>Lets one that has begun go on until the token is cancelled.</summary>
+    /// <summary>The builder for the dashboard and Docker's API, whose streams may be silent for long.</summary>
+    public static WebApplicationBuilder CreateBuilderForClients()
+    {
+        WebApplicationBuilder builder = CreateBuilder(stopGrace: TimeSpan.FromSeconds(1));
+        builder.WebHost.ConfigureKestrel(static kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Limits.MinResponseDataRate = null;
+        });
+        return builder;
+    }
+
+    /// <summary>Keeps a started server running until the token is cancelled.</summary>
     public static async Task ServeAsync(this WebApplication server, CancellationToken ct)
     {
         TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using (ct.Register(cancelled.SetResult)) await cancelled.Task;
         await server.StopAsync(CancellationToken.None);
     }
+}
+
+/// <summary>
+/// A host lifetime that ignores signals. The default one handles the process's signals, which one of several servers in
+/// a process must not do.
+/// </summary>
+public sealed class EmbeddedLifetime : IHostLifetime
+{
+    public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

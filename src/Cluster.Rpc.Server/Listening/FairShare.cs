@@ -4,8 +4,9 @@ using System.Net.Sockets;
 namespace Cluster.Rpc.Server.Listening;
 
 /// <summary>
-/// Divides what there is for callers whom nobody knows by where they are: an address gets at most as much as it leaves for others. So one alone has
-/// half, whoever comes finds something, and a crowd behind one address is held up only where there is little left. Any thread.
+/// Divides a resource among unauthenticated clients by source address: an address gets at most as much as it leaves for
+/// others. A single address thus gets half, a newcomer always finds some, and many clients behind one address are held
+/// up only when little is left. Safe on any thread.
 /// </summary>
 internal sealed class FairShare(long total)
 {
@@ -14,7 +15,7 @@ internal sealed class FairShare(long total)
     private readonly Dictionary<IPAddress, long> _taken = [];
     private long _free = total;
 
-    /// <summary>Of IPv6 each machine has a whole network of addresses, which counts as one.</summary>
+    /// <summary>With IPv6 each machine has a whole network of addresses, which counts as one address.</summary>
     public static IPAddress NetworkOf(EndPoint? remote)
     {
         if (remote is not IPEndPoint { Address: var address }) return IPAddress.None;

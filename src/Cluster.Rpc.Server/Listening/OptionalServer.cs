@@ -1,15 +1,18 @@
 namespace Cluster.Rpc.Server.Listening;
 
-/// <summary>A server that its program can do without: while it cannot listen it is tried again, and nothing else ends with it.</summary>
-public static class SpareServer
+/// <summary>
+/// Runs a server that its program can do without. It is retried while it cannot listen, and its failure stops nothing
+/// else.
+/// </summary>
+public static class OptionalServer
 {
     public static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(10);
 
-    /// <summary>Until cancelled.</summary>
-    /// <param name="runAsync">Listens and serves; throws when it cannot.</param>
-    /// <param name="onFailure">Told why, once for a reason.</param>
-    /// <param name="timeProvider">For the time between two attempts.</param>
-    /// <param name="ct">Ends it.</param>
+    /// <summary>Runs the server until cancelled.</summary>
+    /// <param name="runAsync">Listens and serves; throws if it cannot.</param>
+    /// <param name="onFailure">Receives the reason for a failure, once per reason.</param>
+    /// <param name="timeProvider">Measures the delay between attempts.</param>
+    /// <param name="ct">Stops the server.</param>
     public static async Task RunAsync(
         Func<CancellationToken, Task> runAsync, Action<string> onFailure, TimeProvider timeProvider, CancellationToken ct)
     {

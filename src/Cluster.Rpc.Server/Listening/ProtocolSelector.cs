@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using Cluster.Rpc.Server.Calls;
+using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -8,7 +9,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Cluster.Rpc.Server.Listening;
 
-/// <summary>Gives connections whose handshake chose an <see cref="RpcProtocol"/> to that instead of to HTTP/2.</summary>
+/// <summary>
+/// Routes connections whose handshake chose an <see cref="RpcProtocol"/> to that protocol instead of HTTP/2.
+/// </summary>
 internal sealed class ProtocolSelector(RpcServerOptions options, OpenCalls open, CancellationToken stopToken)
 {
     private const int KeepAliveSeconds = 1;
@@ -27,7 +30,7 @@ internal sealed class ProtocolSelector(RpcServerOptions options, OpenCalls open,
 
     private async Task ServeAsync(RpcProtocol protocol, ConnectionContext connection)
     {
-        // The bare connection has no pings: the kernel finds out when the other machine is gone.
+        // The raw connection has no pings, so TCP keep-alive detects when the other machine is gone.
         if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket) KeepAlive(socket);
         RpcPeer peer = ConnectionPeer.Of(connection);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, stopToken);
@@ -36,7 +39,7 @@ internal sealed class ProtocolSelector(RpcServerOptions options, OpenCalls open,
         try
         {
             SslStream stream = connection.Features.GetRequiredFeature<ISslStreamFeature>().SslStream;
-            await protocol.ServeAsync(new RpcConnection(peer, open.Judge(protocol.Method, peer), stream, ended.Token));
+            await protocol.ServeAsync(new RpcConnection(peer, open.Authorize(protocol.Method, peer), stream, ended.Token));
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ConnectionAbortedException)
         {
@@ -59,5 +62,31 @@ internal sealed class ProtocolSelector(RpcServerOptions options, OpenCalls open,
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveRetries);
+    }
+}
+
+/// <summary>Represents an open connection that speaks an <see cref="RpcProtocol"/>.</summary>
+internal sealed class OpenConnection(string method, RpcPeer peer, CancellationTokenSource ended) : IOpenCall
+{
+    private readonly Lock _gate = new();
+    private bool _isClosed;
+
+    public string MethodName => method;
+
+    public RpcPeer RpcPeer => peer;
+
+    /// <summary>Closes the connection. The peer learns the reason when it reconnects.</summary>
+    public void Refuse(Status error)
+    {
+        lock (_gate)
+        {
+            if (!_isClosed) ended.Cancel();
+        }
+    }
+
+    /// <summary>Notes that the connection has ended on its own.</summary>
+    public void Close()
+    {
+        lock (_gate) _isClosed = true;
     }
 }

@@ -7,36 +7,38 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Cluster.Rpc.Server.Listening;
 
 /// <summary>
-/// Who is at the other end of a new connection, until it is known. When their time is over the connection ends with the answers that are under way,
-/// and later at once. Any thread.
+/// Tracks a new connection until its client is authenticated. After the timeout, the connection is closed gracefully
+/// once pending responses are sent, and is aborted later. Safe on any thread.
 /// </summary>
-public sealed class Stranger : IDisposable
+public sealed class UnauthenticatedConnection : IDisposable
 {
     private static readonly TimeSpan Farewell = TimeSpan.FromMinutes(1);
 
     private readonly ConnectionContext _connection;
-    private readonly Action<Stranger> _leave;
+    private readonly Action<UnauthenticatedConnection> _leave;
     private readonly ITimer _timer;
     private bool _isAskedToGo;
     private int _isOver;
 
-    internal Stranger(ConnectionContext connection, Action<Stranger> leave, TimeSpan patience, TimeProvider clock)
+    internal UnauthenticatedConnection(ConnectionContext connection, Action<UnauthenticatedConnection> leave, TimeSpan timeout, TimeProvider clock)
     {
         (_connection, _leave) = (connection, leave);
-        (Network, Place) = (FairShare.NetworkOf(connection.RemoteEndPoint), new LinkedListNode<Stranger>(this));
-        _timer = clock.CreateTimer(static stranger => ((Stranger)stranger!).AskToGo(), this, patience, Farewell);
+        (Network, Place) = (FairShare.NetworkOf(connection.RemoteEndPoint), new LinkedListNode<UnauthenticatedConnection>(this));
+        _timer = clock.CreateTimer(static stranger => ((UnauthenticatedConnection)stranger!).AskToGo(), this, timeout, Farewell);
     }
 
-    /// <summary>Where they are.</summary>
+    /// <summary>The client's source network.</summary>
     internal IPAddress Network { get; }
 
-    /// <summary>Of the <see cref="StrangerGate"/>, which alone looks at it.</summary>
-    internal LinkedListNode<Stranger> Place { get; }
+    /// <summary>The connection's list node in the <see cref="UnauthenticatedLimit"/>, which is its only user.</summary>
+    internal LinkedListNode<UnauthenticatedConnection> Place { get; }
 
-    /// <summary>The cluster has let in whoever asks here: no limit for strangers holds for this connection any more.</summary>
+    /// <summary>
+    /// Marks the request's connection as authenticated, which lifts the limits for unauthenticated clients.
+    /// </summary>
     public static void Recognise(HttpContext http) => Recognise(http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items);
 
-    /// <summary>The connection is over, or theirs no more.</summary>
+    /// <summary>Stops tracking, because the connection has ended or is authenticated.</summary>
     public void Dispose()
     {
         if (TryEnd()) _leave(this);
@@ -44,10 +46,10 @@ public sealed class Stranger : IDisposable
 
     internal static void Recognise(IDictionary<object, object?> items)
     {
-        if (items.TryGetValue(typeof(Stranger), out object? stranger)) ((Stranger)stranger!).Dispose();
+        if (items.TryGetValue(typeof(UnauthenticatedConnection), out object? stranger)) ((UnauthenticatedConnection)stranger!).Dispose();
     }
 
-    /// <summary>Their place is somebody else's already.</summary>
+    /// <summary>Aborts the connection, whose place has already been given to another.</summary>
     internal void Evict()
     {
         if (TryEnd()) _connection.Abort();

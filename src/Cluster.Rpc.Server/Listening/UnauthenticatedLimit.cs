@@ -4,30 +4,31 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace Cluster.Rpc.Server.Listening;
 
 /// <summary>
-/// Stands before a listener's handshakes, so that nobody shuts others out by connections. A <see cref="Stranger"/> has one of a few places, for a
-/// short time; where one address has taken its share, its oldest goes for each that comes. So who is known after the handshake gets in beside any
-/// crowd.
+/// Limits unauthenticated connections before a listener's TLS handshake, so that no client can lock others out by
+/// opening connections. An <see cref="UnauthenticatedConnection"/> holds one of a few places for a short time. Once an
+/// address has used its share, each new connection evicts that address's oldest. A client that authenticates in the
+/// handshake therefore gets in despite any flood.
 /// </summary>
-/// <param name="places">For strangers: fewer than there are for all.</param>
-/// <param name="patience">How long one may stay.</param>
-/// <param name="clock">Measures it.</param>
-public sealed class StrangerGate(int places, TimeSpan patience, TimeProvider clock)
+/// <param name="places">The number of unauthenticated connections, which is lower than the total limit.</param>
+/// <param name="timeout">How long a connection may stay unauthenticated.</param>
+/// <param name="clock">Measures the timeout.</param>
+public sealed class UnauthenticatedLimit(int places, TimeSpan timeout, TimeProvider clock)
 {
     private readonly FairShare _places = new(places);
-    private readonly LinkedList<Stranger> _byAge = [];
+    private readonly LinkedList<UnauthenticatedConnection> _byAge = [];
 
-    /// <summary>To be called before TLS is added.</summary>
+    /// <summary>Must be called before TLS is added.</summary>
     public void AddTo(ListenOptions listener) => listener.Use(next => async connection =>
     {
-        using Stranger stranger = new(connection, Leave, patience, clock);
-        connection.Items[typeof(Stranger)] = stranger;
+        using UnauthenticatedConnection stranger = new(connection, Leave, timeout, clock);
+        connection.Items[typeof(UnauthenticatedConnection)] = stranger;
         if (TryEnter(stranger)) await next(connection);
         else connection.Abort();
     });
 
-    private bool TryEnter(Stranger stranger)
+    private bool TryEnter(UnauthenticatedConnection stranger)
     {
-        List<Stranger> evicted = [];
+        List<UnauthenticatedConnection> evicted = [];
         bool isIn;
         lock (_byAge)
         {
@@ -41,16 +42,16 @@ public sealed class StrangerGate(int places, TimeSpan patience, TimeProvider clo
             if (isIn) _byAge.AddLast(stranger.Place);
         }
 
-        foreach (Stranger other in evicted) other.Evict();
+        foreach (UnauthenticatedConnection other in evicted) other.Evict();
         return isIn;
     }
 
-    private void Leave(Stranger stranger)
+    private void Leave(UnauthenticatedConnection stranger)
     {
         lock (_byAge) Remove(stranger);
     }
 
-    private void Remove(Stranger stranger)
+    private void Remove(UnauthenticatedConnection stranger)
     {
         if (stranger.Place.List is null) return;
         _byAge.Remove(stranger.Place);

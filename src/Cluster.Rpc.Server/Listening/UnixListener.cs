@@ -5,19 +5,27 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Rpc.Server.Listening;
 
 /// <summary>
-/// Binds unix sockets. The mode is set on the socket before it is bound, as the kernel creates the file with it: there is no moment in which
-/// others can connect.
+/// Binds unix sockets. The mode is set on the socket before binding, because the kernel creates the file with it. There
+/// is thus no moment at which others can connect.
 /// </summary>
 public static class UnixListener
 {
-    public static Socket Bind(string path, UnixFileMode mode)
+    private const UnixFileMode OfGroup = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute;
+
+    /// <param name="path">The socket's path.</param>
+    /// <param name="mode">The permissions for connecting.</param>
+    /// <param name="give">Assigns the file to the group that the mode refers to, or null to keep the process's
+    /// group.</param>
+    /// <exception cref="IOException">The path is in use.</exception>
+    public static Socket Bind(string path, UnixFileMode mode, Action<string>? give = null)
     {
         RemoveStale(path);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            using (var file = new SafeFileHandle(socket.Handle, ownsHandle: false)) File.SetUnixFileMode(file, mode);
+            using (var file = new SafeFileHandle(socket.Handle, ownsHandle: false)) File.SetUnixFileMode(file, give is null ? mode : mode & ~OfGroup);
             socket.Bind(new UnixDomainSocketEndPoint(path));
+            give?.Invoke(path);
             File.SetUnixFileMode(path, mode); // what the process's umask took away
             return socket;
         }
@@ -33,11 +41,14 @@ public static class UnixListener
         }
     }
 
-    /// <summary>A socket file stays when its process is killed. It is removed if nobody answers on it, other kinds of files never.</summary>
+    /// <summary>
+    /// Removes a socket file that a killed process left behind, if no process answers on it. Other kinds of files are
+    /// never removed.
+    /// </summary>
     private static void RemoveStale(string path)
     {
         if (!File.Exists(path)) return;
-        // Without blocking: a listener that accepts nobody is a listener too.
+        // Probe without blocking, because a listener that accepts no connections is still a listener.
         using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
         try
         {
@@ -55,7 +66,7 @@ public static class UnixListener
         }
         catch (SocketException)
         {
-            // its queue is full: somebody listens
+            // its queue is full, so a process is listening
         }
         throw new IOException(
             $"Cannot listen on unix socket '{path}': another process is listening on it. Stop that process or choose another path.");
@@ -64,7 +75,7 @@ public static class UnixListener
     /// <summary>Connecting to a regular file is refused with the same error as connecting to a socket without a listener.</summary>
     private static bool IsSocket(string path)
     {
-        // The kernel opens no socket file: ENXIO, which comes as an I/O error, whereas a regular file opens.
+        // Opening a socket file fails with ENXIO, which surfaces as an I/O error, whereas a regular file opens.
         try
         {
             using SafeFileHandle handle = File.OpenHandle(path);

@@ -6,8 +6,8 @@ using System.Security.Authentication;
 namespace Cluster.Rpc.Client;
 
 /// <summary>
-/// Opens one connection. TLS is done here and not by the HTTP handler, because the handler keeps one set of TLS options for its life, while
-/// certificate, intermediates and roots are to be asked for anew for each connection.
+/// Opens one connection. It does TLS itself, because the HTTP handler keeps one set of TLS options for its lifetime,
+/// whereas certificate, intermediates and roots must be fetched again for each connection.
 /// </summary>
 internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
 {
@@ -57,7 +57,7 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
         ClientCertificateContext = source.Certificate?.Invoke(),
         CertificateChainPolicy = HandshakeChainPolicy.Create(source.TrustedRoots?.Invoke()),
         RemoteCertificateValidationCallback = source.ValidateServer,
-        // A resumed session would show the certificate of the connection before.
+        // A resumed session would present the previous connection's certificate.
         AllowTlsResume = false,
     };
 }

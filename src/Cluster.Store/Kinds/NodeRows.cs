@@ -7,7 +7,9 @@ internal static class NodeRows
     public static readonly KeyIndex<DigestKey, NodeRecord> ByPublicKey = new(
         static row => row.Certificate.PublicKeyDigest.IsDefaultOrEmpty ? null : new(row.Certificate.PublicKeyDigest), isUnique: true);
 
-    /// <summary>But for those that the kernel has yet to name. Constraints take no notice of the case of letters either.</summary>
+    /// <summary>
+    /// Indexes nodes by name, except those that NodeNameLoop has yet to name. It ignores case, as constraints do.
+    /// </summary>
     public static readonly KeyIndex<NameKey, NodeRecord> ByName = new(
         static row => row.Spec.Name.Length == 0 ? null : KeyOf(row.Spec.Name), isUnique: true);
 

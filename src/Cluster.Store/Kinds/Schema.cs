@@ -2,10 +2,10 @@ using Cluster.Store.Rows;
 
 namespace Cluster.Store.Kinds;
 
-/// <summary>All kinds of rows. Everything that concerns every kind goes by this list.</summary>
-internal static class RowKinds
+/// <summary>Lists all record kinds. All code that handles every kind uses this list.</summary>
+internal static class Schema
 {
-    /// <summary>In the order of <see cref="Table"/>.</summary>
+    /// <summary>The kinds, in the order of <see cref="Table"/>.</summary>
     public static readonly RowKind[] All =
     [
         ClusterRows.Kind,
@@ -19,9 +19,12 @@ internal static class RowKinds
         NetworkRows.Kind,
         AddressClaimRows.Kind,
         PublishedPortRows.Kind,
-        FileRows.Kind,
+        SecretRows.Kind,
         StackRows.Kind,
         RevisionRows.Kind,
+        VolumeClaimRows.Kind,
+        VolumeRows.Kind,
+        CsiVolumeRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);
@@ -36,7 +39,7 @@ internal static class RowKinds
 
     public static RowKind OfRow(object row)
     {
-        // Nearly all rows are tasks.
+        // Nearly all records are tasks.
         if (row is TaskRecord) return TaskRows.Kind;
         return ByRow.TryGetValue(row.GetType(), out RowKind? kind)
             ? kind

@@ -3,7 +3,7 @@ namespace Cluster.Store.Maps;
 /// <summary>Builds the tree of a <see cref="SortedMap{TKey,TValue}"/> from sorted keys, level by level.</summary>
 internal static class MapBuilding
 {
-    /// <summary>Slots filled per node: what is left takes a few writes without a split.</summary>
+    /// <summary>The number of slots filled per node. The rest absorbs a few writes without a split.</summary>
     private const int Fill = 28;
 
     public static MapNode<TKey, TValue>? Build<TKey, TValue>(ReadOnlySpan<TKey> keys, ReadOnlySpan<TValue> values)
@@ -32,7 +32,7 @@ internal static class MapBuilding
         return above;
     }
 
-    /// <summary>Parts of nearly equal size.</summary>
+    /// <summary>Splits the total into parts of nearly equal size.</summary>
     private static IEnumerable<(int Start, int Count)> Parts(int total)
     {
         int parts = (total + Fill - 1) / Fill;

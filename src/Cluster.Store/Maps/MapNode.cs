@@ -1,18 +1,19 @@
 namespace Cluster.Store.Maps;
 
 /// <summary>
-/// A node of a <see cref="SortedMap{TKey,TValue}"/>: a leaf (keys and values) or an inner node (children, and for each a lower bound
-/// of its keys). The bound of an inner node's first child means nothing: whatever is smaller goes there too. The arrays are as long as
-/// needed, up to <see cref="Capacity"/>. Changed in place only by the writer whose <see cref="MapOwner"/> it carries.
+/// A node of a <see cref="SortedMap{TKey,TValue}"/>: a leaf (keys and values) or an inner node (children, each with a
+/// lower bound for its keys). The first child's bound is ignored, since all smaller keys go there too. The arrays grow
+/// as needed, up to <see cref="Capacity"/>. Only the writer whose <see cref="MapOwner"/> the node carries may change it
+/// in place.
 /// </summary>
 internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKey>
 {
     public const int Capacity = 32;
 
-    /// <summary>A node with fewer is joined with a neighbour.</summary>
+    /// <summary>A node with fewer entries is merged with a neighbour.</summary>
     public const int Minimum = 10;
 
-    /// <summary>By how much arrays grow that are full.</summary>
+    /// <summary>The number of slots by which a full array grows.</summary>
     private const int Step = 4;
 
     private readonly MapOwner? _owner;
@@ -46,7 +47,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     public static MapNode<TKey, TValue> Inner(MapOwner? owner, ReadOnlySpan<TKey> keys, ReadOnlySpan<MapNode<TKey, TValue>> children) =>
         new(owner, keys.Length, keys.ToArray(), null, children.ToArray());
 
-    /// <summary>The place of the key among the keys; if it is not there, the complement of where it belongs.</summary>
+    /// <summary>Returns the key's index, or the bitwise complement of its insertion point if it is absent.</summary>
     public int Search(in TKey key)
     {
         TKey[] keys = Keys;
@@ -63,7 +64,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
         return ~low;
     }
 
-    /// <summary>The child under which the key is, if it is anywhere. The first bound is not looked at.</summary>
+    /// <summary>Returns the index of the child that would contain the key. The first bound is ignored.</summary>
     public int ChildIndex(in TKey key)
     {
         TKey[] keys = Keys;
@@ -78,10 +79,12 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
         return low - 1;
     }
 
-    /// <summary>This node if it is the writer's own, else a copy that is.</summary>
+    /// <summary>Returns this node if the writer owns it, and otherwise a copy that the writer owns.</summary>
     public MapNode<TKey, TValue> OwnedBy(MapOwner owner) => ReferenceEquals(_owner, owner) ? this : Slice(owner, 0, Count);
 
-    /// <summary>The same for a node that is about to get one more: a copy has room for it, and is not copied again.</summary>
+    /// <summary>
+    /// Returns an owned node that is about to get one more entry. A copy has room for it, so it is not copied again.
+    /// </summary>
     public MapNode<TKey, TValue> OpenedBy(MapOwner owner)
     {
         if (ReferenceEquals(_owner, owner)) return this;
@@ -91,7 +94,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
             : new(owner, Count, Longer(Keys, length), null, Longer(Children!, length));
     }
 
-    /// <summary>A new node of <paramref name="count"/> of the slots.</summary>
+    /// <summary>Creates a node from <paramref name="count"/> of the slots.</summary>
     public MapNode<TKey, TValue> Slice(MapOwner owner, int start, int count)
     {
         ReadOnlySpan<TKey> keys = Keys.AsSpan(start, count);
@@ -142,7 +145,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
         return longer;
     }
 
-    /// <summary>The array with a free place at <paramref name="at"/>; a longer one if it was full.</summary>
+    /// <summary>Returns the array with a gap at <paramref name="at"/>, or a longer copy if it was full.</summary>
     private T[] Opened<T>(T[] items, int at)
     {
         if (Count == items.Length)

@@ -3,7 +3,7 @@ namespace Cluster.Store.Maps;
 /// <summary>Insertion and removal in the tree of a <see cref="SortedMap{TKey,TValue}"/>.</summary>
 internal static class MapWriting
 {
-    /// <summary>Whether the key is new; else <paramref name="previous"/> is what it had.</summary>
+    /// <summary>Returns whether the key is new. If not, <paramref name="previous"/> is its old value.</summary>
     public static bool Set<TKey, TValue>(ref MapNode<TKey, TValue>? root, MapOwner owner, in TKey key, TValue value, out TValue? previous)
         where TKey : struct, IComparable<TKey>
     {
@@ -71,8 +71,8 @@ internal static class MapWriting
     }
 
     /// <summary>
-    /// The node that takes a new slot at <paramref name="at"/>: the node itself, or one of its halves. What is appended to a full node
-    /// starts a new one, so that ascending keys leave full nodes behind.
+    /// Returns the node that takes a new slot at <paramref name="at"/>: the node itself, or one half of its split.
+    /// Appending to a full node starts a new one, so that ascending keys leave full nodes behind.
     /// </summary>
     private static MapNode<TKey, TValue> Opened<TKey, TValue>(ref MapNode<TKey, TValue> node, MapOwner owner, int at,
         ref MapNode<TKey, TValue>? right, out int place) where TKey : struct, IComparable<TKey>
@@ -108,7 +108,7 @@ internal static class MapWriting
         else if (child.Count == 0) node.RemoveAt(at);
     }
 
-    /// <summary>Makes one node of the child and the next, or two of equal size if they do not fit into one.</summary>
+    /// <summary>Merges the child with the next one, or balances the two if they do not fit into one node.</summary>
     private static void Join<TKey, TValue>(MapNode<TKey, TValue> parent, MapOwner owner, int at) where TKey : struct, IComparable<TKey>
     {
         MapNode<TKey, TValue> left = parent.Children![at].OwnedBy(owner), right = parent.Children[at + 1].OwnedBy(owner);

@@ -1,12 +1,14 @@
+using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Cluster.Store.Maps;
 
 /// <summary>
-/// A persistent map sorted by key (a B+ tree with copy-on-write). <see cref="Freeze"/> gives a copy in constant time that shares all
-/// nodes; after it both sides copy a node before they change it, so neither sees the other's writes. Between two freezes a writer
-/// changes its own copies in place. An enumeration freezes too, so it may be written to meanwhile and shows the state at its call.
-/// A frozen copy that nobody writes to may be read on any thread. Copy it by <see cref="Freeze"/> only, never by assignment.
+/// A persistent map sorted by key (a copy-on-write B+ tree). <see cref="Freeze"/> returns a copy in constant time that
+/// shares all nodes. Both sides then copy a node before changing it, so neither sees the other's writes. Between two
+/// freezes, a writer changes its own copies in place. Enumerating also freezes, so the map may be written meanwhile and
+/// the enumeration shows the state at the call. A frozen copy without a writer may be read on any thread. Copy the map
+/// only with <see cref="Freeze"/>, never by assignment.
 /// </summary>
 internal struct SortedMap<TKey, TValue> where TKey : struct, IComparable<TKey>
 {
@@ -16,7 +18,9 @@ internal struct SortedMap<TKey, TValue> where TKey : struct, IComparable<TKey>
 
     public readonly int Count => _count;
 
-    /// <summary>Builds the map of keys that ascend strictly; much faster than single writes, and packed.</summary>
+    /// <summary>
+    /// Builds a map from strictly ascending keys. This is much faster than single writes, and packs the nodes.
+    /// </summary>
     public static SortedMap<TKey, TValue> FromSorted(ReadOnlySpan<TKey> keys, ReadOnlySpan<TValue> values) =>
         new() { _root = MapBuilding.Build(keys, values), _count = keys.Length };
 
@@ -50,7 +54,7 @@ internal struct SortedMap<TKey, TValue> where TKey : struct, IComparable<TKey>
         if (MapWriting.Set(ref _root, _owner, key, value, out previous)) _count++;
     }
 
-    /// <summary>Whether the key was there.</summary>
+    /// <summary>Returns whether the key was present.</summary>
     public bool Remove(in TKey key)
     {
         if (!TryGet(key, out _)) return false;
@@ -60,17 +64,35 @@ internal struct SortedMap<TKey, TValue> where TKey : struct, IComparable<TKey>
         return true;
     }
 
-    /// <summary>All values, by key.</summary>
+    /// <summary>Returns all values in key order.</summary>
     public MapRange<TKey, TValue> All()
     {
         Freeze();
         return new(_root, null, null);
     }
 
-    /// <summary>The values of the keys from <paramref name="first"/> to <paramref name="last"/>, both included.</summary>
+    /// <summary>
+    /// Returns the values of the keys from <paramref name="first"/> to <paramref name="last"/>, inclusive.
+    /// </summary>
     public MapRange<TKey, TValue> Range(TKey? first, TKey? last)
     {
         Freeze();
         return new(_root, first, last);
     }
+}
+
+/// <summary>The identity of one writer. Nodes that carry it are not yet shared and may be changed in place.</summary>
+internal sealed class MapOwner;
+
+/// <summary>
+/// The values of a key range, as of the time when the range was requested. Enumerating it again gives the same result.
+/// </summary>
+internal sealed class MapRange<TKey, TValue>(MapNode<TKey, TValue>? root, TKey? first, TKey? last) : IEnumerable<TValue>
+    where TKey : struct, IComparable<TKey>
+{
+    public MapEnumerator<TKey, TValue> GetEnumerator() => new(root, first, last);
+
+    IEnumerator<TValue> IEnumerable<TValue>.GetEnumerator() => GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }

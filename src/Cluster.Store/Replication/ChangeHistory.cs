@@ -4,7 +4,8 @@ using Cluster.Store.Maps;
 namespace Cluster.Store.Replication;
 
 /// <summary>
-/// The newest committed changes, within the limits of <see cref="StoreReplicaOptions"/>. Immutable but for <see cref="Append"/> on the owner's copy.
+/// The most recent committed changes, within the limits of <see cref="StoreReplicaOptions"/>. It is immutable, except
+/// for <see cref="Append"/> on the owner's copy.
 /// </summary>
 internal struct ChangeHistory
 {
@@ -13,12 +14,15 @@ internal struct ChangeHistory
     private int _rows;
     private long _bytes;
 
-    /// <summary>A history that knows all changes after <paramref name="version"/>: none yet.</summary>
+    /// <summary>Creates an empty history that will cover all changes after <paramref name="version"/>.</summary>
     public static ChangeHistory StartingAt(ulong version) => new() { _floor = version };
 
     public readonly HistorySize Size => new(_batches.Count, _rows, _bytes);
 
-    /// <summary>This history and one batch more; the oldest go when the limits are passed, the newest always stays.</summary>
+    /// <summary>
+    /// Returns this history with one more batch. The oldest batches are dropped when a limit is exceeded; the newest is
+    /// always kept.
+    /// </summary>
     public ChangeHistory Append(ChangeBatch batch, StoreReplicaOptions limits)
     {
         ChangeHistory next = this;
@@ -32,8 +36,8 @@ internal struct ChangeHistory
     }
 
     /// <summary>
-    /// The version before the first kept change at or after the time. Times rise with versions, so what was dropped matters
-    /// only when the first kept change is as late.
+    /// Returns the version before the first retained change at or after the given time. Time grows with the version, so
+    /// dropped changes matter only if the oldest retained change is at or after that time.
     /// </summary>
     public ulong Before(ClusterTime since, out bool isComplete)
     {
@@ -68,3 +72,24 @@ internal struct ChangeHistory
         }
     }
 }
+
+/// <summary>The changes of one committed entry, ordered by table and key.</summary>
+public sealed record ChangeBatch(ulong PreviousVersion, ulong Version, ClusterTime Time, string Actor, IReadOnlyList<Change> Changes)
+{
+    /// <summary>The size of the entry in the log, which approximates the memory that its records take.</summary>
+    public int EntryBytes { get; init; }
+}
+
+/// <summary>The size of the history that a replica keeps for watchers.</summary>
+public readonly record struct HistorySize(int Batches, int Rows, long EntryBytes)
+{
+    internal bool IsWithin(StoreReplicaOptions limits) =>
+        Batches <= limits.MaxHistoryBatches && Rows <= limits.MaxHistoryRows && EntryBytes <= limits.MaxHistoryBytes;
+}
+
+/// <summary>
+/// The committed changes after a version, oldest first and each once; empty if there is nothing newer yet. If
+/// <paramref name="Compacted"/> is set, the version is older than the history, and the watcher must list again and
+/// continue from the list's version.
+/// </summary>
+public readonly record struct WatchWindow(bool Compacted, ImmutableArray<ChangeBatch> Batches);

@@ -3,7 +3,7 @@ using Cluster.Store.Kinds;
 
 namespace Cluster.Store.Replication;
 
-/// <summary>Makes the log entry of a transaction.</summary>
+/// <summary>Builds the log entry for a transaction.</summary>
 internal static class EntryBuilder
 {
     public static byte[] Build(WorkingTransaction transaction, ulong term, string actor, RequestId requestId)
@@ -12,7 +12,7 @@ internal static class EntryBuilder
         List<object> deletes = [];
         foreach (Change change in transaction.Changes)
         {
-            if (change.IsDeletion) deletes.Add(RowKinds.Of(change.Table).KeyOf(change.Before!));
+            if (change.IsDeletion) deletes.Add(Schema.Of(change.Table).KeyOf(change.Before!));
             else puts.Add(change.After!);
         }
 

@@ -1,11 +1,12 @@
 using Cluster.Api.Codec;
+using Cluster.Store.Kinds;
 using Cluster.Store.Rows;
 
 namespace Cluster.Store.Replication;
 
 /// <summary>
-/// One member's copy of the committed state. Entries are applied on one thread, in the log's order; everything public that reads may
-/// be called from any thread and sees a state and its history that belong together. Replicas that applied the same entries are equal.
+/// One member's copy of the committed state. Entries are applied on one thread, in log order. All public reads are safe
+/// on any thread and see a consistent pair of state and history. Replicas that have applied the same entries are equal.
 /// </summary>
 public sealed class StoreReplica
 {
@@ -26,17 +27,24 @@ public sealed class StoreReplica
     /// <summary>The newest committed state.</summary>
     public StoreSnapshot Committed => _state.Snapshot;
 
-    /// <summary>The committed changes after the version, and how to go on; see <see cref="WatchWindow"/>.</summary>
+    /// <summary>
+    /// Returns the committed changes after the version; <see cref="WatchWindow"/> says how to continue.
+    /// </summary>
     public WatchWindow WatchFrom(ulong afterVersion) => _state.After(afterVersion, _options.MaxWindowBatches);
 
-    /// <summary>The kept changes after this version are those since the time; <paramref name="isComplete"/>: none of them is gone.</summary>
+    /// <summary>
+    /// Returns the version after which the retained changes are those since the given time.
+    /// <paramref name="isComplete"/> is true if none of them was dropped.
+    /// </summary>
     public ulong VersionBefore(ClusterTime since, out bool isComplete) => _state.Before(since, out isComplete);
 
-    /// <summary>What is kept for watchers.</summary>
+    /// <summary>The size of the history kept for watchers.</summary>
     public HistorySize History => _state.History;
 
-    /// <summary>Applies a committed entry, or refuses it when it was not made on the last applied one. Empty data changes nothing.</summary>
-    /// <exception cref="CodecException">A newer version wrote the entry. This member cannot go on.</exception>
+    /// <summary>
+    /// Applies a committed entry, or rejects it if it is not based on the last applied one. Empty data changes nothing.
+    /// </summary>
+    /// <exception cref="CodecException">A newer version wrote the entry, and this member cannot continue.</exception>
     public ApplyResult Apply(ReadOnlyMemory<byte> data)
     {
         if (data.IsEmpty) return ApplyResult.Skipped;
@@ -51,10 +59,12 @@ public sealed class StoreReplica
         return Advance(new StoreSnapshot(entry.Version, entry.Incarnation, entry.Time, tables), entry.Actor, changes, data.Length);
     }
 
-    /// <summary>Replaces the state by a snapshot; watchers of older versions have to list again.</summary>
+    /// <summary>Replaces the state with a snapshot. Watchers of older versions have to list again.</summary>
     public void Restore(StoreSnapshot snapshot) => _state = new(snapshot, ChangeHistory.StartingAt(snapshot.Version));
 
-    /// <summary>Takes over a state that was made here and has been committed, instead of decoding it again.</summary>
+    /// <summary>
+    /// Adopts a state that was built on this member and is now committed, instead of decoding its entry again.
+    /// </summary>
     internal ApplyResult Adopt(StoreSnapshot sealedState, ulong previousVersion, string actor, IReadOnlyList<Change> changes, int entryBytes)
     {
         Invariant.Check(previousVersion == Committed.Version, "a sealed transaction follows the last committed one");
@@ -69,7 +79,7 @@ public sealed class StoreReplica
         return new(batch);
     }
 
-    /// <summary>A state with the history that leads to it; replaced as a whole.</summary>
+    /// <summary>A state and the history that leads to it, which are always replaced together.</summary>
     private sealed class ReplicaState(StoreSnapshot snapshot, ChangeHistory history)
     {
         private ChangeHistory _history = history;
@@ -84,5 +94,44 @@ public sealed class StoreReplica
 
         public ReplicaState Append(StoreSnapshot next, ChangeBatch batch, StoreReplicaOptions options) =>
             new(next, _history.Append(batch, options));
+    }
+}
+
+/// <summary>
+/// The result of applying a committed entry. <see cref="Batch"/> is null if the entry was empty (a leader's first
+/// entry), or was rejected because its predecessor is not the last applied entry. Every replica rejects the same
+/// entries.
+/// </summary>
+public readonly record struct ApplyResult(ChangeBatch? Batch)
+{
+    public static readonly ApplyResult Skipped;
+
+    public bool Applied => Batch is not null;
+}
+
+/// <summary>Limits on the history that a replica keeps for watchers. The first limit reached applies.</summary>
+public sealed record StoreReplicaOptions
+{
+    public int MaxHistoryBatches { get; init; } = 10_000;
+
+    /// <summary>
+    /// The maximum number of changed records. Each may retain the old and new record, about half a KiB of memory.
+    /// </summary>
+    public int MaxHistoryRows { get; init; } = 20_000;
+
+    /// <summary>The maximum total size of the log entries, since some records, such as secrets, are large.</summary>
+    public long MaxHistoryBytes { get; init; } = 8L << 20;
+
+    /// <summary>The maximum number of batches in one response to a watcher.</summary>
+    public int MaxWindowBatches { get; init; } = 256;
+}
+
+/// <summary>The order of net changes: by table, then key.</summary>
+internal static class ChangeOrder
+{
+    public static int Compare(Change a, Change b)
+    {
+        int order = ((int)a.Table).CompareTo((int)b.Table);
+        return order == 0 ? Schema.Of(a.Table).Compare(a.Row, b.Row) : order;
     }
 }

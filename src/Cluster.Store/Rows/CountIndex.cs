@@ -3,12 +3,15 @@ using Cluster.Store.Maps;
 
 namespace Cluster.Store.Rows;
 
-/// <summary>How many rows have a key in common: for what many rows share, where a list of them would cost too much.</summary>
+/// <summary>
+/// Counts the records for each key. It is used for keys that many records share, where listing them would cost too
+/// much.
+/// </summary>
 internal sealed class CountIndex<TKey, TRow>(Func<TRow, TKey> keyOf) : RowIndex<TRow>
     where TKey : struct, IComparable<TKey>, IEquatable<TKey>
     where TRow : class
 {
-    // A mutable struct. Only keys that some row has are in it.
+    // A mutable struct. It contains only keys that some record has.
     private SortedMap<TKey, int> _counts;
 
     public int Of(in TKey key) => _counts.Get(key);

@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using Cluster.Store.Maps;
 
 namespace Cluster.Store.Rows;
 
-/// <summary>Rows by another key than their own; null leaves a row out. A key that rows may share ends with their own, for the order.</summary>
+/// <summary>
+/// A secondary index of records; a null key leaves a record out. A key that records may share ends with the primary
+/// key, which defines the order.
+/// </summary>
 internal sealed class KeyIndex<TKey, TRow>(Func<TRow, TKey?> keyOf, bool isUnique = false) : RowIndex<TRow>
     where TKey : struct, IComparable<TKey>
     where TRow : class
@@ -16,7 +20,7 @@ internal sealed class KeyIndex<TKey, TRow>(Func<TRow, TKey?> keyOf, bool isUniqu
 
     public TRow? Get(in TKey key) => _rows.Get(key);
 
-    /// <summary>From the first to the last key, both included.</summary>
+    /// <summary>Returns the records from the first to the last key, inclusive.</summary>
     public IEnumerable<TRow> Range(TKey? first, TKey? last) => _rows.Range(first, last);
 
     public override TRow? HolderOf(TRow row) => isUnique && keyOf(row) is { } key ? _rows.Get(key) : null;
@@ -45,4 +49,30 @@ internal sealed class KeyIndex<TKey, TRow>(Func<TRow, TKey?> keyOf, bool isUniqu
     }
 
     public override void Freeze() => _rows.Freeze();
+}
+
+/// <summary>A digest, ordered by its bytes.</summary>
+internal readonly struct DigestKey(ImmutableArray<byte> digest) : IComparable<DigestKey>
+{
+    private readonly ImmutableArray<byte> _digest = digest;
+
+    public int CompareTo(DigestKey other) => _digest.AsSpan().SequenceCompareTo(other._digest.AsSpan());
+}
+
+/// <summary>A name, ordered ordinally.</summary>
+internal readonly record struct NameKey(string Name) : IComparable<NameKey>
+{
+    public int CompareTo(NameKey other) => string.CompareOrdinal(Name, other.Name);
+}
+
+/// <summary>A composite key, ordered by its first part and then by its second.</summary>
+internal readonly record struct PairKey<TFirst, TSecond>(TFirst First, TSecond Second) : IComparable<PairKey<TFirst, TSecond>>
+    where TFirst : struct, IComparable<TFirst>
+    where TSecond : struct, IComparable<TSecond>
+{
+    public int CompareTo(PairKey<TFirst, TSecond> other)
+    {
+        int order = First.CompareTo(other.First);
+        return order == 0 ? Second.CompareTo(other.Second) : order;
+    }
 }

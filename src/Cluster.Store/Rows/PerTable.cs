@@ -2,31 +2,32 @@ using System.Numerics;
 
 namespace Cluster.Store.Rows;
 
-/// <summary>What a state or a transaction holds for one table. Shared by copies until one of them writes to it.</summary>
+/// <summary>The data of one table in a state or a transaction. Copies share it until one of them writes.</summary>
 internal abstract class TablePart
 {
-    /// <summary>From now on this part does not change; whoever writes makes a copy.</summary>
+    /// <summary>Makes this part immutable, so that a writer must copy it.</summary>
     public abstract void Freeze();
 
     public abstract TablePart Copy();
 }
 
 /// <summary>
-/// One part for each table, in the order of <see cref="Table"/>. <see cref="Freeze"/> gives a copy that never sees the writes to this one, and
-/// the other way round; it costs what was written since the last one. Copy it by that only, never by assignment.
+/// Holds one part for each table, in the order of <see cref="Table"/>. <see cref="Freeze"/> returns a copy that is
+/// isolated from this one in both directions, at a cost proportional to the writes since the last freeze. Copy it only
+/// that way, never by assignment.
 /// </summary>
 internal struct PerTable<TPart>(TPart[] parts) where TPart : TablePart
 {
     private TPart[] _parts = parts;
 
-    // A bit for each part that is this copy's own, to be written in place. While there is none, the array is shared too.
+    // One bit for each part that this copy owns and may write in place. While no bit is set, the array is shared too.
     private ulong _own;
 
     public readonly TPart this[Table table] => _parts[(int)table];
 
     public readonly ReadOnlySpan<TPart> All => _parts;
 
-    /// <summary>The table's part, to write to.</summary>
+    /// <summary>Returns the table's part for writing.</summary>
     public TPart Writable(Table table)
     {
         int at = (int)table;

@@ -2,7 +2,10 @@ using Cluster.Store.Maps;
 
 namespace Cluster.Store.Rows;
 
-/// <summary>Rows by what they refer to, which may be several things. Keys end with the row's own key; the same one twice counts once.</summary>
+/// <summary>
+/// Indexes records by the objects that they refer to, of which there may be several. Keys end with the record's primary
+/// key, and a duplicate key counts once.
+/// </summary>
 internal sealed class ReferenceIndex<TKey, TRow>(Func<TRow, IEnumerable<TKey>> keysOf) : RowIndex<TRow>
     where TKey : struct, IComparable<TKey>
     where TRow : class
@@ -10,7 +13,7 @@ internal sealed class ReferenceIndex<TKey, TRow>(Func<TRow, IEnumerable<TKey>> k
     // A mutable struct.
     private SortedMap<TKey, TRow> _rows;
 
-    /// <summary>From the first to the last key, both included.</summary>
+    /// <summary>Returns the records from the first to the last key, inclusive.</summary>
     public IEnumerable<TRow> Range(TKey? first, TKey? last) => _rows.Range(first, last);
 
     public override void Replace(TRow? before, TRow? after)

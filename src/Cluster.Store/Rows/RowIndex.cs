@@ -1,14 +1,14 @@
 namespace Cluster.Store.Rows;
 
 /// <summary>
-/// What a table keeps beside its rows to find or count them by something else. The one that a kind declares is empty; each state of the table has
-/// its own in the same place.
+/// A secondary index that finds or counts a table's records by another key. The instance that a kind declares is empty;
+/// each state of the table has its own instance at the same position.
 /// </summary>
 internal abstract class RowIndex
 {
     public Table Table { get; private set; }
 
-    /// <summary>Among the indexes of its table.</summary>
+    /// <summary>The position among the indexes of its table.</summary>
     public int Position { get; private set; }
 
     public void Place(Table table, int position) => (Table, Position) = (table, position);
@@ -18,13 +18,15 @@ internal abstract class RowIndex
 
 internal abstract class RowIndex<TRow> : RowIndex where TRow : class
 {
-    /// <summary>Whether two rows that the index takes for the same are a mistake.</summary>
+    /// <summary>Whether two records with the same index key are an error.</summary>
     public virtual bool IsUnique => false;
 
-    /// <summary>In a unique index the row that has now what <paramref name="row"/> is about to get.</summary>
+    /// <summary>
+    /// For a unique index, returns the record that currently has the key that <paramref name="row"/> is about to get.
+    /// </summary>
     public virtual TRow? HolderOf(TRow row) => null;
 
-    /// <summary>Takes out the row of before and in the one of now, where there is one.</summary>
+    /// <summary>Removes the old record and adds the new one; either may be null.</summary>
     public abstract void Replace(TRow? before, TRow? after);
 
     /// <summary>Fills the empty index.</summary>

@@ -1,8 +1,9 @@
 namespace Cluster.Store.Rows;
 
 /// <summary>
-/// A kind of row as it is declared in <c>Kinds/</c>: all that tables, transactions, entries, snapshots and the order of changes know of it. How
-/// its rows and keys are written is declared in Cluster.Api (<see cref="Api.Codec.RowCodec"/>).
+/// A record kind as declared in <c>Kinds/</c>, with everything that tables, transactions, entries, snapshots and the
+/// change order need to know about it. Cluster.Api declares the encoding of its records and keys
+/// (<see cref="Api.Codec.RowCodec"/>).
 /// </summary>
 internal abstract class RowKind(Table table, Type rowType, Type keyType)
 {
@@ -10,22 +11,22 @@ internal abstract class RowKind(Table table, Type rowType, Type keyType)
 
     public Type RowType => rowType;
 
-    /// <summary>No other kind has it: a key alone says which table it is of.</summary>
+    /// <summary>The key type, which is unique to this kind, so that a key alone identifies its table.</summary>
     public Type KeyType => keyType;
 
-    /// <summary>Whether rows have something that no other row may have at the same time.</summary>
+    /// <summary>Whether records hold values that no other record may hold at the same time.</summary>
     public abstract bool IsExclusive { get; }
 
     public abstract object KeyOf(object row);
 
-    /// <summary>By key.</summary>
+    /// <summary>Ordered by key.</summary>
     public abstract int Compare(object row, object other);
 
     public abstract void Put(WorkingTransaction transaction, object row);
 
     public abstract bool Delete(WorkingTransaction transaction, object row);
 
-    /// <summary>The empty table.</summary>
+    /// <summary>Creates the empty table.</summary>
     public abstract TableRows NoRows();
 
     public abstract TableChanges NoChanges();
@@ -38,10 +39,15 @@ internal sealed class RowKind<TKey, TRow>(Table table, Func<TRow, TKey> keyOf) :
     private readonly RowIndex<TRow>[] _indexes = [];
     private readonly bool _hasUniqueIndex;
 
-    /// <summary>Where rows have the version and time of their changes, which the store sets; null: they have none.</summary>
+    /// <summary>
+    /// Accesses the version and timestamps that the store sets on each record. Null if the records have none.
+    /// </summary>
     public MetaField<TRow>? Meta { get; init; }
 
-    /// <summary>Set where a row is an allocation: to whom. It has to be given back (deleted) before somebody else gets it.</summary>
+    /// <summary>
+    /// Returns the owner, for kinds whose records are allocations. An allocation must be released (deleted) before
+    /// another owner gets it.
+    /// </summary>
     public Func<TRow, UInt128>? OwnerOf { get; init; }
 
     public RowIndex<TRow>[] Indexes
@@ -72,9 +78,11 @@ internal sealed class RowKind<TKey, TRow>(Table table, Func<TRow, TKey> keyOf) :
     public override TableChanges NoChanges() => new TableChanges<TKey, TRow>(Table);
 }
 
-/// <summary>How to get and to change a row's meta.</summary>
+/// <summary>Accessors that get and change a record's metadata.</summary>
 internal sealed record MetaField<TRow>(Func<TRow, ObjectMeta> Of, Func<TRow, ObjectMeta, TRow> Change)
 {
-    /// <summary>The very row if it has this one already, as when it is written again in one transaction.</summary>
+    /// <summary>
+    /// Returns the same instance if it already has this metadata, as when it is written twice in one transaction.
+    /// </summary>
     public TRow With(TRow row, ObjectMeta meta) => Of(row) == meta ? row : Change(row, meta);
 }

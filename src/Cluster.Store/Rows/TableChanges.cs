@@ -7,7 +7,7 @@ internal abstract class TableChanges : TablePart
 {
     public abstract int Count { get; }
 
-    /// <summary>By key.</summary>
+    /// <summary>Ordered by key.</summary>
     public abstract void AddTo(List<Change> list);
 }
 
@@ -20,7 +20,10 @@ internal sealed class TableChanges<TKey, TRow>(Table table) : TableChanges
 
     public override int Count => _changes.Count;
 
-    /// <summary>The row before the transaction, if it is not what the table has: what is not noted is as it was.</summary>
+    /// <summary>
+    /// Gets the record as it was before the transaction, if it has changed. A record without a noted change is as it
+    /// was.
+    /// </summary>
     public bool TryGetBefore(in TKey key, out TRow? before)
     {
         bool isNoted = _changes.TryGet(key, out RowChange<TRow> noted);
@@ -28,7 +31,7 @@ internal sealed class TableChanges<TKey, TRow>(Table table) : TableChanges
         return isNoted;
     }
 
-    /// <summary>Notes that the row, which was <paramref name="before"/> the transaction, is now another one.</summary>
+    /// <summary>Notes a change to a record whose value before the transaction was <paramref name="before"/>.</summary>
     public void Note(in TKey key, TRow? before, TRow? now)
     {
         if (ReferenceEquals(before, now)) _changes.Remove(key);
@@ -45,3 +48,6 @@ internal sealed class TableChanges<TKey, TRow>(Table table) : TableChanges
 
     public override TablePart Copy() => (TablePart)MemberwiseClone();
 }
+
+/// <summary>A record before the transaction and now; each is null if the record does not exist at that point.</summary>
+internal readonly record struct RowChange<TRow>(TRow? Before, TRow? After) where TRow : class;

@@ -2,29 +2,31 @@ using Cluster.Store.Maps;
 
 namespace Cluster.Store.Rows;
 
-/// <summary>All rows of one kind and their indexes, for those who do not care which kind it is.</summary>
+/// <summary>All records of one kind and their indexes, for code that is independent of the kind.</summary>
 internal abstract class TableRows : TablePart
 {
     public abstract int Count { get; }
 
-    /// <summary>By key.</summary>
+    /// <summary>Ordered by key.</summary>
     public abstract IEnumerable<object> All { get; }
 
     public abstract RowIndex IndexAt(int position);
 
-    /// <summary>The row before, if there was one.</summary>
+    /// <summary>Returns the previous record, if there was one.</summary>
     public abstract object? Put(object row);
 
-    /// <summary>The row that was there.</summary>
+    /// <summary>Returns the deleted record.</summary>
     public abstract object? Delete(object key);
 
-    /// <summary>Fills the empty table at once with rows in the order of their keys: faster than one by one, and packed.</summary>
+    /// <summary>
+    /// Bulk-loads the empty table with records in key order. This is faster than single puts, and packs the nodes.
+    /// </summary>
     public abstract void Load(ReadOnlySpan<object> rows);
 }
 
 /// <summary>
-/// Each put and delete keeps the indexes in step, and refuses what belongs to another row (an <see cref="InvariantException"/>: commands
-/// check first) before anything is changed.
+/// The typed table of one kind. Every put and delete keeps the indexes in sync. A value that belongs to another record
+/// is rejected before anything changes, with an <see cref="InvariantException"/>, since commands check first.
 /// </summary>
 internal sealed class TableRows<TKey, TRow>(RowKind<TKey, TRow> kind) : TableRows
     where TKey : struct, IComparable<TKey>
@@ -42,7 +44,7 @@ internal sealed class TableRows<TKey, TRow>(RowKind<TKey, TRow> kind) : TableRow
 
     public TRow? Get(in TKey key) => _rows.Get(key);
 
-    /// <summary>From the first to the last key, both included.</summary>
+    /// <summary>Returns the records from the first to the last key, inclusive.</summary>
     public IEnumerable<TRow> Range(TKey? first, TKey? last) => _rows.Range(first, last);
 
     public TRow? Put(in TKey key, TRow row)

@@ -1,24 +1,33 @@
 namespace Cluster.Store.Sequencing;
 
 /// <summary>
-/// Cluster time: the last committed time plus monotonic elapsed time, slewed towards the wall clock, never backwards. Owned by the
-/// sequencer's thread; reads no clock: the monotonic time (since any moment) and the wall clock are passed in.
+/// Computes cluster time: the last committed time plus elapsed monotonic time, slewed towards the wall clock and never
+/// going backwards. The sequencer's thread owns it. It reads no clock; the monotonic time (with any origin) and the
+/// wall clock are passed in.
 /// </summary>
 public sealed class ClusterClock
 {
-    /// <summary>How much faster or slower than time it may run to come nearer to the wall clock: one part in this many.</summary>
+    /// <summary>The clock may run faster or slower by one part in this many to approach the wall clock.</summary>
     public const int SlewDivisor = 10;
 
-    /// <summary>Behind the wall clock by more than this, the time in between was lost, and is made up at once when a leadership begins.</summary>
+    /// <summary>
+    /// A lag behind the wall clock greater than this counts as lost time, and the clock steps forward when a leadership
+    /// begins.
+    /// </summary>
     public static readonly TimeSpan StepThreshold = TimeSpan.FromMinutes(1);
 
-    /// <summary>A wall clock further ahead than this is not believed: no cluster is off for so long, and no backup so old.</summary>
+    /// <summary>
+    /// A wall clock further ahead than this is not trusted, since no cluster is off for so long and no backup is so
+    /// old.
+    /// </summary>
     public static readonly TimeSpan MaxStep = TimeSpan.FromDays(1000);
 
     private ClusterTime _time;
     private TimeSpan _at;
 
-    /// <summary>Takes note of a committed time; on every member, so that a new leader knows how much time has passed since.</summary>
+    /// <summary>
+    /// Records a committed time. Every member does so, so that a new leader knows how much time has passed since.
+    /// </summary>
     public void Observe(ClusterTime committed, TimeSpan monotonic)
     {
         Elapse(monotonic);
@@ -26,8 +35,8 @@ public sealed class ClusterClock
     }
 
     /// <summary>
-    /// At the start of a leadership. A new cluster begins at the wall clock. A cluster that was down as a whole goes on at the wall
-    /// clock too: what was due meanwhile is due now.
+    /// Sets the time at the start of a leadership. A new cluster starts at the wall clock. So does a cluster that was
+    /// entirely down, and anything that was due meanwhile is due now.
     /// </summary>
     public ClusterTime BeginLeadership(ClusterTime committed, TimeSpan monotonic, DateTimeOffset wall)
     {
@@ -36,11 +45,11 @@ public sealed class ClusterClock
         return _time;
     }
 
-    /// <summary>How far it is behind the wall clock.</summary>
+    /// <summary>Returns how far cluster time is behind the wall clock.</summary>
     public TimeSpan Behind(TimeSpan monotonic, DateTimeOffset wall) =>
         _time.IsNone ? TimeSpan.Zero : ClusterTime.FromUtc(wall) - (_time + ElapsedAt(monotonic));
 
-    /// <summary>None before the first committed time or leadership.</summary>
+    /// <summary>Returns the cluster time, or none before the first committed time or leadership.</summary>
     public ClusterTime Now(TimeSpan monotonic, DateTimeOffset wall)
     {
         TimeSpan elapsed = Elapse(monotonic);

@@ -1,6 +1,6 @@
 namespace Cluster.Store.Sequencing;
 
-/// <summary>A proposed transaction that is not known to be committed, and whoever waits for it.</summary>
+/// <summary>A proposed transaction that is not known to be committed, with the callers that wait for it.</summary>
 internal sealed class PendingEntry(StoreSnapshot state, ulong previousVersion, string actor, IReadOnlyList<Change> changes, byte[] entry)
 {
     private readonly List<(Action<SubmitOutcome> Completion, SubmitOutcome Outcome)> _waiting = [];
@@ -17,10 +17,15 @@ internal sealed class PendingEntry(StoreSnapshot state, ulong previousVersion, s
 
     public int Bytes => entry.Length;
 
-    /// <summary>Whether the bytes are this entry: they name term and version, so that no other entry has the same.</summary>
+    /// <summary>
+    /// Whether the bytes are this entry. They contain term and version, so no other entry has the same bytes.
+    /// </summary>
     public bool Is(ReadOnlySpan<byte> committed) => committed.SequenceEqual(entry);
 
-    /// <summary>Answers the caller once this entry is committed; its own submission first, then answers that rest on its state.</summary>
+    /// <summary>
+    /// Registers a response to deliver once this entry is committed. The entry's own submission comes first, then the
+    /// responses based on its state.
+    /// </summary>
     public void WhenCommitted(Action<SubmitOutcome> completion, SubmitOutcome outcome) => _waiting.Add((completion, outcome));
 
     public void Committed()

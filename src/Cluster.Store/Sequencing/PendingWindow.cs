@@ -1,6 +1,6 @@
 namespace Cluster.Store.Sequencing;
 
-/// <summary>The proposed and uncommitted entries, oldest first, each made on the one before it.</summary>
+/// <summary>The proposed and uncommitted entries, oldest first, each based on the one before it.</summary>
 internal sealed class PendingWindow(int maxEntries, long maxBytes)
 {
     private readonly LinkedList<PendingEntry> _entries = [];
@@ -41,7 +41,7 @@ internal sealed class PendingWindow(int maxEntries, long maxBytes)
         return entry;
     }
 
-    /// <summary>Takes out the entry of this version and all that rest on it.</summary>
+    /// <summary>Removes the entry of this version and all entries based on it.</summary>
     public List<PendingEntry> CutFrom(ulong version)
     {
         List<PendingEntry> cut = [];

@@ -3,20 +3,21 @@ using Cluster.Store.Replication;
 namespace Cluster.Store.Sequencing;
 
 /// <summary>
-/// Puts changes in order. On the leader it runs each submission on the newest state, committed or not ("speculative"), proposes the result
-/// and goes on without waiting for the quorum; whoever asked is answered when the state that the answer rests on is committed. On every
-/// member it applies what commits. Owned by one thread; synchronous; never calls itself: completions and the log may only queue.
-/// What must hold: the pending entries form a chain on the committed state; a version is never given twice in one leadership, so that
-/// an entry whose predecessor was lost can follow nothing; a follower has no speculative state.
+/// Puts changes in order. On the leader it runs each submission on the newest state, committed or not ("speculative"),
+/// proposes the result, and continues without waiting for the quorum. The caller gets its response once the state on
+/// which it is based is committed. On every member it applies committed entries. One thread owns it. It is synchronous
+/// and not re-entrant: completions and the log may only enqueue. Invariants: the pending entries form a chain on the
+/// committed state; a version is never reused within one leadership, so an entry whose predecessor was lost can follow
+/// no other entry; a follower has no speculative state.
 /// </summary>
-public sealed partial class Sequencer
+public sealed class Sequencer
 {
     private readonly StoreReplica _replica;
     private readonly IReplicatedLog _log;
     private readonly IHeadObserver? _observer;
     private readonly SequencerOptions _options;
     private readonly PendingWindow _pending;
-    private readonly UnchangedAnswers _unchanged = new();
+    private readonly UnchangedResultCache _unchanged = new();
     private readonly Queue<Submission> _waiting = new();
     private ulong _lastVersion;
     private bool _pumping;
@@ -32,21 +33,26 @@ public sealed partial class Sequencer
 
     public LeadershipState State { get; private set; }
 
-    /// <summary>The term that this member leads or last led in.</summary>
+    /// <summary>The term in which this member leads or last led.</summary>
     public ulong Term { get; private set; }
 
-    /// <summary>What the next transaction starts from: the newest sequenced state of a leader, the committed state of others.</summary>
+    /// <summary>
+    /// The state on which the next transaction starts: the newest sequenced state on a leader, and the committed state
+    /// elsewhere.
+    /// </summary>
     public StoreSnapshot Head => _pending.Newest?.State ?? _replica.Committed;
 
-    /// <summary>Entries proposed and not committed.</summary>
+    /// <summary>The number of entries that are proposed but not committed.</summary>
     public int UnacknowledgedEntries => _pending.Count;
 
     public long UnacknowledgedBytes => _pending.Bytes;
 
-    /// <summary>Submissions that wait for the window or for leadership to be complete.</summary>
+    /// <summary>
+    /// The number of submissions that wait for room in the window or for leadership to be established.
+    /// </summary>
     public int WaitingSubmissions => _waiting.Count;
 
-    /// <summary>Makes the change now, or when there is room; see <see cref="Submission"/>.</summary>
+    /// <summary>Runs the submission now, or when there is room; see <see cref="Submission"/>.</summary>
     public void Submit(Submission submission)
     {
         if (State == LeadershipState.Follower)
@@ -57,8 +63,8 @@ public sealed partial class Sequencer
 
         if (_waiting.Count >= _options.MaxWaiting)
         {
-            submission.Completion(SubmitOutcome.Refused(new(RefusalKind.Busy,
-                $"{_waiting.Count} changes wait to be made, which is the limit: the cluster cannot keep up; try again later")));
+            submission.Completion(SubmitOutcome.Refused(new(ErrorKind.Busy,
+                $"{_waiting.Count} changes are waiting, which is the limit: the cluster cannot keep up; try again later")));
             return;
         }
 
@@ -83,7 +89,7 @@ public sealed partial class Sequencer
     private void Sequence(Submission submission)
     {
         StoreSnapshot head = Head;
-        if (RequestLedger.Known(head, _unchanged, submission) is { } first)
+        if (IdempotencyCache.Known(head, _unchanged, submission) is { } first)
         {
             AnswerWhenCommitted(submission, first);
             return;
@@ -96,7 +102,8 @@ public sealed partial class Sequencer
         SubmitOutcome outcome = Run(submission, transaction);
         if (transaction.IsEmpty || outcome.Status != SubmitStatus.Committed)
         {
-            // What the body noted of its version, such as a cache's, must not be taken for that of another transaction.
+            // Skip this version: the body may have noted it, for example in a cache, and it must not be mistaken for
+            // another transaction's.
             if (!transaction.IsEmpty) _lastVersion = transaction.NextVersion;
             if (outcome.Status == SubmitStatus.Faulted) submission.Completion(outcome);
             else AnswerWhenCommitted(submission, outcome);
@@ -111,22 +118,22 @@ public sealed partial class Sequencer
     {
         try
         {
-            if (submission.Body(transaction) is { } refusal) return SubmitOutcome.Refused(refusal) with { Version = transaction.Version };
+            if (submission.Body(transaction) is { } error) return SubmitOutcome.Refused(error) with { Version = transaction.Version };
             if (transaction.IsEmpty)
             {
-                _unchanged.Keep(RequestLedger.AnswerTo(submission, transaction.Now));
+                _unchanged.Keep(IdempotencyCache.AnswerTo(submission, transaction.Now));
                 return new(SubmitStatus.Committed) { Version = transaction.Version };
             }
 
             return new(SubmitStatus.Committed)
             {
-                Request = RequestLedger.Record(transaction, submission, _options),
+                Request = IdempotencyCache.Record(transaction, submission, _options),
                 Version = transaction.NextVersion,
             };
         }
         catch (Exception fault)
         {
-            // The body is the caller's code: its bug is the caller's to report, and the transaction is thrown away.
+            // The body is the caller's code, so the caller reports its bug. The transaction is discarded.
             return new(SubmitStatus.Faulted) { Fault = fault };
         }
     }
@@ -136,7 +143,7 @@ public sealed partial class Sequencer
         byte[] entry = EntryBuilder.Build(transaction, Term, submission.Actor, submission.RequestId);
         if (entry.Length > _options.MaxEntryBytes)
         {
-            AnswerWhenCommitted(submission, SubmitOutcome.Refused(new(RefusalKind.LimitExceeded,
+            AnswerWhenCommitted(submission, SubmitOutcome.Refused(new(ErrorKind.LimitExceeded,
                 $"the change takes {entry.Length} bytes, more than the {_options.MaxEntryBytes} allowed for one: make it in smaller steps")));
             return;
         }
@@ -154,8 +161,8 @@ public sealed partial class Sequencer
     }
 
     /// <summary>
-    /// An answer that changes nothing rests on the newest state: that has to be committed, and still the newest. What was proposed before this was
-    /// asked proves only the first: a deposed leader may hear of it late.
+    /// A response that changes nothing is based on the newest state, which must be committed and must still be the
+    /// newest. The commit of an earlier proposal proves only the former, because a deposed leader may learn of it late.
     /// </summary>
     private void AnswerWhenCommitted(Submission submission, SubmitOutcome outcome)
     {
@@ -176,4 +183,164 @@ public sealed partial class Sequencer
         _log.Confirm(isConfirmed => submission.Completion(
             isConfirmed && State == LeadershipState.Leading && Term == term ? outcome : SubmitOutcome.NotLeader));
     }
+
+    /// <summary>
+    /// Starts leading in a new term. Nothing is sequenced until an entry of that term has been applied here.
+    /// </summary>
+    public void BecomeLeader(ulong term)
+    {
+        Invariant.Check(term > Term, "terms grow");
+        LoseLeadership();
+        Term = term;
+        State = LeadershipState.CatchingUp;
+    }
+
+    /// <summary>Drops all uncommitted work. Proposed submissions get Unknown, and queued ones get NotLeader.</summary>
+    public void LoseLeadership()
+    {
+        if (State == LeadershipState.Follower) return;
+        State = LeadershipState.Follower;
+        _unchanged.Clear();
+        List<PendingEntry> lost = _pending.CutFrom(0);
+        Submission[] waiting = [.. _waiting];
+        _waiting.Clear();
+        if (lost.Count > 0) _observer?.HeadReset(Head);
+        foreach (PendingEntry entry in lost) entry.Lost();
+        foreach (Submission submission in waiting) submission.Completion(SubmitOutcome.NotLeader);
+    }
+
+    /// <summary>
+    /// Applies a committed entry in log order, on leader and follower alike. <paramref name="term"/> is the entry's
+    /// term. Empty data is a leader's first entry or a membership change.
+    /// </summary>
+    public ApplyResult Apply(ulong term, ReadOnlyMemory<byte> data)
+    {
+        ApplyResult result = State == LeadershipState.Leading && term == Term && !data.IsEmpty ? ApplyOwn(data) : _replica.Apply(data);
+        if (State == LeadershipState.CatchingUp && term == Term) BeginSequencing();
+        Pump();
+        return result;
+    }
+
+    /// <summary>Replaces the state with a snapshot from the leader.</summary>
+    public void Restore(StoreSnapshot snapshot)
+    {
+        LoseLeadership();
+        _replica.Restore(snapshot);
+    }
+
+    /// <summary>
+    /// Handles a proposal of this leadership that the log has lost. Neither it nor any entry based on it will be
+    /// applied.
+    /// </summary>
+    public void ProposalDropped(ulong term, ulong version)
+    {
+        if (State != LeadershipState.Leading || term != Term || !_pending.Contains(version)) return;
+        DropFrom(version);
+        Pump();
+    }
+
+    private void BeginSequencing()
+    {
+        State = LeadershipState.Leading;
+        _lastVersion = _replica.Committed.Version;
+        _observer?.HeadReset(Head);
+    }
+
+    private ApplyResult ApplyOwn(ReadOnlyMemory<byte> data)
+    {
+        if (_pending.Oldest is { } oldest && !oldest.Is(data.Span))
+        {
+            // The entry is either based on one that is known to be lost, or the entries before it were lost without
+            // notice.
+            if (!_pending.Contains(data.Span)) return _replica.Apply(data);
+            DropFrom(oldest.Version);
+        }
+
+        if (_pending.Oldest?.Is(data.Span) != true) return _replica.Apply(data);
+        PendingEntry committed = _pending.RemoveOldest();
+        ApplyResult result = _replica.Adopt(committed.State, committed.PreviousVersion, committed.Actor, committed.Changes, committed.Bytes);
+        committed.Committed();
+        return result;
+    }
+
+    private void DropFrom(ulong version)
+    {
+        _unchanged.Clear();
+        List<PendingEntry> lost = _pending.CutFrom(version);
+        _observer?.HeadReset(Head);
+        foreach (PendingEntry entry in lost) entry.Lost();
+    }
+}
+
+public enum LeadershipState
+{
+    Follower,
+
+    /// <summary>
+    /// The member leads but has not yet applied an entry of its own term, so it may not know everything that is
+    /// committed. Submissions wait.
+    /// </summary>
+    CatchingUp,
+
+    Leading,
+}
+
+/// <summary>
+/// Observes the speculative state as it advances, to maintain the control loops' caches. It is called on the
+/// sequencer's thread and must not submit from within a call.
+/// </summary>
+public interface IHeadObserver
+{
+    /// <summary>
+    /// Reports that a transaction was sequenced on the state of <paramref name="previousVersion"/>. It will commit or
+    /// be followed by a reset.
+    /// </summary>
+    void HeadAdvanced(ulong previousVersion, StoreSnapshot head, IReadOnlyList<Change> changes);
+
+    /// <summary>
+    /// Reports that leadership began or speculative state was dropped. Everything reported since the last commit is
+    /// void.
+    /// </summary>
+    void HeadReset(StoreSnapshot head);
+}
+
+/// <summary>
+/// The sequencer's interface to Raft. Proposals enter the log in call order or not at all. The log reports a proposal
+/// that it accepted and then lost while still leading with <see cref="Sequencer.ProposalDropped"/>, and reports commits
+/// on every member with <see cref="Sequencer.Apply"/>. It is called on the sequencer's thread, and
+/// <see cref="Propose"/> must not call back synchronously.
+/// </summary>
+public interface IReplicatedLog
+{
+    /// <summary>
+    /// Proposes an entry for this term only. Returns false if it was not accepted. The log owns the bytes from now on.
+    /// </summary>
+    bool Propose(ulong term, ulong version, ReadOnlyMemory<byte> entry);
+
+    /// <summary>
+    /// Asks a quorum whether this member was still the leader after the call. The callback runs on the sequencer's
+    /// thread, possibly synchronously, and gets false if leadership was not confirmed.
+    /// </summary>
+    void Confirm(Action<bool> answer);
+}
+
+/// <summary>The sequencer's limits, all of which are hard.</summary>
+public sealed record SequencerOptions
+{
+    /// <summary>The maximum number of entries that are proposed but not yet committed.</summary>
+    public int MaxUnacknowledgedEntries { get; init; } = 64;
+
+    /// <summary>The window is full at this many bytes; the entry that reaches the limit may exceed it.</summary>
+    public long MaxUnacknowledgedBytes { get; init; } = 8 << 20;
+
+    /// <summary>A transaction whose entry would be larger is rejected.</summary>
+    public int MaxEntryBytes { get; init; } = 8 << 20;
+
+    /// <summary>The maximum number of submissions that wait for room in the window; more are rejected.</summary>
+    public int MaxWaiting { get; init; } = 1024;
+
+    /// <summary>The maximum number of responses kept for retries; the oldest are dropped first.</summary>
+    public int MaxRequests { get; init; } = 10_000;
+
+    public TimeSpan MaxRequestAge { get; init; } = TimeSpan.FromHours(1);
 }

@@ -9,21 +9,25 @@ using Google.Protobuf;
 
 namespace Cluster.Store.Snapshots;
 
-/// <summary>Reads a state back from what <see cref="SnapshotWriter"/> wrote. All or nothing: a state comes out only after the checksum.</summary>
-public sealed class SnapshotReader : IDisposable
+/// <summary>
+/// Reads a state that <see cref="StateWriter"/> wrote. It is all or nothing: a state is returned only after its
+/// checksum is verified.
+/// </summary>
+public sealed class StateReader : IDisposable
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly Stream _source;
     private byte[] _buffer = new byte[4096];
 
-    private SnapshotReader(Stream source) => _source = source;
+    private StateReader(Stream source) => _source = source;
 
     /// <summary>Reads to the end of the stream.</summary>
-    /// <exception cref="SnapshotFormatException">Damaged, cut off, longer than it should be, or of an unknown format.</exception>
-    /// <exception cref="FeatureLevelException">Whole, and newer than this build.</exception>
+    /// <exception cref="SnapshotFormatException">The snapshot is corrupt, truncated, too long, or in an unknown
+    /// format.</exception>
+    /// <exception cref="FeatureLevelException">The snapshot is intact but newer than this build.</exception>
     public static StoreSnapshot Read(Stream source, CancellationToken cancellationToken)
     {
-        using SnapshotReader reader = new(source);
+        using StateReader reader = new(source);
         try
         {
             return reader.Read(cancellationToken);
@@ -57,7 +61,8 @@ public sealed class SnapshotReader : IDisposable
             ReadOnlySpan<byte> row = TakeMessage();
             try
             {
-                // The cluster's row, which has the level, comes first: what an older build cannot read is not tried.
+                // The cluster record, which has the feature level, comes first, so an older build does not try to parse
+                // records that it cannot read.
                 if (tooNew is null) rows.Add(RowCodec.ToModel(Row.Parser.ParseFrom(row)));
             }
             catch (FeatureLevelException e)
@@ -76,10 +81,10 @@ public sealed class SnapshotReader : IDisposable
 
     private static PerTable<TableRows> Load(List<object> rows)
     {
-        PerTable<TableRows> tables = RowKinds.NoRows;
+        PerTable<TableRows> tables = Schema.NoRows;
         for (int first = 0, next; first < rows.Count; first = next)
         {
-            RowKind kind = RowKinds.OfRow(rows[first]);
+            RowKind kind = Schema.OfRow(rows[first]);
             next = first + 1;
             while (next < rows.Count && rows[next].GetType() == kind.RowType) next++;
             tables.Writable(kind.Table).Load(CollectionsMarshal.AsSpan(rows)[first..next]);
@@ -114,3 +119,8 @@ public sealed class SnapshotReader : IDisposable
         return bytes;
     }
 }
+
+/// <summary>
+/// Thrown when a snapshot is corrupt, truncated, or in a format that this version does not know. Nothing was loaded.
+/// </summary>
+public sealed class SnapshotFormatException(string message, Exception? inner = null) : Exception(message, inner);

@@ -6,11 +6,16 @@ using Google.Protobuf;
 
 namespace Cluster.Store.Snapshots;
 
-/// <summary>Writes a state as bytes. Equal states give equal bytes, on every replica.</summary>
-public static class SnapshotWriter
+/// <summary>Serializes a state. Equal states give equal bytes on every replica.</summary>
+public static class StateWriter
 {
-    /// <summary>Writes the snapshot and returns its digest. May run on any thread, for as long as it takes: the state does not change.</summary>
-    public static byte[] Write(StoreSnapshot snapshot, Stream target, CancellationToken cancellationToken)
+    /// <summary>
+    /// Writes the snapshot and returns its digest. It may run on any thread for any length of time, because the state
+    /// is immutable.
+    /// </summary>
+    /// <param name="taken">The time of a backup. It is none for managers' snapshots, which would otherwise
+    /// differ.</param>
+    public static byte[] Write(StoreSnapshot snapshot, Stream target, CancellationToken cancellationToken, ClusterTime taken = default)
     {
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] buffer = SnapshotFormat.Magic.ToArray();
@@ -23,6 +28,7 @@ public static class SnapshotWriter
             Version = snapshot.Version,
             ClusterTimeTicks = snapshot.Time.Ticks,
             Rows = (ulong)StoreView.Tables.Sum(snapshot.CountOf),
+            TakenTicks = taken.Ticks,
         });
         foreach (object row in StoreView.Tables.SelectMany(snapshot.RowsOf))
         {
@@ -50,6 +56,9 @@ public static class SnapshotWriter
         }
     }
 
-    /// <summary>32 bytes, equal if and only if version, incarnation, time and all rows are, to compare replicas. Walks over all rows.</summary>
+    /// <summary>
+    /// Returns a 32-byte digest for comparing replicas. Digests are equal if and only if version, incarnation, time and
+    /// all records are. It scans all records.
+    /// </summary>
     public static byte[] Digest(StoreSnapshot snapshot) => Write(snapshot, Stream.Null, CancellationToken.None);
 }

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Cluster.Benchmarks.Store;
 using Cluster.Control;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -15,12 +15,12 @@ using Cluster.Store.Sequencing;
 namespace Cluster.Benchmarks.Control;
 
 /// <summary>
-/// A leader's sequencer and kernel on a log that commits at once, as its control thread drives them, and a clock that stands still.
+/// A leader's sequencer and control loops on a log that commits at once, as its event loop drives them, and a clock that stands still.
 /// </summary>
 internal sealed class BenchmarkLeader : IHeadObserver, IIdSource
 {
     private readonly CommittingLog _log = new();
-    private readonly Kernel _kernel = new();
+    private readonly ControlLoops _loops = new();
     private readonly Random _random = new(1);
     private readonly StoreReplica _replica = new(new());
     private readonly Sequencer _sequencer;
@@ -97,7 +97,7 @@ internal sealed class BenchmarkLeader : IHeadObserver, IIdSource
             Placement = placement ?? new Placement(),
             Resources = new ResourceRequirements { Reservations = new Resources(100_000_000, 64L << 20) },
         };
-        Change(tx => ServiceCommands.Create(tx, spec, this).Refusal);
+        Change(tx => ServiceCommands.Create(tx, spec, this).Error);
     }
 
     public void Change(Action<WorkingTransaction> body) => Change(tx =>
@@ -106,27 +106,27 @@ internal sealed class BenchmarkLeader : IHeadObserver, IIdSource
         return null;
     });
 
-    /// <summary>Passes, each committed before the next, until the kernel is at rest; how many there were.</summary>
+    /// <summary>Passes, each committed before the next, until the loops are at rest; how many there were.</summary>
     public int Settle()
     {
         for (int passes = 0; ; passes++)
         {
-            if (!_kernel.HasWork) return passes;
+            if (!_loops.HasWork) return passes;
             _now += TimeSpan.FromMilliseconds(1);
             Change(tx =>
             {
-                _kernel.Run(tx, this, _random);
+                _loops.Run(tx, this, _random);
                 return null;
             });
         }
     }
 
     public void HeadAdvanced(ulong previousVersion, StoreSnapshot head, IReadOnlyList<Change> changes) =>
-        _kernel.Note(previousVersion, head.Version, changes);
+        _loops.OnEvent(previousVersion, head.Version, changes);
 
-    public void HeadReset(StoreSnapshot head) => _kernel.Rebuild(head);
+    public void HeadReset(StoreSnapshot head) => _loops.Rebuild(head);
 
-    private void Change(Func<WorkingTransaction, Refusal?> body)
+    private void Change(Func<WorkingTransaction, ClusterError?> body)
     {
         _sequencer.Submit(new()
         {
@@ -137,7 +137,7 @@ internal sealed class BenchmarkLeader : IHeadObserver, IIdSource
             {
                 if (outcome.Status != SubmitStatus.Committed)
                     throw new InvalidOperationException(
-                        $"the benchmark's change was answered {outcome.Status}: {outcome.Refusal?.Message}{outcome.Fault}");
+                        $"the benchmark's change was answered {outcome.Status}: {outcome.Error?.Message}{outcome.Fault}");
             },
         });
         _log.Commit();

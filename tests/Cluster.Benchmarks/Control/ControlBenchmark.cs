@@ -80,7 +80,7 @@ public static class ControlBenchmark
         Platforms = [new("linux", "arm64"), new("linux", "amd64")],
     };
 
-    /// <summary>Each node's agent says that its tasks run: one transaction for each node, with a pass of the kernel after each.</summary>
+    /// <summary>Each node's agent says that its tasks run: one transaction for each node, with a pass of the control loops after each.</summary>
     private static void Report(TextWriter output, BenchmarkLeader leader)
     {
         NodeId[] nodes = [.. leader.State.Nodes.Select(node => node.Id).Take(2_000)];

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using Cluster.Api.V1;
 using Cluster.DockerApi;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.Rpc;
 using Cluster.Rpc.Server;
 using Microsoft.Extensions.Logging.Abstractions;

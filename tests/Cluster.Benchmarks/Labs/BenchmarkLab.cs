@@ -9,9 +9,14 @@ namespace Cluster.Benchmarks.Labs;
 /// <summary>A cluster of deploy/lab, and the archive of its image; gone when disposed.</summary>
 internal sealed class BenchmarkLab : IAsyncDisposable
 {
+    public const string LanFile = $"/run/netns/{Name}-switch";
+
     private const string Name = "benchmark";
 
     private BenchmarkLab(string top) => Top = top;
+
+    /// <summary>The lab that another process of the benchmark has started, and will end.</summary>
+    public static BenchmarkLab Running => new(FindTop());
 
     public static string Socket => SocketOf("m1");
 
@@ -26,7 +31,7 @@ internal sealed class BenchmarkLab : IAsyncDisposable
         new([10, 99, 0, (byte)((host[0] == 'm' ? 10 : 20) + int.Parse(host.AsSpan(1), CultureInfo.InvariantCulture))]);
 
     /// <summary>The network namespace of a machine beside the hosts.</summary>
-    public static SafeFileHandle OpenLan() => Cluster.Network.Interop.Open($"/run/netns/{Name}-switch");
+    public static SafeFileHandle OpenLan() => Cluster.Network.Interop.Open(LanFile);
 
     /// <summary>To the host's clusterd, as root on that host.</summary>
     public static RpcChannel ChannelTo(string host) => new(new RpcChannelOptions { Address = RpcAddress.Unix(SocketOf(host)) });
@@ -50,7 +55,8 @@ internal sealed class BenchmarkLab : IAsyncDisposable
         var lab = new BenchmarkLab(FindTop());
         try
         {
-            await lab.RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), "--no-stack"], ct);
+            await lab.RunAsync(["down"], ct); // a run that was killed has left its lab
+            await lab.RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), "--no-stack", "--native"], ct);
             return lab;
         }
         catch

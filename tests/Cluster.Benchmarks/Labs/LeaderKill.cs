@@ -51,8 +51,14 @@ internal sealed class LeaderKill(BenchmarkLab lab, IReadOnlyList<string> manager
         {
             try
             {
-                ListNodesResponse listed = await new ControlClient(_channels[managers[0]]).ListNodesAsync(new ListNodesRequest(), Options(ct));
-                List<Node> ready = [.. listed.Nodes.Where(node => node.Manager is not null && node.Status.State == NodeState.Ready)];
+                ControlClient control = new(_channels[managers[0]]);
+                List<Node> ready = [];
+                foreach (string manager in managers)
+                {
+                    Node node = (await control.GetNodeAsync(new GetNodeRequest { Node = manager }, Options(ct))).Node;
+                    if (node.Manager is not null && node.Status.State == NodeState.Ready) ready.Add(node);
+                }
+
                 if (ready.Count == managers.Count && ready.FirstOrDefault(node => node.Leader) is { } leader) return leader.Spec.Name;
             }
             catch (RpcException) when (!ct.IsCancellationRequested)

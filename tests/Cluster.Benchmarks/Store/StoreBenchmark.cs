@@ -98,13 +98,13 @@ public static class StoreBenchmark
     {
         using MemoryStream stream = new();
         long start = time.GetTimestamp();
-        SnapshotWriter.Write(replica.Committed, stream, ct);
+        StateWriter.Write(replica.Committed, stream, ct);
         TimeSpan written = time.GetElapsedTime(start);
         Line(output, "snapshot written", $"{written.TotalSeconds:F1} s, {stream.Length >> 20} MiB");
         stream.Position = 0;
         long before = Live();
         start = time.GetTimestamp();
-        StoreSnapshot loaded = SnapshotReader.Read(stream, ct);
+        StoreSnapshot loaded = StateReader.Read(stream, ct);
         TimeSpan read = time.GetElapsedTime(start);
         long live = Live() - before;
         Line(output, "snapshot read", $"{read.TotalSeconds:F1} s");
@@ -127,7 +127,7 @@ public static class StoreBenchmark
             {
                 if (outcome.Status != SubmitStatus.Committed)
                     throw new InvalidOperationException(
-                        $"the benchmark's change was answered {outcome.Status}: {outcome.Refusal?.Message}{outcome.Fault}");
+                        $"the benchmark's change was answered {outcome.Status}: {outcome.Error?.Message}{outcome.Fault}");
             },
         });
         log.Commit();

@@ -28,7 +28,7 @@ public sealed class CommandTests(EngineFixture fixture)
     public async Task Lists_the_processes_of_a_container_and_no_others() => await WithContainerAsync(async plan =>
     {
         // A container has started a moment before runc has become its program.
-        await Eventually.HoldsAsync("the program is listed", TimeSpan.FromSeconds(10), async ct =>
+        await Eventually.HoldsAsync("the program is listed", Eventually.Patience, async ct =>
         {
             Person person = new();
             Assert.Equal(0, await fixture.Runtime.ExecAsync(plan.TaskId, new ExecPlan([]) { ListsProcesses = true }, person, ct));
@@ -140,7 +140,7 @@ public sealed class CommandTests(EngineFixture fixture)
     });
 
     private static Task HoldsAsync(string what, Func<bool> holds) =>
-        Eventually.HoldsAsync(what, TimeSpan.FromMinutes(1), _ => Task.FromResult(holds() ? null : "not yet"), Ct);
+        Eventually.HoldsAsync(what, Eventually.Patience, _ => Task.FromResult(holds() ? null : "not yet"), Ct);
 
     private Task WithContainerAsync(Func<ContainerPlan, Task> test) => WithContainerAsync(EngineFixture.Plan("sleep", "1000"), test);
 

@@ -119,8 +119,8 @@ public sealed class ContainerFlagTests(EngineFixture fixture)
         await Command.RunAsync("mount", ["--bind", "--make-private", shared, shared], EngineFixture.Ct);
         try
         {
-            RuntimeException refusal = await Assert.ThrowsAsync<RuntimeException>(() => OutputAsync(spec));
-            Assert.Contains($"{shared} is mounted on {shared} but it is not a shared mount", refusal.Message, StringComparison.Ordinal);
+            RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => OutputAsync(spec));
+            Assert.Contains($"{shared} is mounted on {shared} but it is not a shared mount", error.Message, StringComparison.Ordinal);
             await Command.RunAsync("mount", ["--make-shared", shared], EngineFixture.Ct);
             Assert.Equal("", await OutputAsync(spec));
             Assert.True(File.Exists(Path.Combine(shared, "inner", "file")));

@@ -8,7 +8,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>Secrets and configs as files of a container.</summary>
 [Collection(EngineCollection.Name)]
-public sealed class ContainerFileTests(EngineFixture fixture)
+public sealed class ContainerSecretTests(EngineFixture fixture)
 {
     private const int Readable = 0x124, OwnersOnly = 0x100, Executable = 0x16d;
 
@@ -23,12 +23,12 @@ public sealed class ContainerFileTests(EngineFixture fixture)
         ContainerPlan plan =
             EngineFixture.Plan(new ContainerSpec { Image = "lab/busybox:1", Args = ["sh", "-c", script], ReadOnlyRoot = true, User = "web" }) with
             {
-                Files =
+                Secrets =
                 [
-                    File(FileKind.Secret, "plain", "one\n"),
-                    File(FileKind.Secret, "sub/own", "two\n") with { Uid = 1000, Gid = 2000, Mode = OwnersOnly },
-                    File(FileKind.Secret, "/etc/deep/new/key", "three\n"),
-                    File(FileKind.Config, "script", "#!/bin/sh\necho four\n") with { Mode = Executable },
+                    File(SecretKind.Secret, "plain", "one\n"),
+                    File(SecretKind.Secret, "sub/own", "two\n") with { Uid = 1000, Gid = 2000, Mode = OwnersOnly },
+                    File(SecretKind.Secret, "/etc/deep/new/key", "three\n"),
+                    File(SecretKind.Config, "script", "#!/bin/sh\necho four\n") with { Mode = Executable },
                 ],
             };
         (ContainerExit exit, string stdout, string stderr) = await fixture.RunAsync(plan);
@@ -44,28 +44,28 @@ public sealed class ContainerFileTests(EngineFixture fixture)
     public async Task Exchanges_files_under_a_container_that_runs_and_tells_it()
     {
         const string script = "trap 'cat /run/secrets/a /etc/b >>/got' HUP; touch /ready; while :; do sleep 0.1; done";
-        ContainerFile secret = File(FileKind.Secret, "a", "old\n"), config = File(FileKind.Config, "/etc/b", "a longer old one\n");
-        ContainerPlan plan = EngineFixture.Plan("sh", "-c", script) with { Files = [secret, config] };
+        ContainerSecret secret = File(SecretKind.Secret, "a", "old\n"), config = File(SecretKind.Config, "/etc/b", "a longer old one\n");
+        ContainerPlan plan = EngineFixture.Plan("sh", "-c", script) with { Secrets = [secret, config] };
         try
         {
             await fixture.Runtime.PrepareAsync(plan, Ct);
             string process = $"/proc/{await fixture.Runtime.StartAsync(plan.TaskId, Ct)}", root = process + "/root";
-            await Eventually.HoldsAsync("it listens", TimeSpan.FromMinutes(1), _ => Task.FromResult(Path.Exists(root + "/ready") ? null : "no"), Ct);
-            LiveRefresh refresh = new("SIGHUP");
+            await Eventually.HoldsAsync("it listens", Eventually.Patience, _ => Task.FromResult(Path.Exists(root + "/ready") ? null : "no"), Ct);
+            HotReload refresh = new("SIGHUP");
             using StreamReader reader = new(root + "/etc/b");
-            ValueList<ContainerFile> files =
+            ValueList<ContainerSecret> files =
             [
                 secret with { Content = [.. "one\n"u8], Refresh = refresh }, config with { Content = [.. "two\n"u8], Refresh = refresh },
             ];
-            await fixture.Runtime.RefreshFilesAsync(plan.TaskId, files, Ct);
+            await fixture.Runtime.ReloadSecretsAsync(plan.TaskId, files, Ct);
             Assert.Equal("a longer old one\n", await reader.ReadToEndAsync(Ct)); // who has the old one open reads that
             string mount = Assert.Single(
                 await System.IO.File.ReadAllLinesAsync(process + "/mounts", Ct), line => line.Contains(" /etc/b ", StringComparison.Ordinal));
             Assert.Contains(" ro,", mount, StringComparison.Ordinal);
             await Eventually.HoldsAsync(
-                "it has read both", TimeSpan.FromMinutes(1),
+                "it has read both", Eventually.Patience,
                 async ct => Path.Exists(root + "/got") && await System.IO.File.ReadAllTextAsync(root + "/got", ct) == "one\ntwo\n" ? null : "no", Ct);
-            await fixture.Runtime.RefreshFilesAsync(plan.TaskId, files, Ct);
+            await fixture.Runtime.ReloadSecretsAsync(plan.TaskId, files, Ct);
             Assert.Equal("one\ntwo\n", await System.IO.File.ReadAllTextAsync(root + "/got", Ct));
         }
         finally
@@ -80,7 +80,7 @@ public sealed class ContainerFileTests(EngineFixture fixture)
         const string secret = "0f5b7f8c-never-on-a-disk";
         ContainerPlan plan = EngineFixture.Plan(new ContainerSpec { Image = "lab/busybox:1", Args = ["sleep", "1000"] }) with
         {
-            Files = [File(FileKind.Secret, "a", secret), File(FileKind.Secret, "/key", secret)],
+            Secrets = [File(SecretKind.Secret, "a", secret), File(SecretKind.Secret, "/key", secret)],
         };
         try
         {
@@ -121,7 +121,7 @@ public sealed class ContainerFileTests(EngineFixture fixture)
         {
             await fixture.Runtime.PrepareAsync(plan, Ct);
             await fixture.Runtime.StartAsync(plan.TaskId, Ct);
-            await Eventually.HoldsAsync("the container has written to its files", TimeSpan.FromMinutes(1), async ct =>
+            await Eventually.HoldsAsync("the container has written to its files", Eventually.Patience, async ct =>
                 (await FilesWithAsync(fixture.Options.StateDirectory + "/tasks", "42-written")).Count == 3 ? null : "not all files have it", Ct);
             Assert.Empty(await FilesWithAsync(fixture.Options.RunDirectory, "42-written"));
         }
@@ -131,7 +131,7 @@ public sealed class ContainerFileTests(EngineFixture fixture)
         }
     }
 
-    private static ContainerFile File(FileKind kind, string target, string text) =>
+    private static ContainerSecret File(SecretKind kind, string target, string text) =>
         new(kind, target, 0, 0, Readable, [.. System.Text.Encoding.UTF8.GetBytes(text)]);
 
     private static async Task<string[]> MountsAsync(ContainerPlan plan) =>

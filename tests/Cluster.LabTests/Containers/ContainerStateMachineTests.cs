@@ -1,5 +1,5 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.LabTests.Labs;
 using Cluster.Model.Specs;
 using Xunit;
@@ -7,7 +7,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
-public sealed class ContainerLifeTests(EngineFixture fixture)
+public sealed class ContainerStateMachineTests(EngineFixture fixture)
 {
     private static CancellationToken Ct => EngineFixture.Ct;
 
@@ -120,7 +120,7 @@ public sealed class ContainerLifeTests(EngineFixture fixture)
                 await Runtime.StartAsync(one.TaskId, Ct);
             }
 
-            Task carrying = Runtime.CarryAsync(attached.TaskId, new AttachedPeople(), leaving.Token);
+            Task carrying = Runtime.CarryAsync(attached.TaskId, new AttachedClients(), leaving.Token);
             foreach (ContainerPlan one in all) await SaysAsync(one, "ready");
             await leaving.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => carrying);
@@ -224,7 +224,7 @@ public sealed class ContainerLifeTests(EngineFixture fixture)
         Assert.Single(await Runtime.ListAsync(Ct), task => task.TaskId == plan.TaskId).State;
 
     private Task SaysAsync(ContainerPlan plan, string line) => Eventually.HoldsAsync(
-        $"the container says '{line}'", TimeSpan.FromMinutes(1),
+        $"the container says '{line}'", Eventually.Patience,
         async _ => EngineFixture.Text(await fixture.LinesAsync(plan.TaskId, LogQuery.All), ContainerStream.Stdout)
             .Contains(line, StringComparison.Ordinal)
             ? null

@@ -3,6 +3,7 @@ using System.Text;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Containers;
+using Cluster.LabTests.Labs;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -13,13 +14,13 @@ namespace Cluster.LabTests.Containers;
 /// <summary>A real containerd of its own in temporary directories, with the busybox image; all of it goes with the fixture.</summary>
 public sealed class EngineFixture : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = Eventually.Patience;
     private static int _lastTask;
 
     private CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
 
-    public static CancellationToken Ct => new CancellationTokenSource(Patience).Token;
+    public static CancellationToken Ct => new CancellationTokenSource(Timeout).Token;
 
     public ContainerEngineOptions Options { get; } = NewOptions() with
     {
@@ -138,6 +139,9 @@ public sealed class EngineFixture : IAsyncLifetime
     {
         Engine = new ContainerEngine(Options, TimeProvider.System, NullLoggerFactory.Instance);
         _running = Engine.RunAsync(_stopping.Token);
+
+        // A user's command may come at once, and waits for containerd.
+        await Engine.Volumes.ListAsync(withSize: false, Ct);
         Task first = await Task.WhenAny(_running, Engine.WaitReadyAsync(Ct));
         await first;
     }

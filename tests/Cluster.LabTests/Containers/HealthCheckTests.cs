@@ -65,7 +65,7 @@ public sealed class HealthCheckTests(EngineFixture fixture)
             Task<HealthResult> first = fixture.Runtime.CheckHealthAsync(plan.TaskId, health!, leaving.Token);
             int pid = await fixture.Runtime.StartAsync(plan.TaskId, Ct);
             await Eventually.HoldsAsync(
-                "the check runs", TimeSpan.FromMinutes(1), _ => Task.FromResult(File.Exists($"/proc/{pid}/root/tmp/second") ? null : "not yet"), Ct);
+                "the check runs", Eventually.Patience, _ => Task.FromResult(File.Exists($"/proc/{pid}/root/tmp/second") ? null : "not yet"), Ct);
             await leaving.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
             Assert.Equal(HealthResult.Healthy, await CheckAsync(plan, health!));
@@ -74,14 +74,14 @@ public sealed class HealthCheckTests(EngineFixture fixture)
     private static ContainerSpec Checked(params string[] test) =>
         new() { Image = "lab/busybox:1", Args = ["sleep", "1000"], HealthCheck = new HealthCheck { Test = test.ToValueList() } };
 
-    private Task<HealthResult> CheckAsync(ContainerPlan plan, HealthPlan health) => fixture.Runtime.CheckHealthAsync(plan.TaskId, health, Ct);
+    private Task<HealthResult> CheckAsync(ContainerPlan plan, HealthCheckConfig health) => fixture.Runtime.CheckHealthAsync(plan.TaskId, health, Ct);
 
-    private async Task WithContainerAsync(ContainerSpec spec, Func<ContainerPlan, HealthPlan?, Task> test)
+    private async Task WithContainerAsync(ContainerSpec spec, Func<ContainerPlan, HealthCheckConfig?, Task> test)
     {
         ContainerPlan plan = EngineFixture.Plan(spec);
         try
         {
-            HealthPlan? health = await fixture.Runtime.PrepareAsync(plan, Ct);
+            HealthCheckConfig? health = await fixture.Runtime.PrepareAsync(plan, Ct);
             await fixture.Runtime.StartAsync(plan.TaskId, Ct);
             await test(plan, health);
         }

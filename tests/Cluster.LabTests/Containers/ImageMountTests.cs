@@ -32,7 +32,7 @@ public sealed class ImageMountTests(EngineFixture fixture)
         ContainerPlan prepared = EngineFixture.Plan(spec);
         await fixture.Runtime.PrepareAsync(prepared, EngineFixture.Ct);
         RuntimeException kept = await Assert.ThrowsAsync<RuntimeException>(() => fixture.Engine.Images.RemoveAsync(Tools, false, EngineFixture.Ct));
-        Assert.Contains("a container of this node is made of", kept.Message, StringComparison.Ordinal);
+        Assert.Contains("a container on this node uses", kept.Message, StringComparison.Ordinal);
         await fixture.RemoveAsync(prepared.TaskId);
 
         // An image of one layer is no overlay.

@@ -78,7 +78,7 @@ public sealed class ImagePullTests(EngineFixture fixture)
             await fixture.Runtime.PrepareAsync(plan, Ct);
             Assert.DoesNotContain(name, await fixture.Engine.Images.PruneAsync(all: false, ImageFilter.Any, Ct));
             RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => fixture.Engine.Images.RemoveAsync(name, force: false, Ct));
-            Assert.Contains("a container of this node is made of", error.Message, StringComparison.Ordinal);
+            Assert.Contains("a container on this node uses", error.Message, StringComparison.Ordinal);
             string next = registry.Push("lab/moving", "1", Image("two"));
             Assert.Equal(next, (await fixture.Engine.Images.PullAsync(name, _ => { }, Ct)).Digest);
         }
@@ -136,7 +136,7 @@ public sealed class ImagePullTests(EngineFixture fixture)
         registry.Push("lab/false", "1", new BusyboxImage { Fault = "corrupt" });
         string name = $"{registry.Address}/lab/false:1";
         RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => fixture.Engine.Images.PullAsync(name, _ => { }, Ct));
-        Assert.Contains("sent something else as sha256:", error.Message, StringComparison.Ordinal);
+        Assert.Contains("sent content that does not match sha256:", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(await fixture.Engine.Images.ListAsync(Ct), image => image.Reference == name);
     }
 

@@ -106,7 +106,7 @@ public sealed class ImageStoreTests(EngineFixture fixture)
             await LoadAsync("two");
             await Eventually.HoldsAsync(
                 "the replaced image's archive is gone",
-                TimeSpan.FromMinutes(1),
+                Eventually.Patience,
                 _ => Task.FromResult(blobs.IsSubsetOf(Blobs()) ? "all of it is there" : null),
                 Ct);
             Assert.Subset(Snapshots(), layers);
@@ -118,7 +118,7 @@ public sealed class ImageStoreTests(EngineFixture fixture)
 
         await Eventually.HoldsAsync(
             "the replaced image's own layer is gone",
-            TimeSpan.FromMinutes(1),
+            Eventually.Patience,
             _ => Task.FromResult(layers.IsSubsetOf(Snapshots()) ? "it is there" : null),
             Ct);
     }

@@ -11,43 +11,39 @@ namespace Cluster.LabTests.Containers;
 [Collection(EngineCollection.Name)]
 public sealed class LogLimitTests(EngineFixture fixture)
 {
-    private const long LimitBytes = 20 << 20;
+    private const long LimitBytes = 2 << 20, BurstBytes = 10 * LimitBytes;
 
-    /// <summary>Many times the limit in a few seconds, in the shortest lines there are, and most of it while the agent is away.</summary>
+    /// <summary>
+    /// The container writes ten times the limit at full speed, in the shortest lines there are: first while the agent
+    /// runs, and again while it is away.
+    /// </summary>
     [Fact]
     public async Task Holds_the_limit_however_fast_a_container_writes_with_and_without_an_agent()
     {
-        ContainerPlan plan = EngineFixture.Plan("sh", "-c", "yes | head -c 300000000; echo; echo last") with
+        string script = string.Create(CultureInfo.InvariantCulture, $$"""
+            await() { until [ -e /$1 ]; do sleep 0.1; done; }
+            yes | head -c {{BurstBytes}}; await again; yes | head -c {{BurstBytes}}; await end; echo; echo last
+            """);
+        ContainerPlan plan = EngineFixture.Plan("sh", "-c", script) with
         {
-            LogDriver = new LogDriver("json-file", Labels.Empty.With("max-size", "10m").With("max-file", "2")),
+            LogDriver = new LogDriver("json-file", Labels.Empty.With("max-size", "1m").With("max-file", "2")),
         };
         CancellationToken ct = EngineFixture.Ct;
-        long most = 0;
-        async Task WatchAsync(Func<bool> isOver)
-        {
-            while (!isOver()) most = Math.Max(most, await BytesOnDiskAsync(plan, ct));
-        }
-
         try
         {
             await fixture.Runtime.PrepareAsync(plan, ct);
-            await fixture.Runtime.StartAsync(plan.TaskId, ct);
-            FileInfo output = new(Path.Combine(LogsOf(plan), "stdout")); // as long as all that was written, whatever became of it
-            bool HasWritten(long bytes)
+            string root = $"/proc/{await fixture.Runtime.StartAsync(plan.TaskId, ct)}/root";
+            await ShrinksToLimitAsync(plan, BurstBytes);
+            await fixture.RestartAgentAsync(async () =>
             {
-                output.Refresh();
-                return output.Length >= bytes;
-            }
+                await File.WriteAllTextAsync(root + "/again", "");
+                await ShrinksToLimitAsync(plan, 2 * BurstBytes);
+            });
 
-            await WatchAsync(() => HasWritten(LimitBytes));
-            await fixture.RestartAgentAsync(() => WatchAsync(() => HasWritten(14 * LimitBytes)));
-            Task<ContainerExit> exit = fixture.Runtime.WaitAsync(plan.TaskId, ct);
-            await WatchAsync(() => exit.IsCompleted);
-
-            // What comes in while the keeper makes its round is on top: much on a busy machine, but far from all.
-            Assert.InRange(most, 1, 12 * LimitBytes);
+            ct = EngineFixture.Ct;
+            await File.WriteAllTextAsync(root + "/end", "", ct);
+            await fixture.Runtime.WaitAsync(plan.TaskId, ct);
             await fixture.Runtime.RemoveAsync(plan.TaskId, ct);
-            Assert.InRange(await BytesOnDiskAsync(plan, ct), 1, LimitBytes + (1 << 20));
             List<ContainerLogLine> lines = await fixture.LinesAsync(plan.TaskId, new LogQuery(false, 4, null));
             Assert.Equal("y\ny\n\nlast\n", EngineFixture.Text(lines, ContainerStream.Stdout));
         }
@@ -73,10 +69,10 @@ public sealed class LogLimitTests(EngineFixture fixture)
                 && process.CommandLine.Contains(plan.TaskId.ToString(), StringComparison.Ordinal));
             await fixture.Runtime.StartAsync(plan.TaskId, ct);
             Task<ContainerExit> exit = fixture.Runtime.WaitAsync(plan.TaskId, ct);
-            while (LogDuty.HasOpen(shim, Path.Combine(LogsOf(plan), "stdout"))) await Task.Delay(20, ct);
+            while (LogCollectorLock.HasOpen(shim, Path.Combine(LogsOf(plan), "stdout"))) await Task.Delay(20, ct);
             await Command.RunAsync("mount", ["-o", "remount,size=100m", LogsOf(plan)], ct);
             Assert.False(exit.IsCompleted);
-            while (await Task.WhenAny(exit, Task.Delay(200, ct)) != exit) await fixture.Engine.Abandoned.SweepAsync(ct);
+            while (await Task.WhenAny(exit, Task.Delay(200, ct)) != exit) await fixture.Engine.Rescue.SweepAsync(ct);
             Assert.Equal(0, (await exit).ExitCode);
             await fixture.Runtime.RemoveAsync(plan.TaskId, ct);
             List<ContainerLogLine> lines = await fixture.LinesAsync(plan.TaskId, LogQuery.All);
@@ -92,9 +88,14 @@ public sealed class LogLimitTests(EngineFixture fixture)
 
     private string LogsOf(ContainerPlan plan) => Path.Combine(fixture.Options.StateDirectory, "logs", "tasks", plan.TaskId.ToString());
 
-    private async Task<long> BytesOnDiskAsync(ContainerPlan plan, CancellationToken ct)
-    {
-        CommandResult usage = await Command.RunAsync("du", ["--summarize", "--block-size=1", LogsOf(plan)], ct);
-        return long.Parse(usage.Output.Split('\t')[0], CultureInfo.InvariantCulture);
-    }
+    /// <summary>The shim's file is as long as all that was written, also after its blocks are freed.</summary>
+    private Task ShrinksToLimitAsync(ContainerPlan plan, long writtenBytes) => Eventually.HoldsAsync(
+        "the log is within its limit", Eventually.Patience, async ct =>
+        {
+            long length = new FileInfo(Path.Combine(LogsOf(plan), "stdout")).Length;
+            if (length < writtenBytes) return $"the container has written {length} of {writtenBytes} bytes";
+            CommandResult usage = await Command.RunAsync("du", ["--summarize", "--block-size=1", LogsOf(plan)], ct);
+            long used = long.Parse(usage.Output.Split('\t')[0], CultureInfo.InvariantCulture);
+            return used <= LimitBytes + (1 << 20) ? null : $"it takes {used} bytes";
+        }, CancellationToken.None);
 }

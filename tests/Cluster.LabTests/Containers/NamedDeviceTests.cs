@@ -31,14 +31,14 @@ public sealed class NamedDeviceTests(EngineFixture fixture)
                     "mounts": [{"hostPath": "{{{driver}}}", "containerPath": "/lib/driver", "options": ["ro", "nosuid", "nodev", "bind"]}],
                     "hooks": [{"hookName": "createRuntime", "path": "/bin/busybox", "args": ["busybox", "touch", "{{{finished}}}"]}]}}]}
                 """, EngineFixture.Ct);
-            Assert.Contains("start its clusterd with --allow devices", Plan("one").Refusal!.Message, StringComparison.Ordinal);
-            (_, string stdout, _) = await fixture.RunAsync(EngineFixture.Plan(Plan("one", NodeGrants.Devices).Value.Container));
+            Assert.Contains("start its clusterd with --allow devices", Plan("one").Error!.Message, StringComparison.Ordinal);
+            (_, string stdout, _) = await fixture.RunAsync(EngineFixture.Plan(Plan("one", AllowedPrivileges.Devices).Value.Container));
             Assert.Equal("c\nread\nthing one\nthe driver\n", stdout);
             Assert.True(File.Exists(finished));
 
-            ContainerPlan other = EngineFixture.Plan(Plan("two", NodeGrants.Devices).Value.Container);
+            ContainerPlan other = EngineFixture.Plan(Plan("two", AllowedPrivileges.Devices).Value.Container);
             RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => fixture.Runtime.PrepareAsync(other, EngineFixture.Ct));
-            Assert.Contains($"explains the device {Kind}=two; there are {Kind}=one", error.Message, StringComparison.Ordinal);
+            Assert.Contains($"describes the device {Kind}=two; there are {Kind}=one", error.Message, StringComparison.Ordinal);
             await fixture.RemoveAsync(other.TaskId);
         }
         finally
@@ -55,6 +55,6 @@ public sealed class NamedDeviceTests(EngineFixture fixture)
         {
             Image = "lab/busybox:1", Args = ["sh", "-c", Script], Privileges = new Privileges { Devices = [$"{Kind}={device}"] },
         });
-        return TaskPlanner.Plan(new AgentCoreOptions { NodeId = new NodeId(1), Grants = [.. grants] }, task.Build());
+        return TaskPlanner.Plan(new AgentCoreOptions { NodeId = new NodeId(1), Allowed = [.. grants] }, task.Build());
     }
 }

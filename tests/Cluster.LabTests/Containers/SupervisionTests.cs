@@ -12,7 +12,7 @@ namespace Cluster.LabTests.Containers;
 [Collection(EngineCollection.Name)]
 public sealed class SupervisionTests(EngineFixture fixture)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     private static CancellationToken Ct => EngineFixture.Ct;
 

@@ -7,16 +7,16 @@ namespace Cluster.LabTests.Containers;
 /// <summary>A registry on this machine that can be told to break off, or to send something else.</summary>
 internal sealed class TestRegistry : IAsyncDisposable
 {
-    private readonly HttpListener _listener = new();
+    private const int MostAttempts = 10;
+
+    private readonly HttpListener _listener;
     private readonly Dictionary<string, byte[]> _contents = new(StringComparer.Ordinal);
     private readonly Task _serving;
     private int _breaksLeft;
 
     public TestRegistry()
     {
-        Address = string.Create(CultureInfo.InvariantCulture, $"localhost:{FreePorts.Next()}");
-        _listener.Prefixes.Add($"http://{Address}/");
-        _listener.Start();
+        (_listener, Address) = Listen();
         _serving = ServeAsync();
     }
 
@@ -37,6 +37,26 @@ internal sealed class TestRegistry : IAsyncDisposable
             foreach (string kind in (string[])["blobs", "manifests"]) _contents[$"/v2/{path}/{kind}/{digest}"] = content;
         _contents[$"/v2/{path}/manifests/{tag}"] = _contents[$"/v2/{path}/manifests/{target}"];
         return target;
+    }
+
+    /// <summary>Others may take a port that was free a moment ago.</summary>
+    private static (HttpListener Listener, string Address) Listen()
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            string address = string.Create(CultureInfo.InvariantCulture, $"localhost:{FreePorts.Next()}");
+            HttpListener listener = new();
+            listener.Prefixes.Add($"http://{address}/");
+            try
+            {
+                listener.Start();
+                return (listener, address);
+            }
+            catch (HttpListenerException) when (attempt < MostAttempts)
+            {
+                listener.Close();
+            }
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -30,8 +30,8 @@ public sealed class VolumeTests(EngineFixture fixture)
             Assert.True(File.Exists(Path.Combine(volume.Path, "seed")), "an empty volume gets what the image has there");
             Assert.True(volume.SizeBytes > 5);
             Assert.Equal([plan.TaskId.ToString()], (await FindAsync()).Containers);
-            RuntimeException refusal = await Assert.ThrowsAsync<RuntimeException>(() => volumes.RemoveAsync(Name, EngineFixture.Ct));
-            Assert.Contains($"{Name} is in use by {plan.TaskId}", refusal.Message, StringComparison.Ordinal);
+            RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => volumes.RemoveAsync(Name, EngineFixture.Ct));
+            Assert.Contains($"{Name} is in use by {plan.TaskId}", error.Message, StringComparison.Ordinal);
             Assert.DoesNotContain(Name, await volumes.PruneAsync(_ => true, EngineFixture.Ct));
             TaskUsage usage = Assert.Single(await fixture.Runtime.ReadUsageAsync(EngineFixture.Ct), usage => usage.TaskId == plan.TaskId);
             Assert.True(usage is { Cpu.Ticks: > 0, MemoryBytes: > 0, Processes: 1 }, usage.ToString());
@@ -59,7 +59,7 @@ public sealed class VolumeTests(EngineFixture fixture)
         await volumes.CreateAsync("memory", settings, EngineFixture.Ct);
         RuntimeException other = await Assert.ThrowsAsync<RuntimeException>(
             () => volumes.CreateAsync("memory", settings with { Labels = Labels.Empty }, EngineFixture.Ct));
-        Assert.Contains("is there with other labels or options", other.Message, StringComparison.Ordinal);
+        Assert.Contains("already exists with other labels or options", other.Message, StringComparison.Ordinal);
         ContainerPlan plan = EngineFixture.Plan(Shell("mount | grep -o '/memory type tmpfs.*size=64k'; exec sleep 1000") with
         {
             Mounts = [new Mount { Type = MountType.Volume, Source = "memory", Target = "/memory" }],
@@ -109,7 +109,7 @@ public sealed class VolumeTests(EngineFixture fixture)
         {
             RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(
                 () => fixture.RunAsync(EngineFixture.Plan(Shell("true") with { Mounts = [part with { Subpath = missing }] })));
-            Assert.Equal((false, $"there is no {missing} in volume parts of this node: make it first"), (error.IsTemporary, error.Message));
+            Assert.Equal((false, $"there is no {missing} in volume parts of this node: create it first"), (error.IsTemporary, error.Message));
         }
 
         Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(fixture.Options.RunDirectory, "mounts")));

@@ -10,7 +10,7 @@ internal sealed class Browser : IAsyncDisposable
 {
     private const string ElementKey = "element-6066-11e4-a52e-4f735466cecf";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     private readonly HttpClient _client;
     private readonly RunningProgram _driver;
@@ -18,15 +18,31 @@ internal sealed class Browser : IAsyncDisposable
 
     private Browser(HttpClient client, RunningProgram driver, string sessions) => (_client, _driver, _session) = (client, driver, sessions);
 
-    public static async Task<Browser> StartAsync(NamespaceThread place, CancellationToken ct)
+    /// <param name="place">The network from which it browses.</param>
+    /// <param name="ct">Gives up.</param>
+    /// <param name="home">A home directory with a user's certificate, which the browser then shows to every
+    /// site.</param>
+    public static async Task<Browser> StartAsync(NamespaceThread place, CancellationToken ct, string? home = null)
     {
-        var driver = await RunningProgram.StartAsync(place, "chromedriver", ["--port=0"], "started successfully on port ", ct);
+        string[] command = home is null ? ["chromedriver", "--port=0"] : [$"HOME={home}", "chromedriver", "--port=0"];
+        var driver = await RunningProgram.StartAsync(place, "env", command, "started successfully on port ", ct);
         var sessions = $"http://127.0.0.1:{driver.Greeting.TrimEnd('.').Split(' ')[^1]}/session";
-        var browser = new Browser(new HttpClient(place.CreateHttpHandler()), driver, sessions);
+        var browser = new Browser(new HttpClient(place.CreateHttpHandler()) { Timeout = Limit }, driver, sessions);
         try
         {
-            JsonObject options = new() { ["args"] = new JsonArray("--headless=new", "--no-sandbox", "--disable-dev-shm-usage") };
-            JsonObject capabilities = new() { ["alwaysMatch"] = new JsonObject { ["goog:chromeOptions"] = options } };
+            var capabilities = JsonNode.Parse("""
+                {"alwaysMatch": {
+                  "acceptInsecureCerts": true,
+                  "timeouts": {"script": 300000},
+                  "goog:chromeOptions": {
+                    "args": ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1400,900"],
+                    "prefs": {
+                      "intl.accept_languages": "en",
+                      "profile.content_settings.exceptions.auto_select_certificate": {"*,*": {"setting": {"filters": [{}]}}}
+                    }
+                  }
+                }}
+                """);
             var session = await browser.AskAsync("", new JsonObject { ["capabilities"] = capabilities }, ct);
             browser._session += $"/{session!["sessionId"]}";
             return browser;
@@ -40,9 +56,39 @@ internal sealed class Browser : IAsyncDisposable
 
     public Task OpenAsync(string address, CancellationToken ct) => AskAsync("/url", new JsonObject { ["url"] = address }, ct);
 
+    /// <summary>
+    /// Opens a page, and reloads it now and then until it shows the text. Chromium gives up its requests when any
+    /// network of the machine changes, and a server may not listen yet.
+    /// </summary>
+    public async Task VisitAsync(string address, string text, CancellationToken ct)
+    {
+        var (looks, nextLoad) = (0, 0);
+        await Eventually.HoldsAsync($"{address} shows '{text}'", Limit, async token =>
+        {
+            try
+            {
+                if (looks++ >= nextLoad)
+                {
+                    // Each load gets more time than the last. An address with a '#' loads only after another page.
+                    nextLoad = 80 + (2 * looks);
+                    await OpenAsync("about:blank", token);
+                    await OpenAsync(address, token);
+                }
+
+                var shown = await RunAsync("return document.body.innerText", token);
+                return shown.Contains(text, StringComparison.Ordinal) ? null : shown;
+            }
+            catch (InvalidOperationException e)
+            {
+                (looks, nextLoad) = (0, 0);
+                return e.Message;
+            }
+        }, ct);
+    }
+
     public async Task ShowsAsync(string text, CancellationToken ct) => await Eventually.HoldsAsync($"the page shows '{text}'", Limit, async token =>
     {
-        var shown = await RunAsync("return document.body.innerText", token);
+        var shown = await LookAsync("return document.body.innerText", token);
         return shown.Contains(text, StringComparison.Ordinal) ? null : shown;
     }, ct);
 
@@ -50,16 +96,55 @@ internal sealed class Browser : IAsyncDisposable
     public async Task<string> RunAsync(string script, CancellationToken ct) =>
         (string?)await AskAsync("/execute/sync", new JsonObject { ["script"] = script, ["args"] = new JsonArray() }, ct) ?? "";
 
-    /// <param name="path">XPath of what is clicked.</param>
+    /// <summary>Waits until an element is visible and enabled.</summary>
+    /// <param name="path">Its XPath.</param>
     /// <param name="ct">Gives up.</param>
-    public async Task ClickAsync(string path, CancellationToken ct) => await AskAsync($"/element/{await FindAsync(path, ct)}/click", [], ct);
+    public Task HasAsync(string path, CancellationToken ct) => WaitForAsync(path, "", ct);
 
+    /// <summary>
+    /// Waits for an element, and clicks it in the same step, because a live page may move at any time.
+    /// </summary>
+    /// <inheritdoc cref="HasAsync" path="/param"/>
+    public Task ClickAsync(string path, CancellationToken ct) => WaitForAsync(path, "element.click();", ct);
+
+    /// <summary>
+    /// Clicks elements one after the other, and waits for the result. If the page reports a failure instead, as it does
+    /// when a busy manager answers too late, the clicks are repeated.
+    /// </summary>
+    /// <param name="clicks">The XPaths of the elements.</param>
+    /// <param name="result">The XPath of an element that shows the success.</param>
+    /// <param name="ct">Gives up.</param>
+    public Task ActAsync(string[] clicks, string result, CancellationToken ct)
+    {
+        var done = 0;
+        return Eventually.HoldsAsync($"the page has {result}", Limit, async token =>
+        {
+            var outcome = await LookAsync(
+                $$"""
+                if ({{Usable(result)}}) return 'done';
+                const notice = document.querySelector('.notices button');
+                const again = document.querySelector('.shell-again:not([hidden]) button, dialog:has(p.reason) .primary');
+                const next = {{(done < clicks.Length ? Usable(clicks[done]) : "null")}};
+                (notice ?? next ?? again)?.click();
+                return notice ? 'failed' : next ? 'clicked' : `It shows: ${document.body.innerText}`;
+                """,
+                token);
+            done = outcome switch { "failed" => 0, "clicked" => done + 1, _ => done };
+            return outcome == "done" ? null : outcome;
+        }, ct);
+    }
+
+    /// <summary>Waits for a field, and replaces its text.</summary>
     public async Task TypeAsync(string path, string text, CancellationToken ct)
     {
-        var element = await FindAsync(path, ct);
-        await AskAsync($"/element/{element}/clear", [], ct);
-        await AskAsync($"/element/{element}/value", new JsonObject { ["text"] = text }, ct);
+        await HasAsync(path, ct);
+        await AskAsync($"/element/{await FindAsync(path, ct)}/clear", [], ct);
+        await PressAsync(path, text, ct);
     }
+
+    /// <summary>Presses the keys of a text in an element.</summary>
+    public async Task PressAsync(string path, string text, CancellationToken ct) =>
+        await AskAsync($"/element/{await FindAsync(path, ct)}/value", new JsonObject { ["text"] = text }, ct);
 
     /// <summary>Told to end, it removes its own files.</summary>
     public async ValueTask DisposeAsync()
@@ -76,6 +161,36 @@ internal sealed class Browser : IAsyncDisposable
         _client.Dispose();
         await _driver.DisposeAsync();
     }
+
+    /// <summary>Returns an expression for the element at an XPath, if that is visible and enabled.</summary>
+    private static string Usable(string path) =>
+        $"[document.evaluate({JsonValue.Create(path).ToJsonString()}, document).iterateNext()]"
+        + ".find(one => one?.checkVisibility() && !one.matches(':disabled, [aria-disabled=true]'))";
+
+    /// <summary>A script fails while the page reloads itself. The error is then the result.</summary>
+    private async Task<string> LookAsync(string script, CancellationToken ct)
+    {
+        try
+        {
+            return await RunAsync(script, ct);
+        }
+        catch (InvalidOperationException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private Task WaitForAsync(string path, string action, CancellationToken ct) => Eventually.HoldsAsync(
+        $"the page has {path}",
+        Limit,
+        async token => await LookAsync(
+            $$"""
+            const element = {{Usable(path)}};
+            if (!element) return `It shows: ${document.body.innerText}`;
+            {{action}}
+            """,
+            token) is { Length: > 0 } shown ? shown : null,
+        ct);
 
     private async Task<string> FindAsync(string path, CancellationToken ct) =>
         (string?)(await AskAsync("/element", new JsonObject { ["using"] = "xpath", ["value"] = path }, ct))![ElementKey]

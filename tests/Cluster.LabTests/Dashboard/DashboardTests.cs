@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 using Xunit;
@@ -5,105 +6,218 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Dashboard;
 
-/// <summary>Somebody with a browser sees a service grow, and a node die and come back, and changes the service.</summary>
-[Collection(SmallLabCollection.Name)]
-public sealed class DashboardTests(SmallLabFixture fixture, ITestOutputHelper output)
+/// <summary>An operator and a reader use a manager's dashboard over TLS, each with a certificate in Chromium.</summary>
+[Collection(ClientLabCollection.Name)]
+public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
-    private const string Service = "watched";
+    private const string Stack = "paged", Service = "paged_web", Secret = "swordfish";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    /// <summary>Without its first letter: the overview begins a sentence with it while the machine is busy.</summary>
+    internal const string EverythingRuns = "verything runs";
+
+    /// <summary>It is one line, because the editor indents new lines by itself.</summary>
+    private const string Compose = """
+        {services: {web: {image: 'lab/web:1', secrets: [key], deploy: {replicas: 2,
+        placement: {constraints: [node.role==worker]}, update_config: {monitor: 1s}, rollback_config: {monitor: 1s}}}},
+        secrets: {key: {environment: KEY}}}
+        """;
+
+    private readonly string _homes = Directory.CreateTempSubdirectory("dashboard-").FullName;
 
     [Fact]
-    public async Task Follows_the_cluster_and_changes_it() => await fixture.RunAsync(output, async (lab, ct) =>
+    public async Task An_operator_does_everything_and_a_reader_only_looks() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
     {
-        (await lab.ClusterAsync(["service", "create", "--name", Service, "--replicas", "2", "lab/web:1"], ct)).OrThrow();
-        var manager = lab.Managers[0];
-        var program = (await lab.ExecuteAsync(manager, ["which", "cluster"], ct)).OrThrow().Output;
         using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
-        await using var dashboard = await RunningProgram.StartAsync(
-            place, program, ["--socket", $"{lab.RunDirectory}/{manager}/clusterd.sock", "dashboard"], "http://", ct);
-        await using var browser = await Browser.StartAsync(place, ct);
-        await browser.OpenAsync(dashboard.Greeting, ct);
-        await browser.ShowsAsync("everything runs as it should", ct);
-        await browser.ClickAsync("//nav/a[.='Services']", ct);
-        await browser.ShowsAsync("2/2", ct);
-
-        (await lab.ClusterAsync(["service", "scale", $"{Service}=3"], ct)).OrThrow();
-        await browser.ShowsAsync("3/3", ct);
-
-        var lost = lab.Workers[0];
-        await lab.KillDaemonAsync(lost, ct);
-        await browser.ClickAsync("//nav/a[.='Overview']", ct);
-        await browser.ShowsAsync("down for", ct);
-        await lab.StartAsync(lost, ct);
-        await browser.ShowsAsync("everything runs as it should", ct);
-
-        await browser.ClickAsync("//nav/a[.='Services']", ct);
-        await browser.ShowsAsync("3/3", ct);
-        await browser.ClickAsync($"//a[.='{Service}']", ct);
-        await browser.TypeAsync("//input[@name='replicas']", "1", ct);
-        await browser.ClickAsync("//button[.='Scale']", ct);
-        await browser.ShowsAsync($"Scale {Service} to 1?", ct);
-        await browser.ClickAsync("//dialog//button[.='Scale']", ct);
-        await browser.ShowsAsync("1/1", ct);
-        await Eventually.HoldsAsync("one task is left", Limit, async token =>
+        await using (var browser = await OpenAsync(lab, place, "olga", "operator", ct))
         {
-            var running = (await lab.ServicesAsync(token)).Single(row => row.Name == Service).Running;
-            return running == 1 ? null : $"{running} run";
-        }, ct);
+            await DeployAsync(browser, ct);
+            await SearchLogsAsync(browser, ct);
+            await UseShellAsync(browser, ct);
+            await LoseAndDrainNodesAsync(lab, browser, ct);
+            await ChangeAndRollBackAsync(browser, ct);
+        }
 
-        await browser.ClickAsync("//button[.='Change']", ct);
-        await browser.ShowsAsync($"Change {Service}", ct);
-        await browser.TypeAsync("//textarea[@name='ports']", "2377:80", ct);
-        await browser.ClickAsync("//dialog//button[.='Change']", ct);
-        await browser.ShowsAsync("nodes need it themselves", ct);
-        await browser.TypeAsync("//textarea[@name='ports']", "8099:80", ct);
-        await browser.TypeAsync("//textarea[@name='environment']", "MODE=new", ct);
-        await browser.ClickAsync("//dialog//button[.='Change']", ct);
-        await browser.ShowsAsync("Last update: completed", ct);
+        await using (var browser = await OpenAsync(lab, place, "ada", "reader", ct))
+        {
+            await LookAsync(browser, ct);
+        }
 
-        await RefusesReadersAsync(lab, place, program, browser, ct);
-        (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
-    });
+        (await lab.ClusterAsync(["stack", "rm", Stack], ct)).OrThrow();
+    }, more: TimeSpan.FromMinutes(20));
 
-    /// <summary>Somebody who may look: the page has no buttons for more, and what it asks for all the same is refused.</summary>
-    private static async Task RefusesReadersAsync(Lab lab, NamespaceThread place, string program, Browser browser, CancellationToken ct)
+    public void Dispose() => Directory.Delete(_homes, recursive: true);
+
+    /// <summary>Does what the manual says: issues a certificate, imports it, and opens the manager's address.</summary>
+    private async Task<Browser> OpenAsync(Lab lab, NamespaceThread place, string name, string role,
+        CancellationToken ct)
     {
-        var file = Path.Combine(Directory.CreateTempSubdirectory("dashboard-").FullName, "identity.pem");
+        var home = Path.Combine(_homes, name);
+        var store = $"sql:{Directory.CreateDirectory(Path.Combine(home, ".pki", "nssdb")).FullName}";
+        var file = Path.Combine(home, "identity.p12");
+        var issued = (await lab.ClusterAsync(["cert", "issue", name, "--role", role, "--browser", "-o", file], ct))
+            .OrThrow();
+        var password = Password().Match(issued.Output + issued.Errors).Groups[1].Value;
+        (await lab.ExecuteAsync("lan", ["certutil", "-N", "--empty-password", "-d", store], ct)).OrThrow();
+        (await lab.ExecuteAsync("lan", ["pk12util", "-i", file, "-W", password, "-d", store], ct)).OrThrow();
+
+        var browser = await Browser.StartAsync(place, ct, home);
         try
         {
-            (await lab.ClusterAsync(["cert", "issue", "ada", "--role", "reader", "--output", file], ct)).OrThrow();
-            await using var dashboard = await RunningProgram.StartAsync(place, program, ["--identity", file, "dashboard"], "http://", ct);
-            await browser.OpenAsync(dashboard.Greeting, ct);
-            await browser.ShowsAsync("ada may only look", ct);
-            await browser.ClickAsync("//nav/a[.='Services']", ct);
-            await browser.ShowsAsync("1/1", ct);
-            await browser.ClickAsync($"//a[.='{Service}']", ct);
-            await browser.ShowsAsync("Last update: completed", ct);
-            var buttons = await browser.RunAsync("return [...document.querySelectorAll('button')].map(button => button.innerText).join()", ct);
-            Assert.DoesNotMatch("Scale|Change|Remove", buttons);
-            var refusal = await browser.RunAsync($$"""
-                return fetch('remove', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: '{"service":"{{Service}}"}'})
-                    .then(answer => answer.text())
-                """, ct);
-            Assert.Contains("ada may look", refusal, StringComparison.Ordinal);
-
-            // As a browser reaches the manager itself.
-            Assert.Contains("lab/web", await AskAsync($"form?service={Service}"), StringComparison.Ordinal);
-            refusal = await AskAsync("remove", "--header", "Content-Type: application/json", "--data", $$"""{"service":"{{Service}}"}""");
-            Assert.Contains("ada may look", refusal, StringComparison.Ordinal);
+            await browser.VisitAsync($"https://{Lab.AddressOf(lab.Managers[0])}:2379/", $"{name} · {role}", ct);
+            return browser;
         }
-        finally
+        catch
         {
-            Directory.Delete(Path.GetDirectoryName(file)!, recursive: true);
+            await browser.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task DeployAsync(Browser browser, CancellationToken ct)
+    {
+        await browser.ShowsAsync(EverythingRuns, ct);
+        await browser.ClickAsync("//a[.='Deploy a stack']", ct);
+        await browser.TypeAsync("//input[@name='stack']", Stack, ct);
+        await browser.TypeAsync("//textarea[@name='compose']", Compose.ReplaceLineEndings(" "), ct);
+        await browser.ShowsAsync("the variable KEY is not set", ct);
+        await browser.TypeAsync("//textarea[@name='variables']", $"KEY={Secret}", ct);
+        await browser.HasAsync(
+            $"//*[@class='plan'][@aria-busy='false']//li[contains(., 'create')][contains(., '{Service}')]", ct);
+
+        // A deployment may take effect although its answer is lost. The editor then stays, with nothing to change.
+        await browser.ActAsync(
+            ["//button[.='Deploy']"], $"//h1[.='{Stack}'] | //*[@id='verdict'][.='Nothing would change']", ct);
+        await OpenAsync(browser, "Stacks", Stack, ct);
+        await browser.HasAsync($"//tr[.//a[.='{Service}']][contains(., '2/2')]", ct);
+    }
+
+    private static async Task SearchLogsAsync(Browser browser, CancellationToken ct)
+    {
+        await browser.ClickAsync("//nav/a[.='Logs']", ct);
+        await browser.TypeAsync("//input[@name='find']", "LISTENS", ct);
+        await browser.HasAsync("//*[@role='log']/div[contains(., 'on port 80')]//mark[.='listens']", ct);
+        await browser.TypeAsync("//input[@name='find']", "port -absent", ct);
+        await browser.HasAsync("//*[@role='log']/div[contains(., 'listens')][count(.//mark)=1]//mark[.='port']", ct);
+    }
+
+    private static async Task UseShellAsync(Browser browser, CancellationToken ct)
+    {
+        await OpenAsync(browser, "Services", Service, ct);
+        await browser.ClickAsync("//tr[.//*[.='running']]//a[.='Shell']", ct);
+        await Eventually.HoldsAsync("the shell answers", Eventually.Patience, async token =>
+        {
+            const string Ended = ".//*[@class='shell-end']";
+            await browser.ActAsync([], $"//task-shell[contains(., '#')][not({Ended})]", token);
+            await browser.PressAsync("//task-shell//textarea", "echo answer=$((6*7))\n", token);
+            await browser.HasAsync($"//task-shell[contains(., 'answer=42') or {Ended}]", token);
+            var shown = await browser.RunAsync("return document.body.innerText", token);
+            return shown.Contains("answer=42", StringComparison.Ordinal) ? null : shown;
+        }, ct);
+    }
+
+    private static async Task LoseAndDrainNodesAsync(Lab lab, Browser browser, CancellationToken ct)
+    {
+        var lost = (await lab.TasksAsync(Service, ct)).First(task => lab.Workers.Contains(task.Host)).Host;
+        var other = lab.Workers.Single(worker => worker != lost);
+        await browser.ClickAsync("//nav//a[@href='#/']", ct);
+        await lab.KillDaemonAsync(lost, ct);
+        await browser.HasAsync($"//ul[@class='troubles']/li[.//a[.='{lost}']][contains(., 'down for')]", ct);
+        await browser.HasAsync(BothTasksOn(other), ct);
+        await lab.StartAsync(lost, ct);
+        await browser.ShowsAsync(EverythingRuns, ct);
+
+        await OpenAsync(browser, "Nodes", other, ct);
+        await ConfirmAsync(browser, "Drain", $"//strong[.='{other} is empty']", ct);
+        await browser.ActAsync(["//button[.='Activate']"], "//button[.='Drain']", ct);
+        await browser.ClickAsync("//nav//a[@href='#/']", ct);
+        await browser.HasAsync($"//li[header/a[.='{lost}']]//a[@class='chip up'][contains(., '{Service}')]", ct);
+
+        static string BothTasksOn(string node) =>
+            $"//li[header/a[.='{node}']]//a[@class='chip up'][contains(., '{Service}×2')]";
+    }
+
+    private static async Task ChangeAndRollBackAsync(Browser browser, CancellationToken ct)
+    {
+        await OpenAsync(browser, "Services", Service, ct);
+        await browser.TypeAsync("//input[@name='replicas']", "1", ct);
+        await ConfirmAsync(browser, "Scale", "//*[@class='meter tasks'][.='1/1']", ct);
+
+        string[] submit = ["//dialog//button[.='Change']"];
+        await browser.ActAsync(["//main//button[.='Change']"], "//textarea[@name='ports']", ct);
+        await browser.TypeAsync("//textarea[@name='ports']", "2377:80", ct);
+        await browser.ActAsync(submit, "//dialog[contains(., 'nodes need it themselves')]", ct);
+        await browser.TypeAsync("//textarea[@name='ports']", " ", ct);
+        await browser.TypeAsync("//textarea[@name='environment']", "MODE=new", ct);
+        await browser.ActAsync(submit, "//div[dt='Last update'][contains(., 'completed')]", ct);
+        await browser.RunAsync("document.querySelector('dialog')?.close()", ct); // it stays if the answer was lost
+
+        await ConfirmAsync(browser, "Roll back", "//div[dt='Last update'][contains(., 'rolled back')]", ct);
+        await browser.ClickAsync("//nav/a[.='History']", ct);
+        await browser.HasAsync("//div[dt='Environment']//del[.='MODE=••••••']", ct);
+        await browser.ClickAsync("//button[.='Show values']", ct);
+        await browser.HasAsync("//li[contains(header, 'olga')]//del[.='MODE=new']", ct);
+    }
+
+    /// <summary>
+    /// The reader's page offers no change, and the cluster refuses each one that is sent all the same.
+    /// </summary>
+    private static async Task LookAsync(Browser browser, CancellationToken ct)
+    {
+        (string Place, string? Name, string Shown)[] pages =
+        [
+            ("Secrets and configs", null, $"{Stack}_key"), ("Images", null, "lab/web:1"),
+            ("Volumes", null, "Volumes on nodes"),
+            ("Routes", null, "No routes yet"), ("Nodes", "w1", "Root certificate"), ("Stacks", Stack, "Deployed"),
+            ("Services", Service, "Last update"),
+        ];
+        foreach (var (place, name, shown) in pages)
+        {
+            await OpenAsync(browser, place, name, ct);
+            await browser.ShowsAsync(shown, ct);
+            var controls = await browser.RunAsync(
+                "return [...document.querySelectorAll('main button, main a')].map(one => one.textContent).join('\\n')", ct);
+            Assert.DoesNotMatch("(?m)^(Deploy a stack|Editor|Shell|Scale|Change|Restart|Roll back|Remove|Drain|Pause)$",
+                controls);
+            Assert.DoesNotContain(Secret, await browser.RunAsync("return document.body.innerHTML", ct),
+                StringComparison.Ordinal);
         }
 
-        async Task<string> AskAsync(string path, params string[] more) => (await lab.ExecuteAsync(
-            "lan",
-            [
-                "curl", "-sS", "--max-time", "30", "--cacert", file, "--cert", file, "--key", file, .. more,
-                $"https://{Lab.AddressOf(lab.Managers[0])}:2379/{path}",
-            ],
-            ct)).OrThrow().Output;
+        await AskAsync(browser, $"(await fetch('export?of={Stack}')).text()", "ada has read-only access", ct);
+        var given = $$"""
+            {name: '{{Stack}}', text: 'services: {web: {image: "lab/web:1"} }', service: '{{Service}}', node: 'w1', to: 'drain'}
+            """;
+        foreach (var action in new[] { "deploy", "rollback", "availability", "remove" })
+        {
+            var refusal = $"(await (await import('./actions.js')).send('{action}', {given})).error";
+            await AskAsync(browser, refusal, "ada has read-only access", ct);
+        }
     }
+
+    /// <summary>Repeats a request until its answer has the text, because a busy manager may fail to answer.</summary>
+    private static async Task AskAsync(Browser browser, string expression, string expected,
+        CancellationToken ct)
+    {
+        await Eventually.HoldsAsync($"{expression} says '{expected}'", Eventually.Patience, async token =>
+        {
+            var answer = await browser.RunAsync($"return (async () => {expression})().catch(String)", token);
+            return answer.Contains(expected, StringComparison.Ordinal) ? null : answer;
+        }, ct);
+    }
+
+    /// <summary>Opens a list of the navigation, and then an object in it.</summary>
+    private static async Task OpenAsync(Browser browser, string place, string? name, CancellationToken ct)
+    {
+        await browser.ClickAsync($"//nav//a[.='{place}']", ct);
+        await browser.HasAsync($"//h1[.='{place}']", ct);
+        if (name is null) return;
+        await browser.ClickAsync($"//td//a[.='{name}']", ct);
+        await browser.HasAsync($"//h1[.='{name}']", ct);
+    }
+
+    private static Task ConfirmAsync(Browser browser, string button, string result, CancellationToken ct) =>
+        browser.ActAsync([$"//main//button[.='{button}']", $"//dialog//button[.='{button}']"], result, ct);
+
+    [GeneratedRegex(@"its password: (\w+)")]
+    private static partial Regex Password();
 }

@@ -9,7 +9,7 @@ internal sealed class Replicas(Lab lab)
 {
     public const string Network = "back", Replicated = "web", Everywhere = "each";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     /// <summary>
     /// A page begins with the first digits of the id of the task that answers. With few processes, since they are slow in virtual machines.

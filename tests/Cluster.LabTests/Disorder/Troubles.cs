@@ -11,7 +11,7 @@ namespace Cluster.LabTests.Disorder;
 /// </summary>
 internal sealed class Troubles(Lab lab, Action<string> print)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     private Random _random = new(0);
     private int _replicas = 5;

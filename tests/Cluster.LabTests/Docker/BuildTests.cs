@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker build</c>, <c>commit</c>, <c>tag</c> and <c>history</c> on a node.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ImageLabCollection.Name)]
 public sealed class BuildTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string App = "built/app", Container = "built";
@@ -26,6 +26,46 @@ public sealed class BuildTests(SmallLabFixture fixture, ITestOutputHelper output
         CMD ["link"]
         """;
 
+    private const string FileWithMounts = """
+        FROM lab/web:1 AS skipped
+        RUN false
+        FROM --platform=$BUILDPLATFORM lab/web:1
+        ARG TARGETOS
+        WORKDIR /app/data
+        WORKDIR /app
+        RUN --mount=type=cache,target=/var/kept/cache --mount=type=secret,id=key --mount=type=secret,id=key,env=KEY \
+            --mount=source=key,target=bound --mount=type=tmpfs,target=/scratch <<EOF
+        set -e
+        test "$(cat /run/secrets/key)" = "$KEY" && cmp bound /run/secrets/key
+        touch /scratch/x && echo -n x >>/var/kept/cache/runs
+        echo $TARGETOS $(cat /var/kept/cache/runs) ${#KEY} >result
+        EOF
+        ENTRYPOINT ["sh", "-c", "cat result; ls -d * /var/kept /run/secrets /scratch 2>/dev/null; true"]
+        """;
+
+    [Fact]
+    public async Task Mounts_leave_nothing_in_the_image() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        string directory = Directory.CreateTempSubdirectory("built-").FullName, key = Path.Combine(directory, "key");
+        try
+        {
+            await System.IO.File.WriteAllTextAsync(Path.Combine(directory, "Dockerfile"), FileWithMounts, ct);
+            await System.IO.File.WriteAllTextAsync(key, "it's $a", ct);
+            string[] build =
+                ["image", "build", "--no-cache", "-t", App + ":4", "--secret", $"id=key,src={key}", directory];
+            for (int i = 0; i < 2; i++) (await lab.ClusterAsync(build, ct)).OrThrow();
+            CommandResult run = await lab.ClusterAsync(["run", "--rm", App + ":4"], ct);
+            Assert.Equal(["linux xx 7", "data", "result"], run.OrThrow().Lines);
+        }
+        finally
+        {
+            await lab.ClusterAsync(["image", "rm", App + ":4"], ct);
+            await lab.ClusterAsync(["image", "prune", "-f"], ct);
+            await lab.ExecuteAsync(lab.Managers[0], [DockerClientTests.Docker, "builder", "prune", "-f"], ct);
+            Directory.Delete(directory, recursive: true);
+        }
+    });
+
     [Fact]
     public async Task Builds_an_application_and_runs_it() => await fixture.RunAsync(output, async (lab, ct) =>
     {
@@ -45,7 +85,7 @@ public sealed class BuildTests(SmallLabFixture fixture, ITestOutputHelper output
             // The same again is the same image, and an id is as good as a name.
             string id = (await OkAsync("image", "inspect", "-f", "{{.Id}}", App + ":1")).Output;
             CommandResult second = await OkAsync(build);
-            Assert.Equal(4, second.Lines.Count(static line => line == "---> Using cache"));
+            Assert.Equal(5, second.Lines.Count(static line => line == "---> Using cache"));
             Assert.Equal(id, (await OkAsync([.. build, "-q"])).Output);
             Assert.Equal("5 5", (await OkAsync("run", "--rm", "--entrypoint", "stat", id, "-c", "%u %g", "deep/greeting")).Output);
 

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c>: what people ask of a cluster, noun by noun.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class ClusterVerbTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>Each line has to end well. All is called 'verbs', and goes at the end.</summary>
@@ -56,7 +56,8 @@ public sealed class ClusterVerbTests(SmallLabFixture fixture, ITestOutputHelper 
 
         docker volume create --label verbs=yes verbs
         [[ $(docker volume inspect -f '{{.Driver}}' verbs) == local ]]
-        docker volume prune -f --filter label=verbs | grep verbs
+        all=$(docker volume prune --help | grep -o -e --all || :) # since 23, docker prunes named volumes only with it
+        docker volume prune -f $all --filter label=verbs | grep verbs
         """;
 
     [Fact]

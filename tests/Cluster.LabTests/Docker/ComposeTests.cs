@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>Debian's <c>docker-compose</c> and Python's <c>docker</c> against a node: containers that find each other by name.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string File = """
@@ -18,7 +18,8 @@ public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper outp
             networks: [front, back]
           db:
             image: lab/web:1
-            volumes: ["data:/data"]
+            volumes: ["data:/data", "/unnamed"]
+            environment: {ROUND: "${ROUND:-1}"}
             networks:
               back: {aliases: [store]}
         networks: {front: {}, back: {}}
@@ -68,10 +69,16 @@ public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper outp
                 (await lab.ExecuteAsync(lab.Managers[0], ["curl", "--silent", "--fail", .. patiently, "http://127.0.0.1:8099/"], ct)).OrThrow();
                 (await lab.ExecuteAsync(lab.Managers[0], ["/usr/bin/python3", "-c", Script], ct)).OrThrow();
                 Assert.Contains("listens on port 80", (await ComposeAsync("logs", "web")).Output, StringComparison.Ordinal);
+
+                // Another container takes over the volumes, also the one that nobody has named.
+                await ComposeAsync("exec", "-T", "db", "sh", "-c", "echo precious >/unnamed/file");
+                await ComposeInRoundAsync(2, "up", "-d");
+                Assert.Equal("2 precious", (await ComposeInRoundAsync(2, "exec", "-T", "db", "sh", "-c", "echo $ROUND $(cat /unnamed/file)")).Output);
             }
             finally
             {
                 await ComposeAsync("down", "--volumes");
+                await lab.ClusterAsync(["volume", "prune", "--force"], ct);
             }
 
             Assert.DoesNotContain("composed", (await lab.ClusterAsync(["network", "ls"], ct)).OrThrow().Output, StringComparison.Ordinal);
@@ -82,7 +89,9 @@ public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper outp
             Directory.Delete(directory, recursive: true);
         }
 
-        async Task<CommandResult> ComposeAsync(params string[] arguments) => (await lab.ExecuteAsync(
-            lab.Managers[0], ["docker-compose", "--project-name", "composed", "--file", file, .. arguments], ct)).OrThrow();
+        Task<CommandResult> ComposeAsync(params string[] arguments) => ComposeInRoundAsync(1, arguments);
+
+        async Task<CommandResult> ComposeInRoundAsync(int round, params string[] arguments) => (await lab.ExecuteAsync(
+            lab.Managers[0], ["env", $"ROUND={round}", "docker-compose", "--project-name", "composed", "--file", file, .. arguments], ct)).OrThrow();
     });
 }

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> with one container that is there for long: its files, its limits and its networks.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class ContainerChangeTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "kept", Other = "other", Network = "back", Volume = "kept-data", Copy = "kept:1";
@@ -37,7 +37,11 @@ public sealed class ContainerChangeTests(SmallLabFixture fixture, ITestOutputHel
             Assert.Equal("changed", await InsideAsync("cat /trap/file"));
             Assert.Equal("hello", await File.ReadAllTextAsync(Path.Combine(source, "file"), ct));
             Assert.Contains("A /early", (await OkAsync("diff", Name)).Lines);
-            Assert.Contains("No such container:path", (await DockerAsync("cp", Name + ":/none", directory)).Errors, StringComparison.Ordinal);
+
+            // Docker 20.10 has its own words for a missing file; newer clients print those of the node.
+            Assert.Matches(
+                "No such container:path|Could not find the file /none",
+                (await DockerAsync("cp", Name + ":/none", directory)).Errors);
 
             await OkAsync("update", "--memory", "64m", "--cpus", "0.5", "--cpu-shares", "512", "--cpuset-cpus", "0", Name);
             Assert.Equal("67108864", await InsideAsync("cat /sys/fs/cgroup/memory.max || cat /sys/fs/cgroup/memory/memory.limit_in_bytes"));
@@ -48,7 +52,7 @@ public sealed class ContainerChangeTests(SmallLabFixture fixture, ITestOutputHel
 
             await OkAsync("network", "create", Network);
             string[] found = ["--network", Network, "--network-alias", "shop", "-P", "--expose", "80"];
-            await OkAsync(["run", "-d", "--name", Other, .. found, "-v", "/own", "lab/web:1"]);
+            await OkAsync(["run", "-d", "--name", Other, .. found, "-v", "/own", "--tmpfs", "/memory", "lab/web:1"]);
             Assert.StartsWith("0.0.0.0:", (await OkAsync("port", Other, "80")).Output, StringComparison.Ordinal);
 
             // On its network, and with the volumes of both, also the one without a name.
@@ -61,6 +65,10 @@ public sealed class ContainerChangeTests(SmallLabFixture fixture, ITestOutputHel
             await OkAsync("network", "disconnect", Network, Name);
             Assert.NotEqual(0, (await DockerAsync("exec", Name, "wget", "-T", "1", "-qO-", "http://shop/")).ExitCode);
 
+            // Memory is anybody's, as at first.
+            await OkAsync("restart", "-t", "0", Other);
+            await OkAsync("exec", "--user", "1000", Other, "touch", "/memory/file");
+
             // What it has written is there when it does not run.
             await OkAsync("pause", Name);
             await OkAsync("stop", Name);
@@ -68,7 +76,7 @@ public sealed class ContainerChangeTests(SmallLabFixture fixture, ITestOutputHel
         }
         finally
         {
-            string[][] all = [["rm", "-f", Name, Other], ["network", "rm", Network], ["volume", "rm", Volume], ["rmi", Copy]];
+            string[][] all = [["rm", "-f", "-v", Name, Other], ["network", "rm", Network], ["volume", "rm", Volume], ["rmi", Copy]];
             foreach (string[] left in all) await DockerAsync(left);
             Directory.Delete(directory, recursive: true);
         }

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> against a manager: what people do with stacks and services, as they are used to.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class DockerClientTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "shop", Web = Stack + "_web", Content = "hello";
@@ -84,7 +84,8 @@ public sealed class DockerClientTests(SmallLabFixture fixture, ITestOutputHelper
             (await FromElsewhereAsync("operator", create)).OrThrow();
             Assert.Equal("by-docker", (await FromElsewhereAsync("reader", ["service", "ls", "--format", "{{.Name}}"])).OrThrow().Output);
             (await FromElsewhereAsync("operator", ["service", "rm", "by-docker"])).OrThrow();
-            Assert.Contains("is for root on this machine", (await FromElsewhereAsync("operator", ["volume", "ls"])).Errors, StringComparison.Ordinal);
+            Assert.Contains(
+                "requires root on this machine", (await FromElsewhereAsync("operator", ["volume", "ls"])).Errors, StringComparison.Ordinal);
         }
         finally
         {
@@ -100,7 +101,7 @@ public sealed class DockerClientTests(SmallLabFixture fixture, ITestOutputHelper
             ct);
     });
 
-    /// <summary>As the README says it: each program finds its part in the one file.</summary>
+    /// <summary>As the manual says it: each program finds its part in the one file.</summary>
     private static async Task IssueAsync(Lab lab, string directory, string role, CancellationToken ct)
     {
         Directory.CreateDirectory(directory);
@@ -110,7 +111,7 @@ public sealed class DockerClientTests(SmallLabFixture fixture, ITestOutputHelper
     }
 
     private static async Task RunsAsync(Lab lab, string replicas, CancellationToken ct) =>
-        await Eventually.HoldsAsync($"{Web} runs {replicas}", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync($"{Web} runs {replicas}", Eventually.Patience, async token =>
         {
             string shown = (await OkAsync(lab, ["service", "ls", "--format", "{{.Replicas}}"], token)).Output;
             return shown == replicas ? null : shown;

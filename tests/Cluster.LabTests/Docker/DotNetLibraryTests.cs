@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>Programs in .NET speak to Docker by <c>Docker.DotNet.Enhanced</c>: each kind of object, against a manager.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class DotNetLibraryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "by-dotnet", StackLabel = "com.docker.stack.namespace";
@@ -79,7 +79,7 @@ public sealed class DotNetLibraryTests(SmallLabFixture fixture, ITestOutputHelpe
     };
 
     private static async Task RunsAsync(DockerClient docker, string service, int replicas, CancellationToken ct) =>
-        await Eventually.HoldsAsync($"{replicas} tasks run", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync($"{replicas} tasks run", Eventually.Patience, async token =>
         {
             var filters = Only("service", service);
             filters["desired-state"] = new Dictionary<string, bool> { ["running"] = true };

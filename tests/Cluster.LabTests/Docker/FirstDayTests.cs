@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>What a beginner types on the first day with Docker: the lines of <c>first-day.sh</c>, one after the other.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class FirstDayTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly string Script =

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>Programs for Node.js speak to Docker by <c>dockerode</c>: each kind of object, against a manager.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class NodeLibraryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>Where its packages are.</summary>

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> with a registry that wants a login.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ImageLabCollection.Name)]
 public sealed class PushTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly string Docker = Environment.GetEnvironmentVariable("CLUSTER_TEST_DOCKER") ?? "docker";
@@ -27,6 +27,13 @@ public sealed class PushTests(SmallLabFixture fixture, ITestOutputHelper output)
             await OkAsync("rmi", copy);
             await OkAsync("pull", copy);
             Assert.Equal(copy, (await OkAsync("images", "--format", "{{.Repository}}:{{.Tag}}", copy)).Output);
+
+            // What the cluster knows now is whom to trust; the login is the client's alone.
+            (await lab.ClusterAsync(["registry", "logout", PrivateRegistry.Address], ct)).OrThrow();
+            (await lab.ClusterAsync(["registry", "login", "--no-check", "--ca-cert", registry.Certificate, PrivateRegistry.Address], ct)).OrThrow();
+            await OkAsync("pull", copy);
+            await OkAsync("logout", PrivateRegistry.Address);
+            Assert.NotEqual(0, (await DockerAsync("pull", copy)).ExitCode);
         }
         finally
         {

@@ -11,7 +11,7 @@ public sealed class ScaleCyclesTests(SmallLabFixture fixture, ITestOutputHelper 
 {
     private const string Service = "cycled";
     private const int Replicas = 30;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = Eventually.Patience;
     private static readonly TimeSpan LimitOfCycle = TimeSpan.FromMinutes(1);
 
     [Fact]

@@ -9,7 +9,7 @@ namespace Cluster.LabTests.Faults;
 public sealed class BorrowedNameTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Attacker = "w2", Victim = "m1", Service = "vault", Secret = "vault-key";
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Gives_a_worker_nothing_that_is_meant_for_the_node_whose_name_it_takes() => await fixture.RunAsync(output, async (lab, ct) =>

@@ -22,7 +22,7 @@ public sealed class CoreDumpTests(SmallLabFixture fixture, ITestOutputHelper out
         (await Command.RunAsync("kill", ["-ABRT", daemon], ct)).OrThrow();
 
         await Eventually.HoldsAsync(
-            "the daemon has ended", TimeSpan.FromMinutes(1), _ => Task.FromResult(Directory.Exists($"/proc/{daemon}") ? "it is there" : null), ct);
+            "the daemon has ended", Eventually.Patience, _ => Task.FromResult(Directory.Exists($"/proc/{daemon}") ? "it is there" : null), ct);
         Assert.Empty(Directory.EnumerateFiles(directory, "core*").Except(before));
         await lab.StartAsync(Host, ct);
     });

@@ -11,7 +11,7 @@ public sealed class KilledManagerTests(SmallLabFixture fixture, ITestOutputHelpe
     private const string Manager = "m1";
     private static readonly TimeSpan FirstLife = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan LongestLife = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
     private static readonly TimeSpan LimitOfKill = TimeSpan.FromSeconds(30);
 
     [Fact]

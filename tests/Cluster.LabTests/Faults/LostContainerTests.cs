@@ -19,7 +19,7 @@ public sealed class LostContainerTests(SmallLabFixture fixture, ITestOutputHelpe
 
             (await Command.RunAsync("kill", ["-KILL", victim.ProcessId.ToString(CultureInfo.InvariantCulture)], ct)).OrThrow();
 
-            await Eventually.HoldsAsync("the dead task is not running", TimeSpan.FromMinutes(1), async token =>
+            await Eventually.HoldsAsync("the dead task is not running", Eventually.Patience, async token =>
                 (await service.RunningAsync(token)).Any(task => task.Id == victim.Id) ? $"{victim} still counts" : null, ct);
             await service.IsCompleteAsync(lab.Hosts, ct);
             await service.RemoveAsync(ct);
@@ -39,7 +39,7 @@ public sealed class LostContainerTests(SmallLabFixture fixture, ITestOutputHelpe
                 Assert.Equal(pid, await PidAsync());
 
                 (await Command.RunAsync("kill", ["-KILL", pid], ct)).OrThrow();
-                await Eventually.HoldsAsync("it runs again", TimeSpan.FromMinutes(1), async _ =>
+                await Eventually.HoldsAsync("it runs again", Eventually.Patience, async _ =>
                 {
                     var next = await PidAsync();
                     return next != "0" && next != pid ? null : next;

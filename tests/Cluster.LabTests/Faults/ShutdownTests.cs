@@ -13,7 +13,7 @@ public sealed class ShutdownTests(SmallLabFixture fixture, ITestOutputHelper out
     private const string Host = "w1", Service = "orderly", Own = "own", Begins = "begins", Ends = "ends in order";
     private const string Script = $"trap 'sleep 1; echo {Ends}; exit 0' USR1; trap '' TERM; echo {Begins}; while true; do sleep 0.1; done";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Containers_end_in_order_with_their_machine_and_run_again_after_its_next_start() =>

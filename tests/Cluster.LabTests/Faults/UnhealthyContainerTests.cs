@@ -11,7 +11,7 @@ namespace Cluster.LabTests.Faults;
 public sealed class UnhealthyContainerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "checked";
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Waits_for_a_slow_start_and_replaces_what_becomes_unhealthy() =>

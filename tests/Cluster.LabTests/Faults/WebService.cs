@@ -10,7 +10,7 @@ namespace Cluster.LabTests.Faults;
 /// </summary>
 internal sealed class WebService(Lab lab, string name)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     public static async Task<WebService> CreateAsync(Lab lab, string name, CancellationToken ct)
     {

@@ -94,7 +94,7 @@ internal sealed class PrivateRegistry : IAsyncDisposable
     public Task WhenTokensEndAsync(CancellationToken ct)
     {
         string last = "Authorization: Bearer " + TokenService.Sign(Identity, "", TokenService.Life);
-        return Eventually.HoldsAsync("the token has ended", TimeSpan.FromMinutes(1), async token =>
+        return Eventually.HoldsAsync("the token has ended", Eventually.Patience, async token =>
         {
             string status = (await CurlAsync([], "", ["--header", last, "--output", "/dev/null", "--write-out", "%{http_code}"], token)).Output;
             return status == "401" ? null : status;

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Images;
 
 /// <summary>A registry that wants a login, with a certificate of its own.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ImageLabCollection.Name)]
 public sealed class PrivateRegistryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "private", Worker = "w1";
@@ -24,7 +24,7 @@ public sealed class PrivateRegistryTests(SmallLabFixture fixture, ITestOutputHel
         var distrusted = (await lab.ClusterAsync(["image", "pull", name], ct)).Errors;
         Assert.True(distrusted.Contains("'cluster registry login --ca-cert'", StringComparison.Ordinal), distrusted);
         var refused = await registry.LoginAsync(lab, PrivateRegistry.Address, "a wrong password", ct);
-        Assert.Contains($"{PrivateRegistry.Address} does not take this login of alice", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains($"{PrivateRegistry.Address} rejected the login of alice", refused.Errors, StringComparison.Ordinal);
         (await registry.LoginAsync(lab, PrivateRegistry.Address, PrivateRegistry.Password, ct)).OrThrow();
         Assert.Contains("alice", (await lab.ClusterAsync(["registry", "ls"], ct)).OrThrow().Output, StringComparison.Ordinal);
 

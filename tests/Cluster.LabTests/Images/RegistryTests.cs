@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Images;
 
 /// <summary>A service whose image only a registry has.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ImageLabCollection.Name)]
 public sealed class RegistryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "pulled", Host = "m1";

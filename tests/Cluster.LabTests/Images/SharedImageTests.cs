@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Images;
 
 /// <summary>An image that was loaded on one node, and that no registry has.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ImageLabCollection.Name)]
 public sealed class SharedImageTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "shared", Name = "lab/shared:1", Loader = "m1";

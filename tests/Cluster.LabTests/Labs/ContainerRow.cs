@@ -10,7 +10,7 @@ namespace Cluster.LabTests.Labs;
 internal sealed record ContainerRow(string Host, string Id, int ProcessId, string State)
 {
     /// <summary>For a containerd that is about to start, or that does not know at once how a container is.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = Eventually.Patience;
 
     /// <summary>Reads a line of <c>ctr tasks list</c>.</summary>
     public static ContainerRow Parse(string host, string line)
@@ -24,7 +24,7 @@ internal sealed record ContainerRow(string Host, string Id, int ProcessId, strin
     {
         using ContainerdClient client = host.ConnectToContainerd();
         ListTasksResponse answer = new();
-        await Eventually.HoldsAsync($"containerd answers on {host.Name}", Patience, async token =>
+        await Eventually.HoldsAsync($"containerd answers on {host.Name}", Timeout, async token =>
         {
             try
             {

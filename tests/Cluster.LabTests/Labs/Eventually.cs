@@ -3,6 +3,9 @@ namespace Cluster.LabTests.Labs;
 /// <summary>Waits for a condition by asking again and again, never by the clock alone.</summary>
 internal static class Eventually
 {
+    /// <summary>The limit of a step that takes seconds on an idle machine. A busy one can be twenty times slower.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>

@@ -14,6 +14,8 @@ internal sealed class Lab(string name, int managers, int workers)
 {
     public const string NamePrefix = "test";
 
+    private const string UsualHeartbeat = "5s";
+
     /// <summary>The machine beside the hosts.</summary>
     public const string LanAddress = "10.99.0.1";
 
@@ -21,6 +23,10 @@ internal sealed class Lab(string name, int managers, int workers)
 
     /// <summary>What command lines on a host begin with, as the script says: asked once, since it takes longer than most of the commands.</summary>
     private readonly ConcurrentDictionary<string, IReadOnlyList<string>> _entrances = new(StringComparer.Ordinal);
+
+    private string _heartbeat = UsualHeartbeat;
+
+    public string Name => name;
 
     public IReadOnlyList<string> Managers { get; } = Names('m', managers);
 
@@ -50,8 +56,16 @@ internal sealed class Lab(string name, int managers, int workers)
         return await Command.RunAsync(entrance[0], [.. entrance.Skip(1), .. command], input, ct);
     }
 
-    public async Task UpAsync(IEnumerable<string> options, CancellationToken ct) =>
-        (await RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), .. options], ct)).OrThrow();
+    /// <summary>What people read at the end is in the result.</summary>
+    /// <param name="options">What else <c>deploy/lab up</c> is told.</param>
+    /// <param name="ct">Gives up.</param>
+    /// <param name="programs">A directory with the programs that its hosts begin with; null: today's.</param>
+    public async Task<CommandResult> UpAsync(IEnumerable<string> options, CancellationToken ct, string? programs = null)
+    {
+        string[] environment = programs is null ? [] : [$"CLUSTER_PROGRAMS={programs}"];
+        string[] up = [Script, "--name", name, "up", "--managers", Text(managers), "--workers", Text(workers), .. options];
+        return (await Command.RunAsync("env", [.. environment, .. up], ct)).OrThrow();
+    }
 
     public async Task DownAsync(CancellationToken ct) => (await RunAsync(["down"], ct)).OrThrow();
 
@@ -107,16 +121,27 @@ internal sealed class Lab(string name, int managers, int workers)
     public async Task<IReadOnlyList<NodeRow>> NodesAsync(string host, CancellationToken ct) =>
         [.. (await ClusterAsync(host, ["node", "ls", "--format", NodeRow.Format], ct)).OrThrow().Lines.Select(NodeRow.Parse)];
 
-    /// <summary>How often nodes speak: three times as long, and a silent one is given up.</summary>
-    public async Task SetHeartbeatAsync(string period, CancellationToken ct) =>
+    /// <summary>
+    /// For the rest of this test: how often nodes report. One that is silent for three times as long is down, and its tasks go to others.
+    /// </summary>
+    public async Task SetHeartbeatAsync(string period, CancellationToken ct)
+    {
         (await ClusterAsync(["node", "update", "--dispatcher-heartbeat", period], ct)).OrThrow();
+        _heartbeat = period;
+    }
+
+    /// <summary>Else tests that lose a node would wait minutes until the managers notice.</summary>
+    public async Task ResetHeartbeatAsync(CancellationToken ct)
+    {
+        if (_heartbeat != UsualHeartbeat) await SetHeartbeatAsync(UsualHeartbeat, ct);
+    }
 
     public async Task<IReadOnlyList<TaskRow>> TasksAsync(string service, CancellationToken ct) =>
         [.. (await ClusterAsync(["service", "ps", service, "--no-trunc", "--format", TaskRow.Format], ct)).OrThrow().Lines.Select(TaskRow.Parse)];
 
     /// <summary>Until the image is what goes: a removed service's containers may use it for a moment.</summary>
     public async Task PruneImageAsync(string host, string image, CancellationToken ct) =>
-        await Eventually.HoldsAsync($"{image} is pruned on {host}", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync($"{image} is pruned on {host}", Eventually.Patience, async token =>
         {
             var pruned = (await ClusterAsync(host, ["image", "prune", "--force"], token)).OrThrow().Output;
             return pruned.Contains(image, StringComparison.Ordinal) ? null : $"only this is: {pruned}";
@@ -153,7 +178,7 @@ internal sealed class Lab(string name, int managers, int workers)
 
     /// <summary>Removes a secret as soon as the last task that uses it has ended.</summary>
     public async Task RemoveSecretAsync(string secret, CancellationToken ct) =>
-        await Eventually.HoldsAsync($"nothing uses the secret {secret}", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync($"nothing uses the secret {secret}", Eventually.Patience, async token =>
         {
             var removed = await ClusterAsync(["secret", "rm", secret], token);
             return removed.ExitCode == 0 ? null : removed.Errors;
@@ -165,7 +190,7 @@ internal sealed class Lab(string name, int managers, int workers)
 
     /// <summary>Waits until there is an answer: a node opens the port a moment after the task runs.</summary>
     public async Task AnswersAsync(string host, int port, CancellationToken ct) =>
-        await Eventually.HoldsAsync($"port {Text(port)} of {host} answers", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync($"port {Text(port)} of {host} answers", Eventually.Patience, async token =>
         {
             var page = await FetchAsync(host, port, token);
             return page.ExitCode == 0 ? null : page.Errors;

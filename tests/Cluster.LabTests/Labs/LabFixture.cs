@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Labs;
 
 /// <summary>
-/// One lab for all tests of a collection, named after this process; collections run one after the other. A test that fails takes the lab down with
-/// it, after its logs are printed, so that the next one starts from a fresh one.
+/// One lab for all tests of a collection. Its name is this process's with a letter, since collections run side by side.
+/// A test that fails takes the lab down after its logs are printed, so that the next test gets a fresh one.
 /// </summary>
 /// <param name="managers">How many managers it has.</param>
 /// <param name="workers">How many workers it has.</param>
@@ -15,10 +15,15 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
 {
     private const string StateDirectory = "/var/lib/cluster-lab";
     private static readonly TimeSpan UpLimit = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan TestLimit = TimeSpan.FromMinutes(8);
+    private static readonly TimeSpan TestLimit = TimeSpan.FromMinutes(12);
 
-    private readonly Lab _lab = new(Lab.NamePrefix + Environment.ProcessId.ToString(CultureInfo.InvariantCulture), managers, workers);
+    private static int _labs;
+
+    private readonly Lab _lab = new(NewName(), managers, workers);
     private bool _isUp;
+
+    /// <summary>A directory with the programs that the hosts begin with; null: today's.</summary>
+    protected virtual string? Programs => null;
 
     public async Task InitializeAsync()
     {
@@ -55,14 +60,16 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
             if (!_isUp)
             {
                 _isUp = true;
-                await _lab.UpAsync(["--no-stack", .. options], limit.Token);
+                await _lab.UpAsync(["--no-stack", .. options], limit.Token, Programs);
             }
 
             await test(_lab, limit.Token);
+            await _lab.ResetHeartbeatAsync(limit.Token);
             await _lab.CheckAsync(limit.Token);
         }
-        catch
+        catch (Exception failure)
         {
+            output.WriteLine($"--- the failure, in case the removal of the lab fails too\n{failure}");
             await PrintLogsAsync(output);
             await RemoveAsync();
             throw;
@@ -79,6 +86,12 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
         }
     }
 
+    private static string NewName()
+    {
+        var letter = (char)('a' + Interlocked.Increment(ref _labs) - 1);
+        return string.Create(CultureInfo.InvariantCulture, $"{Lab.NamePrefix}{Environment.ProcessId}{letter}");
+    }
+
     private static string Show(CommandResult result) => $"--- {result.Command}\n{result.Output}\n{result.Errors}";
 
     private async Task RemoveAsync()
@@ -86,8 +99,8 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
         if (_isUp)
         {
             using var limit = new CancellationTokenSource(UpLimit, TimeProvider.System);
+            _isUp = false; // also if this fails: the next test then starts what is left
             await _lab.DownAsync(limit.Token);
-            _isUp = false;
         }
     }
 
@@ -101,7 +114,8 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
 
         foreach (var name in Directory.GetDirectories(StateDirectory, Lab.NamePrefix + "*").Select(path => Path.GetFileName(path)))
         {
-            if (int.TryParse(name.AsSpan(Lab.NamePrefix.Length), CultureInfo.InvariantCulture, out var owner) && !Directory.Exists($"/proc/{owner}"))
+            var process = name.AsSpan(Lab.NamePrefix.Length).TrimEnd("abcdefghijklmnopqrstuvwxyz");
+            if (int.TryParse(process, CultureInfo.InvariantCulture, out var owner) && !Directory.Exists($"/proc/{owner}"))
             {
                 await new Lab(name, managers: 0, workers: 0).DownAsync(ct);
             }

@@ -72,6 +72,12 @@ internal sealed class ManagerConnection(string socket, string host) : IDisposabl
         return (await call).Service;
     }
 
+    public async Task<ServiceCounts> CountsAsync(string service, TimeSpan limit, CancellationToken ct)
+    {
+        using var call = Control.GetServiceAsync(new GetServiceRequest { Service = service }, Options(limit, ct));
+        return (await call).Counts;
+    }
+
     public async Task UpdateAsync(Service service, RequestId requestId, TimeSpan limit, CancellationToken ct)
     {
         var request = new UpdateServiceRequest

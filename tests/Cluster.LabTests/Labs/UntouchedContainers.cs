@@ -4,7 +4,7 @@ namespace Cluster.LabTests.Labs;
 internal sealed class UntouchedContainers
 {
     /// <summary>For a containerd that is busy, and does not know for a moment how a container is.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private readonly Lab _lab;
     private readonly IReadOnlyList<ContainerRow> _containers;
@@ -16,7 +16,7 @@ internal sealed class UntouchedContainers
 
     /// <summary>As the same processes: what was started again is not what ran before.</summary>
     public async Task StillRunAsync(CancellationToken ct) =>
-        await Eventually.HoldsAsync("every container still runs", Patience, async token =>
+        await Eventually.HoldsAsync("every container still runs", Timeout, async token =>
         {
             IReadOnlyList<ContainerRow> now = await _lab.ContainersAsync(token);
             List<ContainerRow> lost = [.. _containers.Except(now)];

@@ -24,21 +24,25 @@ internal static class ContainerdSearch
         ListNamespacesResponse namespaces = await client.Namespaces.ListAsync(new ListNamespacesRequest(), cancellationToken: ct);
         ListTasksResponse tasks = await client.Tasks.ListAsync(new ListTasksRequest(), cancellationToken: ct);
         ListResponse leases = await client.Leases.ListAsync(new ListRequest(), cancellationToken: ct);
+        ILookup<bool, Lease> ofBuildCache = leases.Leases.ToLookup(
+            lease => lease.Id.StartsWith(Cluster.Containers.Build.StepCache.Prefix, StringComparison.Ordinal));
+        IEnumerable<string> cachedLayers = ofBuildCache[true].SelectMany(lease => lease.Labels.Values);
         return
         [
             .. namespaces.Namespaces.Where(other => other.Name != host.FullName).Select(other => $"containerd-namespace {other.Name}"),
             .. tasks.Tasks.Select(task => $"containerd-task {task.Id}"),
             .. (await client.ListContainersAsync(ct)).Select(container => $"container {container.Id}"),
-            .. leases.Leases.Select(lease => $"lease {lease.Id}"),
-            .. (await SnapshotsAsync(client, ct)).Select(snapshot => $"snapshot {snapshot}"),
+            .. ofBuildCache[false].Select(lease => $"lease {lease.Id}"),
+            .. (await SnapshotsAsync(client, cachedLayers, ct)).Select(snapshot => $"snapshot {snapshot}"),
         ];
     }
 
     /// <summary>Those of image layers belong to the system as long as the image is there, or something stands on them.</summary>
-    private static async Task<IReadOnlyList<string>> SnapshotsAsync(ContainerdClient client, CancellationToken ct)
+    private static async Task<IReadOnlyList<string>> SnapshotsAsync(
+        ContainerdClient client, IEnumerable<string> cachedLayers, CancellationToken ct)
     {
         IReadOnlyList<Info> snapshots = await client.ListSnapshotsAsync(ct);
-        HashSet<string> known = [.. snapshots.Select(snapshot => snapshot.Parent)];
+        HashSet<string> known = [.. snapshots.Select(snapshot => snapshot.Parent), .. cachedLayers];
         foreach (Image image in (await client.Images.ListAsync(new ListImagesRequest(), cancellationToken: ct)).Images)
             known.UnionWith(await LayersAsync(client, image.Target.Digest, ct));
         List<string> found = [.. snapshots.Select(snapshot => snapshot.Name).Where(snapshot => !known.Contains(snapshot))];

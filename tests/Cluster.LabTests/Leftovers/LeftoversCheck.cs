@@ -9,7 +9,7 @@ namespace Cluster.LabTests.Leftovers;
 /// </summary>
 internal static class LeftoversCheck
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3), AnswerLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = Eventually.Patience, AnswerLimit = TimeSpan.FromSeconds(20);
 
     /// <summary>Something may be on its way out while we look: what counts is what stays.</summary>
     public static async Task RunAsync(Lab lab, CancellationToken ct)

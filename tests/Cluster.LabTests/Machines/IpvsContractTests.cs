@@ -15,11 +15,11 @@ public sealed class IpvsContractTests
     [Fact]
     public async Task Holds_with_ipvs()
     {
-        using CancellationTokenSource patience = new(Limit, TimeProvider.System);
+        using CancellationTokenSource timeout = new(Limit, TimeProvider.System);
         CommandResult result = await Command.RunAsync(
-            Boot, [Environment.ProcessPath!, "exec", typeof(PlaneContract).Assembly.Location, "ipvs"], patience.Token);
+            Boot, [Environment.ProcessPath!, "exec", typeof(DriverContract).Assembly.Location, "ipvs"], timeout.Token);
         string[] passed =
             [.. result.Output.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("passed ", StringComparison.Ordinal))];
-        Assert.True(passed.SequenceEqual(PlaneContract.Cases.Keys.Select(name => "passed " + name)), result.Output + result.Errors);
+        Assert.True(passed.SequenceEqual(DriverContract.Cases.Keys.Select(name => "passed " + name)), result.Output + result.Errors);
     }
 }

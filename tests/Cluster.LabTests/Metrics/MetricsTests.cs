@@ -7,14 +7,14 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Metrics;
 
 /// <summary>What nodes tell Prometheus, against what the command line says; and the files of deploy/monitoring, against Prometheus itself.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ImageLabCollection.Name)]
 public sealed class MetricsTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "measured", Container = "beside";
 
     private static readonly string Monitoring = Path.Combine(Path.GetDirectoryName(Lab.Script)!, "monitoring");
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = Eventually.Patience;
 
     private static string Promtool => Environment.GetEnvironmentVariable("CLUSTER_TEST_PROMTOOL") ?? "promtool";
 
@@ -82,15 +82,15 @@ public sealed class MetricsTests(SmallLabFixture fixture, ITestOutputHelper outp
                 .Replace("_interval: 15s", "_interval: 1s", StringComparison.Ordinal), ct);
             (await Command.RunAsync(Promtool, ["check", "config", settings], ct)).OrThrow();
             await using var prometheus = new Prometheus(lab, settings, Path.Combine(directory, "data"));
-            await Eventually.HoldsAsync("all nodes are scraped", Patience, async patience =>
+            await Eventually.HoldsAsync("all nodes are scraped", Timeout, async timeout =>
             {
-                var found = await prometheus.TargetsAsync(patience);
+                var found = await prometheus.TargetsAsync(timeout);
                 var wanted = lab.Hosts.Select(host => $"{host} http://{Lab.AddressOf(host)}:2378/metrics up").Order(StringComparer.Ordinal);
                 return found.SequenceEqual(wanted) ? null : string.Join('\n', found);
             }, ct);
-            await Eventually.HoldsAsync("all rules are evaluated", Patience, async patience =>
+            await Eventually.HoldsAsync("all rules are evaluated", Timeout, async timeout =>
             {
-                var rules = await prometheus.RulesAsync(patience);
+                var rules = await prometheus.RulesAsync(timeout);
                 return rules.Count > 0 && rules.All(static rule => rule.EndsWith(" ok", StringComparison.Ordinal)) ? null : string.Join('\n', rules);
             }, ct);
         }
@@ -104,7 +104,7 @@ public sealed class MetricsTests(SmallLabFixture fixture, ITestOutputHelper outp
     [Fact]
     public async Task Alerts_are_raised_when_they_should()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2), TimeProvider.System);
+        using var limit = new CancellationTokenSource(Eventually.Patience, TimeProvider.System);
         var tests = Path.Combine(Monitoring, "..", "..", "tests", "Cluster.LabTests", "Metrics", "alerts.yml");
         output.WriteLine((await Command.RunAsync(Promtool, ["test", "rules", tests], limit.Token)).OrThrow().Output);
     }

@@ -89,6 +89,8 @@ tests:
       - {series: 'cluster_agent_connected{instance="w1"}', values: 0x20}
       - {series: 'cluster_daemon_state{instance="m2",state="locked"}', values: 1x20}
       - {series: 'up{job="cluster",instance="w2"}', values: 0x20}
+      - {series: 'up{job="cluster",instance="removed"}', values: 0x20}
+      - {series: 'cluster_node_ready{instance="m1",node="w2"}', values: 0x20}
     alert_rule_test:
       - eval_time: 18m
         alertname: ClusterHasNoLeader

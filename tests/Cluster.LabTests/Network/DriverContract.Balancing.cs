@@ -13,7 +13,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>To which task connections go, and for how long.</summary>
-internal static partial class PlaneContract
+internal static partial class DriverContract
 {
     private static async Task Connections_follow_the_tasks(TestCluster cluster)
     {
@@ -88,7 +88,7 @@ internal static partial class PlaneContract
         Assert.Equal("node1 10.0.1.20", await AskByAddressAsync(container, "10.0.1.50")); // the next chain leads there, too
 
         static Task HearsNothingAsync(SafeFileHandle place, IPAddress address, int port) => Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => Sockets.VisitAsync(place, SocketType.Stream, address, port, patience: TimeSpan.FromMilliseconds(200)));
+            () => Sockets.VisitAsync(place, SocketType.Stream, address, port, timeout: TimeSpan.FromMilliseconds(200)));
     }
 
     /// <summary>The first task is closed before any node has heard that it is to end. Some of the new connections are still sent to it.</summary>
@@ -112,7 +112,7 @@ internal static partial class PlaneContract
         Assert.False(kept.Poll(0, SelectMode.SelectRead)); // goes on
         kept.Dispose();
         await Eventually.HoldsAsync(
-            "no connection is left", TimeSpan.FromSeconds(20),
+            "no connection is left", Eventually.Patience,
             async _ => await cluster.Nodes[1].CountConnectionsAsync(first) == 0 ? null : "one is", CancellationToken.None);
     }
 
@@ -148,7 +148,7 @@ internal static partial class PlaneContract
                 Nftables.Apply("table inet cluster_closed\ndelete table inet cluster_closed\n");
                 return true;
             });
-            return SpinWait.SpinUntil(() => visit.IsCompleted, TimeSpan.FromMinutes(1));
+            return SpinWait.SpinUntil(() => visit.IsCompleted, Eventually.Patience);
         }
     }
 
@@ -210,18 +210,59 @@ internal static partial class PlaneContract
         SocketException refused = await Assert.ThrowsAsync<SocketException>(
             () => Sockets.AskAsync(container, SocketType.Stream, ownAddress, TestCluster.TargetPort + 1));
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode); // nobody ever answered there
-        // A port refuses nobody for a while after it has answered, on each of its networks.
-        await Sockets.AskAsync(container, SocketType.Stream, ownAddress, TestCluster.TargetPort);
-        HashSet<string> answered = [];
-        for (int i = 0; i < Tries && !answered.Contains("node2 192.0.2.100"); i++)
-            answered.Add(await AskAsync(client, SocketType.Stream, cluster.Nodes[0].Address));
-        cluster.Nodes[1].StopPrograms();
+        await AnswerAndDieAsync(cluster, container);
         List<Task<string>> answers = [.. Enumerable.Range(0, late).SelectMany(i => (Task<string>[])[
             AskAsync(client, SocketType.Stream, cluster.Nodes[i % 3].Address), AskByAddressAsync(container, "10.0.1.50")])];
         await Task.WhenAny(answers);
         cluster.SetActive(first, false);
         await cluster.TellAsync();
         Assert.All(await Task.WhenAll(answers), answer => Assert.StartsWith("node3 ", answer, StringComparison.Ordinal));
+    }
+
+    /// <summary>Its node takes its interfaces away before the other nodes have heard of its death.</summary>
+    private static async Task Who_comes_while_a_dead_task_is_removed_finds_another(TestCluster cluster)
+    {
+        const int mostAskers = 200;
+        ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
+        TaskEndpoint first = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11),
+            asker = await cluster.StartTaskAsync(cluster.AddService("shop", 51), cluster.Nodes[0], 20);
+        SafeFileHandle client = cluster.Client.Thread.Namespace, container = cluster.Nodes[0].PlaceOf(asker);
+        await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
+        await AnswerAndDieAsync(cluster, container);
+        List<Task<string>> answers = [];
+        Task removing = cluster.Nodes[1].DetachAsync(first);
+        do
+        {
+            answers.AddRange([AskAsync(client, SocketType.Stream, cluster.Nodes[0].Address), AskByAddressAsync(container, "10.0.1.50")]);
+        }
+        while (await Task.WhenAny(removing, Task.Delay(1)) != removing && answers.Count < mostAskers);
+
+        await removing;
+        cluster.SetActive(first, false);
+        await cluster.TellAsync();
+        foreach (Task<string> answer in answers)
+        {
+            try
+            {
+                Assert.StartsWith("node3 ", await answer, StringComparison.Ordinal);
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.HostUnreachable)
+            {
+                // A kernel says so after three seconds without an interface, and a busy machine tells the nodes later.
+            }
+        }
+    }
+
+    /// <summary>
+    /// A port refuses nobody for a while after it has answered, on each of its networks. This is about the task of the second node.
+    /// </summary>
+    private static async Task AnswerAndDieAsync(TestCluster cluster, SafeFileHandle container)
+    {
+        HashSet<string> answered = [];
+        for (int i = 0; i < Tries && !answered.Contains("node2 192.0.2.100"); i++)
+            answered.Add(await AskAsync(cluster.Client.Thread.Namespace, SocketType.Stream, cluster.Nodes[0].Address));
+        await AskByAddressAsync(container, "10.0.1.11");
+        cluster.Nodes[1].StopPrograms();
     }
 
     private static async Task A_client_can_be_kept_by_its_task(TestCluster cluster)
@@ -307,16 +348,16 @@ internal static partial class PlaneContract
         {
             await node.Thread.RunAsync(() =>
             {
-                Assert.True(QuietConnections.AreKept);
+                Assert.True(ConnectionTimeouts.AreKept);
                 if (!node.Options.UsesIpvs) return Task.CompletedTask;
                 using IpvsSocket ipvs = IpvsSocket.TryOpen(out _)!;
-                Assert.True(ipvs.TcpTimeout >= QuietConnections.Patience);
+                Assert.True(ipvs.TcpTimeout >= ConnectionTimeouts.Timeout);
                 return Task.CompletedTask;
             });
         }
 
         foreach (SafeFileHandle place in (SafeFileHandle[])[cluster.Nodes[1].PlaceOf(task), cluster.Nodes[0].PlaceOf(asker)])
-            Assert.True(await Sockets.InPlaceAsync(place, () => QuietConnections.AreKept));
+            Assert.True(await Sockets.InPlaceAsync(place, () => ConnectionTimeouts.AreKept));
         await Task.Delay(TimeSpan.FromMinutes(Repetitions.Of("LAB_QUIET_MINUTES", 0)), TimeProvider.System);
         foreach ((_, Socket socket) in open)
         {

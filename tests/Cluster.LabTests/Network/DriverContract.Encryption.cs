@@ -10,7 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>What stays between the nodes of an encrypted network.</summary>
-internal static partial class PlaneContract
+internal static partial class DriverContract
 {
     /// <summary>
     /// Through start, changes of keys, a restart of the daemon and another node. At the end a packet in clear shows that it would have been seen.

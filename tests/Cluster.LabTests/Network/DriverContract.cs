@@ -14,7 +14,7 @@ namespace Cluster.LabTests.Network;
 /// What holds between nodes, whichever way the kernel spreads connections. Each case gets a cluster of three nodes
 /// without services, with a client beside them.
 /// </summary>
-internal static partial class PlaneContract
+internal static partial class DriverContract
 {
     private const int Tries = 100;
     private static readonly SocketType[] Types = [SocketType.Stream, SocketType.Dgram];
@@ -32,6 +32,7 @@ internal static partial class PlaneContract
             [nameof(Who_takes_long_gets_all_that_a_task_sent_before_its_end)] = Who_takes_long_gets_all_that_a_task_sent_before_its_end,
             [nameof(A_lost_connection_is_refused)] = A_lost_connection_is_refused,
             [nameof(Who_comes_when_a_task_has_died_finds_another)] = Who_comes_when_a_task_has_died_finds_another,
+            [nameof(Who_comes_while_a_dead_task_is_removed_finds_another)] = Who_comes_while_a_dead_task_is_removed_finds_another,
             [nameof(A_client_can_be_kept_by_its_task)] = A_client_can_be_kept_by_its_task,
             [nameof(A_port_can_be_for_the_nodes_of_its_tasks)] = A_port_can_be_for_the_nodes_of_its_tasks,
             [nameof(One_port_of_a_client_can_lead_through_all_nodes_at_once)] = One_port_of_a_client_can_lead_through_all_nodes_at_once,
@@ -245,7 +246,7 @@ internal static partial class PlaneContract
         }
     }
 
-    /// <summary>What the project's README tells people to let through; with IPVS the published ports themselves too.</summary>
+    /// <summary>What the manual tells people to let through; with IPVS the published ports themselves too.</summary>
     private static async Task A_nodes_own_firewall_need_know_little(TestCluster cluster)
     {
         const string devices = "{ \"cluster0\", \"cluster-mesh\" }";

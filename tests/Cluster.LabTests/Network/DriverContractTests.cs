@@ -4,14 +4,14 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>With nftables, on this machine's kernel. See <see cref="Machines.IpvsContractTests"/> for IPVS.</summary>
-public sealed class PlaneContractTests
+public sealed class DriverContractTests
 {
-    public static TheoryData<string> Cases => [.. PlaneContract.Cases.Keys];
+    public static TheoryData<string> Cases => [.. DriverContract.Cases.Keys];
 
     [Theory, MemberData(nameof(Cases))]
     public async Task Holds_with_nftables(string name)
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
-        await PlaneContract.Cases[name](cluster);
+        await DriverContract.Cases[name](cluster);
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
+using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 using Cluster.Model.Objects;
 using Cluster.Network.Netlink;
@@ -56,8 +57,8 @@ public sealed class IsolationTests
         for (int i = 0; i < 2; i++)
         {
             byte[] buffer = new byte[own.GetAddressBytes().Length];
-            using CancellationTokenSource patience = new(TimeSpan.FromMinutes(1), TimeProvider.System);
-            await server.ReceiveAsync(buffer, patience.Token);
+            using CancellationTokenSource timeout = new(Eventually.Patience, TimeProvider.System);
+            await server.ReceiveAsync(buffer, timeout.Token);
             Assert.Equal(own.GetAddressBytes(), buffer);
         }
     }
@@ -113,7 +114,7 @@ public sealed class IsolationTests
             () => cluster.StartTaskAsync(cluster.AddService("web", 50), cluster.Nodes[0], 11));
         Assert.False(refused.IsTemporary);
         Assert.Contains(
-            "network app has an mtu of 1451, and the way from this node to the others carries 1450", refused.Message, StringComparison.Ordinal);
+            "network app has an mtu of 1451, and the link from this node to the others allows 1450", refused.Message, StringComparison.Ordinal);
     }
 
     /// <summary>A machine that forwarded before goes on with it.</summary>

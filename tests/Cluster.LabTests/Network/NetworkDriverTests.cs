@@ -23,24 +23,24 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 [Collection(EngineCollection.Name)]
-public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
+public sealed class NetworkDriverTests(EngineFixture fixture)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     private static CancellationToken Ct => EngineFixture.Ct;
 
     private NetworkOptions Options => new() { RunDirectory = fixture.Options.RunDirectory };
 
     [Fact]
-    public Task Gives_the_modes_of_network_that_exist() => InNodeAsync(async plane =>
+    public Task Gives_the_modes_of_network_that_exist() => InNodeAsync(async driver =>
     {
         TaskId host = EngineFixture.NewTaskId(), none = EngineFixture.NewTaskId(), bridge = EngineFixture.NewTaskId();
-        Assert.Null((await plane.AttachAsync(new NetworkRequest(host, NetworkMode.Host, []), Ct)).NamespacePath);
+        Assert.Null((await driver.AttachAsync(new NetworkRequest(host, NetworkMode.Host, []), Ct)).NamespacePath);
         Assert.Equal("lo:\n", await RunAsync(
-            await plane.AttachAsync(new NetworkRequest(none, NetworkMode.None, []), Ct),
+            await driver.AttachAsync(new NetworkRequest(none, NetworkMode.None, []), Ct),
             none,
             "ls /sys/class/net | while read n; do echo $n:; done"));
-        NetworkSandbox sandbox = await plane.AttachAsync(new NetworkRequest(bridge, NetworkMode.Bridge, []), Ct);
+        NetworkSandbox sandbox = await driver.AttachAsync(new NetworkRequest(bridge, NetworkMode.Bridge, []), Ct);
         string address = Assert.Single(sandbox.Addresses);
         Assert.StartsWith("172.31.2", address, StringComparison.Ordinal);
         string seen = await RunAsync(sandbox, bridge, "ip -o addr show eth0; ip route; ip -o link show lo");
@@ -50,14 +50,14 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
     });
 
     [Fact]
-    public Task Forwards_host_ports_from_outside_from_the_node_and_between_containers() => InNodeAsync(async (plane, node) =>
+    public Task Forwards_host_ports_from_outside_from_the_node_and_between_containers() => InNodeAsync(async (driver, node) =>
     {
         await using TestLan lan = await TestLan.StartAsync();
         using NamespaceThread outside = await TestHost.StartThreadAsync("outside");
         await lan.JoinAsync(node, 1);
         await lan.JoinAsync(outside, 2);
         TaskId server = EngineFixture.NewTaskId(), client = EngineFixture.NewTaskId();
-        NetworkSandbox sandbox = await plane.AttachAsync(
+        NetworkSandbox sandbox = await driver.AttachAsync(
             new NetworkRequest(server, NetworkMode.Bridge, [new HostPort(PortProtocol.Tcp, 80, 8080)]), Ct);
         ContainerPlan plan = await ServeAsync(sandbox, server);
         try
@@ -66,11 +66,11 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
             Assert.Equal("192.0.2.1", await AskAsync(IPAddress.Parse("192.0.2.1"), 8080));
             Assert.Equal("192.0.2.2", await outside.RunAsync(() => AskAsync(IPAddress.Parse("192.0.2.1"), 8080))); // the client's own address
 
-            NetworkSandbox other = await plane.AttachAsync(new NetworkRequest(client, NetworkMode.Bridge, []), Ct);
+            NetworkSandbox other = await driver.AttachAsync(new NetworkRequest(client, NetworkMode.Bridge, []), Ct);
             string table = await RunAsync(other, client, "nc 192.0.2.1 8080 </dev/null");
             Assert.Contains("172.31.240.1", ConnectionTable.RemoteAddresses(table));
 
-            await plane.DetachAsync(server, Ct);
+            await driver.DetachAsync(server, Ct);
             await Assert.ThrowsAnyAsync<SocketException>(() => AskAsync(IPAddress.Loopback, 8080));
         }
         finally
@@ -80,14 +80,14 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
     });
 
     [Fact]
-    public Task Keeps_addresses_and_ports_over_a_restart_and_removes_what_is_not_wanted() => InNodeAsync(async plane =>
+    public Task Keeps_addresses_and_ports_over_a_restart_and_removes_what_is_not_wanted() => InNodeAsync(async driver =>
     {
         NetworkRequest kept = new(EngineFixture.NewTaskId(), NetworkMode.Bridge, [new HostPort(PortProtocol.Udp, 53, 5353)]);
         NetworkRequest left = new(EngineFixture.NewTaskId(), NetworkMode.Bridge, [new HostPort(PortProtocol.Tcp, 80, 8081)]);
-        NetworkSandbox before = await plane.AttachAsync(kept, Ct);
-        Assert.NotEqual(before.Addresses, (await plane.AttachAsync(left, Ct)).Addresses);
+        NetworkSandbox before = await driver.AttachAsync(kept, Ct);
+        Assert.NotEqual(before.Addresses, (await driver.AttachAsync(left, Ct)).Addresses);
 
-        using BridgeNetworkPlane restarted = new(Options, NullLogger<BridgeNetworkPlane>.Instance);
+        using NetworkDriver restarted = new(Options, NullLogger<NetworkDriver>.Instance);
         Assert.Equal(before, await restarted.AttachAsync(kept, Ct));
         await restarted.ReconcileAsync([kept], Ct);
         Assert.Equal(before, await restarted.AttachAsync(kept, Ct));
@@ -96,7 +96,7 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
         Assert.Single(new RouteSocket().Links(), link => link.Name.StartsWith("cl", StringComparison.Ordinal) && link.Name.Length == 15);
         Assert.Equal([kept.TaskId.ToString()], new NamespaceStore(fixture.Options.RunDirectory + "/netns").List());
 
-        using BridgeNetworkPlane moved = new(Options with { BridgeSubnet = "10.9.0.0/24" }, NullLogger<BridgeNetworkPlane>.Instance);
+        using NetworkDriver moved = new(Options with { BridgeSubnet = "10.9.0.0/24" }, NullLogger<NetworkDriver>.Instance);
         await moved.ReconcileAsync([kept], Ct);
         Assert.Equal("172.31.240.0/20", moved.BridgeSubnet.ToString()); // while a container is there
         await moved.ReconcileAsync([], Ct);
@@ -107,16 +107,16 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
 
     /// <summary>The library of nft would end the process.</summary>
     [Fact]
-    public Task Has_more_files_open_than_select_can_wait_for() => InNodeAsync(async plane =>
+    public Task Has_more_files_open_than_select_can_wait_for() => InNodeAsync(async driver =>
     {
         List<SafeFileHandle> open = [];
         try
         {
             while (open.Count < 1_200) open.Add(File.OpenHandle("/dev/null"));
             NetworkRequest request = new(EngineFixture.NewTaskId(), NetworkMode.Bridge, [new HostPort(PortProtocol.Tcp, 80, 8084)]);
-            await plane.AttachAsync(request, Ct);
+            await driver.AttachAsync(request, Ct);
             Assert.Single(NftState.Parse(Nftables.ReadTable(BridgeRuleset.Table)!));
-            await plane.DetachAsync(request.TaskId, Ct);
+            await driver.DetachAsync(request.TaskId, Ct);
         }
         finally
         {
@@ -125,66 +125,66 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
     });
 
     [Fact]
-    public Task Repairs_what_was_taken_away() => InNodeAsync(async plane =>
+    public Task Repairs_what_was_taken_away() => InNodeAsync(async driver =>
     {
         NetworkRequest request = new(EngineFixture.NewTaskId(), NetworkMode.Bridge, [new HostPort(PortProtocol.Tcp, 80, 8082)]);
-        NetworkSandbox before = await plane.AttachAsync(request, Ct);
+        NetworkSandbox before = await driver.AttachAsync(request, Ct);
         using RouteSocket routes = new();
         routes.Delete(routes.FindLink("cluster0")!);
         Nftables.Apply(BridgeRuleset.Removal);
-        await plane.ReconcileAsync([request], Ct);
-        Assert.Equal(before, await plane.AttachAsync(request, Ct));
+        await driver.ReconcileAsync([request], Ct);
+        Assert.Equal(before, await driver.AttachAsync(request, Ct));
         Assert.Single(NftState.Parse(Nftables.ReadTable(BridgeRuleset.Table)!));
         Assert.NotNull(routes.FindLink("cluster0"));
     });
 
     [Fact]
-    public Task Removes_rules_whose_cable_went_another_way() => InNodeAsync(async plane =>
+    public Task Removes_rules_whose_cable_went_another_way() => InNodeAsync(async driver =>
     {
         NetworkRequest kept = new(EngineFixture.NewTaskId(), NetworkMode.Bridge, []), lost = kept with { TaskId = EngineFixture.NewTaskId() };
-        await plane.AttachAsync(kept, Ct);
-        await plane.AttachAsync(lost, Ct);
+        await driver.AttachAsync(kept, Ct);
+        await driver.AttachAsync(lost, Ct);
         using RouteSocket routes = new();
         routes.Delete(routes.GetLink(TaskDevice.NameOf(lost.TaskId)));
-        await plane.DetachAsync(lost.TaskId, Ct);
-        await plane.MaintainAsync(Ct);
-        Assert.Equal([TaskDevice.NameOf(kept.TaskId)], CableRules.Cables(Nftables.Chains("netdev")));
+        await driver.DetachAsync(lost.TaskId, Ct);
+        await driver.MaintainAsync(Ct);
+        Assert.Equal([TaskDevice.NameOf(kept.TaskId)], EndpointRules.Endpoints(Nftables.Chains("netdev")));
     });
 
     [Fact]
-    public Task Attach_and_detach_can_be_repeated_and_leave_nothing() => InNodeAsync(async plane =>
+    public Task Attach_and_detach_can_be_repeated_and_leave_nothing() => InNodeAsync(async driver =>
     {
         NetworkRequest request = new(EngineFixture.NewTaskId(), NetworkMode.Bridge, [new HostPort(PortProtocol.Tcp, 80, 8083)]);
-        NetworkSandbox first = await plane.AttachAsync(request, Ct);
-        Assert.Equal(first, await plane.AttachAsync(request, Ct));
-        await plane.DetachAsync(request.TaskId, Ct);
-        await plane.DetachAsync(request.TaskId, Ct);
+        NetworkSandbox first = await driver.AttachAsync(request, Ct);
+        Assert.Equal(first, await driver.AttachAsync(request, Ct));
+        await driver.DetachAsync(request.TaskId, Ct);
+        await driver.DetachAsync(request.TaskId, Ct);
         Assert.Empty(NftState.Parse(Nftables.ReadTable(BridgeRuleset.Table)!));
         Assert.Empty(new NamespaceStore(fixture.Options.RunDirectory + "/netns").List());
-        await plane.DestroyAsync(Ct);
-        await plane.DestroyAsync(Ct);
+        await driver.DestroyAsync(Ct);
+        await driver.DestroyAsync(Ct);
         Assert.Null(Nftables.ReadTable(BridgeRuleset.Table));
         using RouteSocket routes = new();
         Assert.Equal(["lo"], routes.Links().Select(link => link.Name).Where(name => !name.StartsWith("tunl", StringComparison.Ordinal)
             && !name.StartsWith("sit", StringComparison.Ordinal) && !name.StartsWith("ip6", StringComparison.Ordinal)));
     });
 
-    private Task InNodeAsync(Func<BridgeNetworkPlane, Task> body) => InNodeAsync((plane, _) => body(plane));
+    private Task InNodeAsync(Func<NetworkDriver, Task> body) => InNodeAsync((driver, _) => body(driver));
 
     /// <summary>A node that is a network namespace of its own.</summary>
-    private async Task InNodeAsync(Func<BridgeNetworkPlane, NamespaceThread, Task> body)
+    private async Task InNodeAsync(Func<NetworkDriver, NamespaceThread, Task> body)
     {
         using NamespaceThread node = await TestHost.StartThreadAsync("node");
         await node.RunAsync(async () =>
         {
-            using BridgeNetworkPlane plane = new(Options, NullLogger<BridgeNetworkPlane>.Instance);
+            using NetworkDriver driver = new(Options, NullLogger<NetworkDriver>.Instance);
             try
             {
-                await body(plane, node);
+                await body(driver, node);
             }
             finally
             {
-                await plane.DestroyAsync(Ct);
+                await driver.DestroyAsync(Ct);
             }
         });
     }
@@ -216,12 +216,12 @@ public sealed class BridgeNetworkPlaneTests(EngineFixture fixture)
     private static async Task<string> AskAsync(IPAddress address, int port)
     {
         using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(20), TimeProvider.System);
-        await socket.ConnectAsync(address, port, patience.Token);
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(20), TimeProvider.System);
+        await socket.ConnectAsync(address, port, timeout.Token);
         int own = ((IPEndPoint)socket.LocalEndPoint!).Port;
         using NetworkStream stream = new(socket);
         using StreamReader reader = new(stream, Encoding.UTF8);
-        string text = await reader.ReadToEndAsync(patience.Token);
+        string text = await reader.ReadToEndAsync(timeout.Token);
         return ConnectionTable.RemoteAddresses(text).FirstOrDefault() ?? $"nothing for port {own} in {text}";
     }
 }

@@ -15,7 +15,7 @@ public sealed class AptMessagesTests
     [InlineData(100, true)]
     public async Task Shows_what_apt_says_when_it_fails_only(int exitCode, bool isShown)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1), TimeProvider.System);
+        using var limit = new CancellationTokenSource(Eventually.Patience, TimeProvider.System);
         var script = $$"""
             source '{{Library}}/common.sh'
             source '{{Library}}/packages.sh'

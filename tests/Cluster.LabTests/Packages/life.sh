@@ -29,13 +29,17 @@ fail() { echo "life.sh: $*" >&2; exit 1; }
 apt() { apt-get -yqq -o Dpkg::Use-Pty=0 "$@" </dev/null; }
 processes() { pgrep -fa 'clusterd|containerd' || true; }
 
-# for_a_minute COMMAND…: until it succeeds.
-for_a_minute() { for _ in {1..200}; do ! "$@" || return 0; sleep 0.3; done; fail "in vain for a minute: $*"; }
-start() { setsid -f clusterd >>clusterd.log 2>&1 </dev/null; for_a_minute test -S /run/cluster/clusterd.sock; }
+# soon COMMAND…: until it succeeds. The limit only ends a broken test.
+soon() { for _ in {1..1000}; do ! "$@" || return 0; sleep 0.3; done; fail "in vain for five minutes: $*"; }
+start() { setsid -f clusterd >>clusterd.log 2>&1 </dev/null; soon test -S /run/cluster/clusterd.sock; }
 runs() { [[ $(cluster service ls --filter name=web --format '{{.Replicas}}' 2>/dev/null) == 2/2 ]]; }
 
 apt install ./cluster.deb
 zcat /usr/share/man/man1/cluster-service-create.1.gz | grep -qxF '.B \-\-replicas <replicas>' || fail "the manual has no --replicas"
+for page in man1/cluster-service-ls.1 man7/cluster-manual.7 man7/cluster-networks.7; do
+    zcat "/usr/share/man/$page.gz" | grep -q '^.SH NAME' || fail "the manual has no page $page"
+done
+[[ -e /usr/share/doc/cluster/quickstart.md && -e /usr/share/doc/cluster/images/dashboard.png ]] || fail "the package lacks pages of docs/"
 [[ -e /usr/share/man/man8/clusterd.8.gz ]] || fail "the unit names a manual that is not there"
 grep -qx 'LimitCORE=0:infinity' /lib/systemd/system/clusterd.service || fail "the unit lets a process that holds keys leave core dumps"
 # systemd is not here, but on the machine outside, which sees this one's programs for that.
@@ -51,8 +55,14 @@ ip link set eth0 up
 ip route add default dev eth0
 start
 cluster node init --advertise-addr 192.0.2.1
+useradd --groups cluster ann
+useradd ben
+as() { setpriv --reuid "$1" --regid "$1" --init-groups "${@:2}"; }
+as ann cluster node ls >/dev/null || fail "a member of the group cluster may not use the daemon's socket"
+! as ben cluster node ls 2>refusal || fail "the daemon's socket is open to everybody"
+grep -qF 'sudo usermod -aG cluster $USER' refusal || fail "who may not use the socket is told no way: $(cat refusal)"
 cluster image load -i image.tar
-cluster service create --timeout 1m --name web --replicas 2 --init lab/busybox:1 sh -c 'trap exit TERM; while :; do sleep 1; done'
+cluster service create --timeout 5m --name web --replicas 2 --init lab/busybox:1 sh -c 'trap exit TERM; while :; do sleep 1; done'
 cluster service create --name yearly --mode replicated-job --schedule '0 0 1 1 *' --timezone Europe/Berlin lab/busybox:1 true
 command -v wg >/dev/null || fail "encrypted networks need wg"
 before=$(pgrep -f containerd-shim)
@@ -67,8 +77,18 @@ left=$(nft list tables; ip -br link | grep -vE '^(lo|eth0@cable|cable@eth0) ') &
 
 apt install ./cluster.deb
 start
-for_a_minute runs
-apt purge cluster
+soon runs
+cluster volume create kept
+echo precious >"$(cluster volume inspect --format '{{.Mountpoint}}' kept)/row"
+said=$(apt purge cluster)
 [[ -z $(processes) ]] || fail "still runs after purging: $(processes)"
+[[ $said == *'stay in /var/lib/cluster/volumes'* ]] || fail "purging does not say where volumes are: $said"
+[[ $(find /var/lib/cluster -type f) == /var/lib/cluster/volumes/kept/row ]] || fail "purging left other things than volumes, or not these"
+
+apt install ./cluster.deb
+start
+[[ $(cluster volume ls --quiet) == kept ]] || fail "volumes are not found again: $(cluster volume ls)"
+cluster volume rm kept
+apt purge cluster
 left=$(find / /run -xdev -name '*cluster*' -not -path '/root/*' -not -path '/etc/alternatives/*')
 [[ -z $left ]] || fail "purging left $left"

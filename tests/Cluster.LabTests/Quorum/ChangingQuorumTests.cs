@@ -14,6 +14,7 @@ public sealed class ChangingQuorumTests(QuorumLabFixture fixture, ITestOutputHel
         await fixture.RunAsync(output, async (lab, ct) =>
         {
             var random = new Random(Repetitions.Seed());
+            await lab.SetHeartbeatAsync("60s", ct); // nothing is moved from a node because a busy machine is slow to change its role
             var untouched = await WebService.CreateAsync(lab, "untouched", ct);
             var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
             var managers = lab.Managers.Select(lab.Connect).ToList();

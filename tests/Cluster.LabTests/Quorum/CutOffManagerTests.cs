@@ -12,7 +12,7 @@ namespace Cluster.LabTests.Quorum;
 public sealed class CutOffManagerTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int Rounds = 5;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
     private static readonly TimeSpan LimitOfCall = TimeSpan.FromSeconds(2);
 
     [Theory]

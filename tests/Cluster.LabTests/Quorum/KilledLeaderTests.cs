@@ -12,7 +12,7 @@ public sealed class KilledLeaderTests(QuorumLabFixture fixture, ITestOutputHelpe
 {
     private const int Clients = 3;
     private static readonly TimeSpan LongestLife = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
     private static readonly TimeSpan LimitOfKill = TimeSpan.FromSeconds(60);
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Cluster.LabTests.Quorum;
 /// <summary>What the managers of a lab agree on.</summary>
 internal static class QuorumState
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = Eventually.Patience;
     private static readonly TimeSpan LimitOfCall = TimeSpan.FromMinutes(1);
 
     /// <summary>The manager that that one takes for the leader.</summary>

@@ -61,7 +61,7 @@ public sealed class RootRotationTests(QuorumLabFixture fixture, ITestOutputHelpe
 
         var refused = await lab.ClusterAsync(Sleeper, ["node", "join", "--token", oldToken, address], ct);
         Assert.NotEqual(0, refused.ExitCode);
-        Assert.Contains("before the cluster's root certificate was exchanged", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains("predates the rotation of the cluster's root certificate", refused.Errors, StringComparison.Ordinal);
         (await lab.ClusterAsync(Sleeper, ["node", "join", "--token", await TokenAsync(lab, ct), address], ct)).OrThrow();
     }
 

@@ -9,7 +9,7 @@ namespace Cluster.LabTests.Quorum;
 [Collection(QuorumLabCollection.Name)]
 public sealed class UnreachableLeaderTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Followers_deliver_changes_and_no_worker_is_given_up() =>

@@ -10,7 +10,7 @@ namespace Cluster.LabTests.Recovery;
 [Collection(QuorumLabCollection.Name)]
 public sealed class BackupTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Brings_back_all_that_was_acknowledged_before_it_was_made() =>

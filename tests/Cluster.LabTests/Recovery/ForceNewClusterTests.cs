@@ -12,7 +12,7 @@ namespace Cluster.LabTests.Recovery;
 [Collection(QuorumLabCollection.Name)]
 public sealed class ForceNewClusterTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task The_leader_goes_on_alone_with_all_that_was_acknowledged() =>

@@ -16,7 +16,7 @@ namespace Cluster.LabTests.Recovery;
 public sealed class LockedManagersTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int Clients = 2;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Locks_and_unlocks_under_load_and_leaves_no_label_or_secret_on_any_disk() => await fixture.RunAsync(output, async (lab, ct) =>

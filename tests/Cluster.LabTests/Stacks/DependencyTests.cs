@@ -37,7 +37,7 @@ public sealed class DependencyTests(SmallLabFixture fixture, ITestOutputHelper o
         foreach (var service in (string[])["database", "migration", "page"])
         {
             // What it printed comes to the log after it runs.
-            await Eventually.HoldsAsync($"{service} has printed its line", TimeSpan.FromMinutes(1), async token =>
+            await Eventually.HoldsAsync($"{service} has printed its line", Eventually.Patience, async token =>
             {
                 var logs = await lab.ClusterAsync(["service", "logs", "--raw", "--timestamps", $"{Stack}_{service}"], token);
                 if (logs.OrThrow().Lines.Count == 0) return "nothing yet";

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>Whoever dies in the middle of a deployment: the stack is the old one or the new one, in all its parts.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class DisturbedDeployTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>About as long as the command takes.</summary>

@@ -5,12 +5,12 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>A service that runs on each of the lab's five nodes, while one is drained and comes back.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class GlobalServiceTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "everywhere";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Runs_on_each_active_node_and_is_updated_on_all() => await fixture.RunAsync(output, async (lab, ct) =>

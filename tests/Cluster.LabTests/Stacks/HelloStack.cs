@@ -12,7 +12,7 @@ internal sealed class HelloStack(Lab lab)
 
     private const string Name = "hello", Token = "counter_token";
     private const int Port = 8080;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     public static async Task<HelloStack> DeployAsync(Lab lab, CancellationToken ct)
     {

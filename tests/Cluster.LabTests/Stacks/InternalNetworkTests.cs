@@ -6,12 +6,12 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>What was asked of a network when it was created, as its containers find it.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class InternalNetworkTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Network = "vaults", Service = "vault", Beside = "beside", Page = "cgi-bin/ready.cgi";
     private const int Port = 8090;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Containers_get_addresses_of_the_range_and_answer_but_never_call_out() => await fixture.RunAsync(output, async (lab, ct) =>

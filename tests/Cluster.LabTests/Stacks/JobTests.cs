@@ -34,7 +34,7 @@ public sealed class JobTests(SmallLabFixture fixture, ITestOutputHelper output)
     {
         (await lab.ClusterAsync(["service", "create", "--name", Job, "--mode", "global-job", "--schedule", "*/3 * * * * *",
             "--entrypoint", "sh", "lab/web:1", "-c", "echo done"], ct)).OrThrow();
-        await Eventually.HoldsAsync("two runs on all nodes", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync("two runs on all nodes", Eventually.Patience, async token =>
         {
             var lines = await LinesAsync(lab, token);
             return lines >= 2 * lab.Hosts.Count ? null : $"{lines} lines";
@@ -56,7 +56,7 @@ public sealed class JobTests(SmallLabFixture fixture, ITestOutputHelper output)
 
     /// <summary>The log comes a moment after the containers have ended.</summary>
     private static async Task HasPrintedAsync(Lab lab, int lines, CancellationToken ct) =>
-        await Eventually.HoldsAsync($"{lines} containers have printed", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync($"{lines} containers have printed", Eventually.Patience, async token =>
         {
             var found = await LinesAsync(lab, token);
             return found == lines ? null : $"{found}";

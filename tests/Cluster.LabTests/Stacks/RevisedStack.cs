@@ -10,7 +10,7 @@ namespace Cluster.LabTests.Stacks;
 internal sealed partial class RevisedStack(Lab lab, string name)
 {
     private const int Services = 10;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     /// <summary>Deploys a revision from a host; how that ends is the caller's to judge.</summary>
     public Task<CommandResult> DeployAsync(string host, int revision, IEnumerable<string> flags, CancellationToken ct) =>

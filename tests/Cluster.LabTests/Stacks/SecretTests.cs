@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>Who takes a disk, or a node without a task that uses the secret, does not get it.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class SecretTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Secret = "marker", Service = "reader";
@@ -44,7 +44,7 @@ public sealed class SecretTests(QuorumLabFixture fixture, ITestOutputHelper outp
             content,
             await File.ReadAllBytesAsync(string.Create(CultureInfo.InvariantCulture, $"/proc/{container.ProcessId}/root/run/secrets/{Secret}"), ct));
         await Eventually.HoldsAsync(
-            $"{user} has the secret", TimeSpan.FromMinutes(1), _ => Task.FromResult(HasInMemory(lab, search, user) ? null : "it has not"), ct);
+            $"{user} has the secret", Eventually.Patience, _ => Task.FromResult(HasInMemory(lab, search, user) ? null : "it has not"), ct);
 
         Assert.False(HasInMemory(lab, search, other), $"{other} has the secret, and no task that uses it");
         Assert.Empty(await search.FilesBelowAsync(lab.StateDirectory, ct));
@@ -59,10 +59,10 @@ public sealed class SecretTests(QuorumLabFixture fixture, ITestOutputHelper outp
         Assert.True(IsMounted(lab, user, container));
         (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
         await Eventually.HoldsAsync(
-            $"{user} has no memory for its files", TimeSpan.FromMinutes(1),
+            $"{user} has no memory for its files", Eventually.Patience,
             _ => Task.FromResult(IsMounted(lab, user, container) ? "it has" : null), ct);
         await Eventually.HoldsAsync(
-            $"{user} has forgotten the secret", TimeSpan.FromMinutes(1),
+            $"{user} has forgotten the secret", Eventually.Patience,
             _ => Task.FromResult(HasInMemory(lab, search, user) ? "it has not" : null), ct);
         await lab.RemoveSecretAsync(Secret, ct);
     });

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>A secret keeps its name and gets another content, in new containers or in those that run.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class SecretUpdateTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Secret = "password", Service = "client";
@@ -28,7 +28,7 @@ public sealed class SecretUpdateTests(QuorumLabFixture fixture, ITestOutputHelpe
 
         var before = await ProcessesAsync();
         await GiveAsync("update", "three", "--refresh", "live");
-        await Eventually.HoldsAsync("containers have the new content", TimeSpan.FromMinutes(1), async _ =>
+        await Eventually.HoldsAsync("containers have the new content", Eventually.Patience, async _ =>
             (await ReadAsync()).All(static content => content == "three") ? null : "not all", ct);
         Assert.Equal(before, await ProcessesAsync());
         (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();

@@ -18,7 +18,7 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
 {
     private const string Service = "unbroken", Image = "lab/nginx:1", NextImage = "lab/nginx:2", Drained = "w1";
     private const int Port = 8090;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     public async Task CreateAsync(CancellationToken ct)
     {

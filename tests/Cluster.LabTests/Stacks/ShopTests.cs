@@ -10,7 +10,7 @@ public sealed class ShopTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "shop";
     private const int Port = 8085;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1), ForImages = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Limit = Eventually.Patience, ForImages = TimeSpan.FromMinutes(10);
 
     private static readonly string File =
         Path.Combine(Path.GetDirectoryName(Lab.Script)!, "..", "tests", "Cluster.LabTests", "Stacks", "Shop", "docker-compose.yml");

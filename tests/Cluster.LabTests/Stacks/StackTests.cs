@@ -8,10 +8,10 @@ namespace Cluster.LabTests.Stacks;
 /// <summary>
 /// Two services from a file: the world finds one on every host, and they find each other, whatever becomes of daemons, leaders and containers.
 /// </summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class StackTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
     public async Task Answers_on_every_host_and_names_who_asks() => await fixture.RunAsync(output, async (lab, ct) =>

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>See <see cref="ServiceUnderLoad"/>.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class UnbrokenServiceTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

@@ -54,6 +54,7 @@ public sealed class UpdateFlagTests(SmallLabFixture fixture, ITestOutputHelper o
         await ShowsAsync(lab, Old, New, ct);
         await lab.AnswersAsync("m1", Port, ct);
         await PlacesAsync(lab, ct);
+        await KeepsWhatRunsAsync(lab, ct);
 
         (await lab.ClusterAsync(
         [
@@ -69,6 +70,16 @@ public sealed class UpdateFlagTests(SmallLabFixture fixture, ITestOutputHelper o
         foreach (var secret in (string[])["old-secret", "new-secret"]) await lab.RemoveSecretAsync(secret, ct);
     });
 
+    /// <summary>Nothing is stopped for an image that nobody has, and the way back replaces nothing either.</summary>
+    private static async Task KeepsWhatRunsAsync(Lab lab, CancellationToken ct)
+    {
+        var before = (await lab.TasksAsync(Service, ct)).Single(task => task.IsRunning);
+        Assert.NotEqual(0, (await lab.ClusterAsync(["service", "update", "--image", "lab/web:nosuch", Service], ct)).ExitCode);
+        await lab.AnswersAsync("m1", Port, ct);
+        (await lab.ClusterAsync(["service", "rollback", Service], ct)).OrThrow();
+        Assert.Equal(before.Id, (await lab.TasksAsync(Service, ct)).Single(task => task.IsRunning).Id);
+    }
+
     /// <summary>
     /// What no node has is waited for. Without it there are as many tasks on the one node with a label as on both others, and the name stands for
     /// all of them.
@@ -82,7 +93,7 @@ public sealed class UpdateFlagTests(SmallLabFixture fixture, ITestOutputHelper o
             "--placement-pref", "spread=node.labels.zone", "--reserve-cpu", "1000", "--reserve-memory", "9000G", "--generic-resource", "gpu=1",
             "lab/web:1",
         ], ct)).OrThrow();
-        await Eventually.HoldsAsync("all that is missing is named", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync("all that is missing is named", Eventually.Patience, async token =>
         {
             var why = (await lab.ClusterAsync(["explain", $"{Spread}.1"], token)).Output;
             return ((string[])["\nCPUs ", "\nmemory ", "\ngpu "]).All(what => why.Contains(what, StringComparison.Ordinal)) ? null : why;
@@ -93,7 +104,7 @@ public sealed class UpdateFlagTests(SmallLabFixture fixture, ITestOutputHelper o
         ], ct)).OrThrow();
         var tasks = (await lab.TasksAsync(Spread, ct)).Where(task => task.IsRunning).ToArray();
         Assert.Equal((6, 3), (tasks.Length, tasks.Count(task => task.Host == "w2")));
-        await Eventually.HoldsAsync("the name stands for all tasks", TimeSpan.FromMinutes(1), async token =>
+        await Eventually.HoldsAsync("the name stands for all tasks", Eventually.Patience, async token =>
         {
             var found = (await lab.ClusterAsync(["task", "exec", tasks[0].Id, "nslookup", "-type=a", Spread], token)).Output;
             return found.Split("Address: 10.77.0.").Length == 7 ? null : found;

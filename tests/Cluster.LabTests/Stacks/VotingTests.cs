@@ -11,12 +11,12 @@ public sealed class VotingTests(SmallLabFixture fixture, ITestOutputHelper outpu
 {
     private const string Stack = "voting", Choice = "Tea", Question = "And what when it is done?";
     private const int VotePort = 8000, ResultsPort = 8001;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2), ForImages = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Limit = Eventually.Patience, ForImages = TimeSpan.FromMinutes(10);
 
     [Fact]
     public async Task Counts_every_vote_that_it_thanked_for() => await fixture.RunAsync(output, async (lab, ct) =>
     {
-        (await lab.RunAsync(["stack", Stack], ct)).OrThrow();
+        await AnswerOnThisMachineAsync((await lab.RunAsync(["stack", Stack], ct)).OrThrow(), ct);
 
         var (thanked, asked) = (0, 0);
         foreach (var victim in (string[])["worker", "vote", "worker"])
@@ -51,6 +51,17 @@ public sealed class VotingTests(SmallLabFixture fixture, ITestOutputHelper outpu
             }
         }
     }, ForImages);
+
+    /// <summary>The addresses that the command ends with: here is no network of the lab.</summary>
+    private static async Task AnswerOnThisMachineAsync(CommandResult printed, CancellationToken ct)
+    {
+        using HttpClient client = new() { Timeout = Limit };
+        foreach (var title in (string[])["Vote:", "Results:"])
+        {
+            var line = printed.Lines.Single(line => line.StartsWith(title, StringComparison.Ordinal));
+            Assert.Contains(Choice, await client.GetStringAsync(new Uri(line.Split(' ')[^1]), ct), StringComparison.Ordinal);
+        }
+    }
 
     private static async Task KillContainerAsync(Lab lab, string service, CancellationToken ct)
     {

@@ -82,6 +82,8 @@ internal static partial class KernelTables
             "hardware" => new IPAddress(Convert.FromHexString(text.Replace(":", "", StringComparison.Ordinal)).AsSpan(2)).ToString(),
             "ipvs" => new IPAddress(Convert.FromHexString(text)).ToString(),
             "ipv6" when keys.TryGetValue(text, out string? key) => key,
+            // The own address within WireGuard is random, and one in 256 would pass for that of a task.
+            "ipv6" when text.StartsWith("fd63:6c75:7374:", StringComparison.Ordinal) => text,
             "ipv6" => OverIpv6(new IPAddress(IPAddress.Parse(text).GetAddressBytes().AsSpan(12)).ToString()),
             _ => text,
         };

@@ -5,7 +5,7 @@ namespace Cluster.LabTests.Tables;
 /// <summary>Compares the kernels of a lab's hosts with what the managers say: nothing may be missing, and nothing may be left.</summary>
 internal static class TablesCheck
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = Eventually.Patience;
 
     /// <summary>Something may be on its way while we look: what counts is what stays.</summary>
     public static async Task RunAsync(Lab lab, CancellationToken ct) =>

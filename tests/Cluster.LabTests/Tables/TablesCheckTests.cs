@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Tables;
 
 /// <summary>The check that follows every test proves something only if it sees what is wrong.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
 public sealed class TablesCheckTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Network = "looked-at", Service = "looked";

@@ -13,7 +13,7 @@ namespace Cluster.LabTests.Upgrades;
 [Collection(UpgradeLabCollection.Name)]
 public sealed class UpgradeTests(UpgradeLabFixture fixture, ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = Eventually.Patience;
     private static readonly TimeSpan LimitOfCall = TimeSpan.FromMinutes(1);
 
     [Fact]
@@ -57,7 +57,6 @@ public sealed class UpgradeTests(UpgradeLabFixture fixture, ITestOutputHelper ou
             await QuorumState.IsWholeAsync(lab, ct);
             managers.ForEach(manager => manager.Dispose());
             await untouched.RemoveAsync(ct);
-            await lab.SetHeartbeatAsync("5s", ct);
         });
 
     private static async Task RefusesAsync(Lab lab, string host, string older, int level, CancellationToken ct)

@@ -1,4 +1,4 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.Tasks;
 using Cluster.Simulation.Invariants;
 using Cluster.Simulation.Managers;
@@ -15,8 +15,8 @@ internal sealed class AgentLink(SimulationWorld world, AgentNode node)
     /// <summary>All managers that it knew may have gone while it was away: then its operator names others.</summary>
     private static readonly TimeSpan HelpedAfter = TimeSpan.FromSeconds(60);
 
-    private readonly ManagerRing _ring = new(world.ManagerAddresses, new Random(world.Random.Next()));
-    private NodeAnnouncer _announcer = new();
+    private readonly ManagerRemotes _ring = new(world.ManagerAddresses, new Random(world.Random.Next()));
+    private NodeStatusReporter _announcer = new();
     private SimulatedConnection? _connection;
     private long _attempt;
     private long _session;
@@ -46,6 +46,11 @@ internal sealed class AgentLink(SimulationWorld world, AgentNode node)
     }
 
     public void Reset() => _connection?.Reset();
+
+    public void Say(AgentMessage message)
+    {
+        if (HasSession) Say(_session, message);
+    }
 
     public void Say(long session, AgentMessage message)
     {
@@ -98,7 +103,7 @@ internal sealed class AgentLink(SimulationWorld world, AgentNode node)
             else connection.EndByManager();
         };
         connection.SayToManager(hello);
-        world.Queue.Schedule(ManagerRing.WelcomePatience, () =>
+        world.Queue.Schedule(ManagerRemotes.WelcomeTimeout, () =>
         {
             if (attempt != _attempt || HasSession) return;
             connection.EndByAgent();
@@ -114,8 +119,8 @@ internal sealed class AgentLink(SimulationWorld world, AgentNode node)
             case SessionWelcome welcome:
                 Begin(hello, welcome);
                 break;
-            case SessionRefusal refusal:
-                _isRefused = refusal.IsFinal;
+            case SessionRefusal error:
+                _isRefused = error.IsFinal;
                 break;
             case SessionFarewell when _announcer.HasSaidFarewell:
                 node.Left("has left the cluster");

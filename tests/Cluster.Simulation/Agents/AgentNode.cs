@@ -1,14 +1,15 @@
 using System.Buffers.Binary;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
-using Cluster.Control.Certificates;
+using Cluster.Control.CertificateAuthority;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Simulation.Invariants;
+using Cluster.Simulation.Volumes;
 using Cluster.Simulation.World;
 using Cluster.Testing.Agent;
 
@@ -43,6 +44,10 @@ internal sealed class AgentNode
 
             // Not drawn, as in ServiceDrafts.
             Generic = (number % 3) switch { 0 => [new("gpu", 2)], 1 => [new("gpu", 0, ["a", "b", "c"])], _ => [] },
+
+            // The sixth agent is of the last release, and the fourth has no file system for snapshots.
+            CopiesVolumes = world.Volumes is not null && number != 5,
+            SnapshotLack = world.Volumes is not null && number == 3 ? "no XFS" : "",
         };
         _link = new AgentLink(world, this);
     }
@@ -64,6 +69,9 @@ internal sealed class AgentNode
 
     public SimulatedMachine Machine => _machine;
 
+    /// <summary>Null in a world without volumes, and between two memberships.</summary>
+    public SimulatedDisk? Disk { get; private set; }
+
     public AgentCore Core => _agent!.Core;
 
     /// <summary>What is on its disk.</summary>
@@ -84,6 +92,9 @@ internal sealed class AgentNode
         }
     }
 
+    /// <summary>Sends a message that does not come from the core, if there is a session.</summary>
+    public void Say(AgentMessage message) => _link.Say(message);
+
     public void Joined(NodeId id)
     {
         if (IsMember) return;
@@ -100,6 +111,12 @@ internal sealed class AgentNode
         {
             Faults = _world.MachineFaults,
         };
+        if (_world.Volumes is not null)
+        {
+            Disk = new SimulatedDisk(_world, this, _machine, new Random(_random.Next()));
+            _agent.Asked += Disk.Perform;
+        }
+
         _agent.Said += _link.Say;
         _agent.Closed += (session, reason) =>
         {
@@ -122,6 +139,7 @@ internal sealed class AgentNode
         if (!IsRunning) return;
         _world.Trace.Line(Name, losesState ? "agent dies and loses its state" : "agent dies");
         _agent!.Kill(losesState);
+        Disk?.AgentEnded();
 
         // After it: what was under way has reached the runtime.
         if (losesState) _world.MachineChecks.StateLost(this);
@@ -134,6 +152,7 @@ internal sealed class AgentNode
         if (_agent is null) return;
         Kill(losesState: false);
         _world.Trace.Line(Name, "loses power");
+        Disk?.LosePower();
         _machine.Restart();
     }
 
@@ -157,7 +176,10 @@ internal sealed class AgentNode
 
     public void Give(AgentEvent happened)
     {
+        if (happened is AgentEvent.Received { Message: ManagerMessage.VolumeAnswer answer }) Disk?.Answered(answer);
         _agent?.Give(happened);
+        if (IsRunning && happened is AgentEvent.Received { Message: ManagerMessage.Assignments assignments })
+            Disk?.Assigned(assignments.Put);
         if (_isLeaving && IsRunning) _link.Depart(Core.IsIdle);
     }
 
@@ -204,6 +226,8 @@ internal sealed class AgentNode
         CollectCounts();
         _agent?.Kill(losesState: true);
         _link.Stop();
+        Disk?.AgentEnded();
+        if (Disk is not null) (Disk, Description) = (null, Description with { Volumes = [] });
         (_agent, Id, _isLeaving) = (null, default, false);
         _lives++;
     }

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -49,7 +49,8 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
         }
 
         GoOn(
-            survivor, survivor.Member, recovered, node with { Manager = new ManagerInfo(survivor.Member.Value, $"{survivor.Address}:2377") }, common);
+            survivor, survivor.Member, recovered,
+            node with { Manager = new ManagerInfo(survivor.Member.Value, $"{survivor.Address}:2377", world.FeatureLevel) }, common);
         StartOneOf(before, survivor);
         return true;
     }
@@ -65,15 +66,15 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
         ManagerMachine[] before = [.. world.Managers.Where(m => m.HasRole && m.Group == world.Group)];
         StopAll("the cluster is restored from a backup");
         using MemoryStream file = new();
-        SnapshotWriter.Write(backup, file, CancellationToken.None);
+        StateWriter.Write(backup, file, CancellationToken.None);
         file.Position = 0;
-        StoreSnapshot recovered = SnapshotReader.Read(file, CancellationToken.None);
+        StoreSnapshot recovered = StateReader.Read(file, CancellationToken.None);
         world.Counts.Add("restore: from a backup");
         world.Trace.Line(machine.Address, $"begins with the backup of v{recovered.Version}, the cluster was at v{world.History.Head.Version}");
 
         AgentNode agent = world.AgentOf(machine);
         MemberId member = new((ulong)random.NextInt64(1, long.MaxValue));
-        NodeRecord node = agent.BeginAnew(new ManagerInfo(member.Value, $"{machine.Address}:2377"));
+        NodeRecord node = agent.BeginAnew(new ManagerInfo(member.Value, $"{machine.Address}:2377", world.FeatureLevel));
         GoOn(machine, member, recovered, node, recovered.Version);
         agent.Joined(node.Id);
         StartOneOf(before, machine);
@@ -121,7 +122,7 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
         SnapshotMetadata metadata = new(position, Membership.OfVoters(member));
         using (IRaftSnapshotWriter writer = storage.CreateSnapshot(metadata))
         {
-            SnapshotWriter.Write(start, writer.Content, CancellationToken.None);
+            StateWriter.Write(start, writer.Content, CancellationToken.None);
             writer.Commit();
         }
 
@@ -139,7 +140,7 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
         if (recovered.Snapshot is { } snapshot)
         {
             using Stream content = storage.OpenSnapshot(snapshot);
-            replica.Restore(SnapshotReader.Read(content, CancellationToken.None));
+            replica.Restore(StateReader.Read(content, CancellationToken.None));
         }
 
         foreach (LogEntry entry in recovered.Entries)

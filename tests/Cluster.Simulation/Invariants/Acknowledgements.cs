@@ -56,14 +56,14 @@ internal sealed class Acknowledgements(SimulationWorld world)
     /// </summary>
     public void Refused(Operation operation, SubmitOutcome outcome)
     {
-        Refusal refusal = outcome.Refusal!;
-        if (refusal.Kind is RefusalKind.Busy or RefusalKind.LimitExceeded) return;
+        ClusterError error = outcome.Error!;
+        if (error.Kind is ErrorKind.Busy or ErrorKind.LimitExceeded) return;
         BreachException.Require(
-            outcome.Version >= operation.IssuedAt.Version, Breach.NotLinearizable, $"'{operation.What}' was refused ({refusal.Message}) as of "
+            outcome.Version >= operation.IssuedAt.Version, Breach.NotLinearizable, $"'{operation.What}' was refused ({error.Message}) as of "
                 + $"v{outcome.Version}, when v{operation.IssuedAt.Version} was there before it was asked");
-        if (operation.Request.IsNone || refusal.Kind == RefusalKind.NotFound) return;
+        if (operation.Request.IsNone || error.Kind == ErrorKind.NotFound) return;
         BreachException.Require(
             world.History.AfterRequest(operation.Request) is null, Breach.AcknowledgedLost,
-            $"'{operation.What}' was refused ({refusal.Message}), although an earlier attempt was committed");
+            $"'{operation.What}' was refused ({error.Message}), although an earlier attempt was committed");
     }
 }

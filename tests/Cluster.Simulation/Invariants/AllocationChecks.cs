@@ -35,8 +35,8 @@ internal static class AllocationChecks
                 case { Before: NetworkRecord network, After: null }:
                     CheckUnused(state, $"network {network.Spec.Name}", template => template.Networks.Any(attachment => attachment.Id == network.Id));
                     break;
-                case { Before: FileRecord file, After: null }:
-                    CheckUnused(state, $"{file.Kind} {file.Name}", template => template.Container.Files.Any(reference => reference.Id == file.Id));
+                case { Before: SecretRecord file, After: null }:
+                    CheckUnused(state, $"{file.Kind} {file.Name}", template => template.Container.Secrets.Any(reference => reference.Id == file.Id));
                     break;
             }
         }
@@ -53,6 +53,10 @@ internal static class AllocationChecks
     {
         if (task.Status.State is TaskState.New || task.Status.State.IsTerminal() || state.GetTemplate(task.Template) is not { } template) return;
         int wanted = template.Networks.Count + (template.Ports.Any(static port => port.Mode == PublishMode.Ingress) ? 1 : 0);
+
+        // The task of a routed service gets its ingress address a moment after the others.
+        if (state.GetService(task.ServiceId) is { Spec.Routes.IsEmpty: false } && template.Ports.IsEmpty)
+            wanted += Math.Min(1, task.Addresses.Count(static one => one.NetworkId == NetworkRecord.IngressId));
         BreachException.Require(
             task.Addresses.Count == wanted,
             Breach.AddressTwice,

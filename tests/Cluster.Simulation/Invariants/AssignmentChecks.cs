@@ -1,5 +1,5 @@
 using Cluster.Api.Codec;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Simulation.Agents;

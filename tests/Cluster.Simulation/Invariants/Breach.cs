@@ -21,6 +21,30 @@ internal enum Breach
     /// <summary>An update stopped more running tasks at once than its policy allows.</summary>
     UpdateTooWide,
 
+    /// <summary>A trial stopped an old task, gave traffic to tasks that do not run, or blamed good ones.</summary>
+    TrialBroken,
+
+    /// <summary>The scaler left the range, flapped, or removed tasks that the load needed.</summary>
+    ScaledWrongly,
+
+    /// <summary>A task got a node without its data, although the node that has it is known.</summary>
+    DataLeft,
+
+    /// <summary>Tasks on two nodes wrote to two copies of one volume.</summary>
+    TwoWriters,
+
+    /// <summary>A volume went on without some of its writes, and no failover has said so.</summary>
+    WritesLost,
+
+    /// <summary>A failover chose an older copy although a node that was up had a newer one.</summary>
+    OlderCopy,
+
+    /// <summary>A node that came back after a failover did not keep the writes that were left behind.</summary>
+    LossNotKept,
+
+    /// <summary>A move replaced another volume of the same name.</summary>
+    VolumeOverwritten,
+
     /// <summary>A port of a node is held by two tasks, by one that has ended, or by one without a claim.</summary>
     PortTwice,
 
@@ -54,10 +78,10 @@ internal enum Breach
     /// <summary>Two managers have different states at one version, or a version follows another one than before.</summary>
     ReplicasDiffer,
 
-    /// <summary>The kernel writes although nothing changed, or a new one finds work that the old one missed.</summary>
-    IdleKernelWrites,
+    /// <summary>The control loops write although nothing changed, or new ones find work that the old ones missed.</summary>
+    IdleLoopsWrite,
 
-    /// <summary>The kernel's caches are not what a rebuild gives.</summary>
+    /// <summary>The loops' caches are not what a rebuild gives.</summary>
     CachesDiffer,
 
     /// <summary>A process was started twice for one task.</summary>

@@ -43,7 +43,7 @@ internal sealed class ClientHistories(SimulationWorld world)
     /// <summary>The node itself has said that it leaves.</summary>
     public void Drained(NodeRecord node) => Changed(node.Id.Value, ObjectState.Of(node), "is drained because it leaves");
 
-    /// <summary>An update has failed, and the kernel went back to the spec of before.</summary>
+    /// <summary>An update has failed, and the updater went back to the spec of before.</summary>
     public void RolledBack(ServiceRecord service) => Changed(service.Id.Value, ObjectState.Of(service), "is rolled back by the cluster");
 
     /// <summary>Somebody has deployed or removed the stack that it belongs to, or changed a secret or config that it uses.</summary>

@@ -117,7 +117,7 @@ internal sealed class CommittedHistory(SimulationWorld world, RowChecks rows)
     {
         if (StateOf(manager, state) is not { } known || ReferenceEquals(known, state)) return;
         BreachException.Require(
-            SnapshotWriter.Digest(known).AsSpan().SequenceEqual(SnapshotWriter.Digest(state)),
+            StateWriter.Digest(known).AsSpan().SequenceEqual(StateWriter.Digest(state)),
             Breach.ReplicasDiffer,
             $"{manager} has other bytes at v{state.Version} than the manager that applied it first");
     }

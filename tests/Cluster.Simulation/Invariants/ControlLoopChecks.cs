@@ -7,8 +7,8 @@ using Cluster.Store;
 
 namespace Cluster.Simulation.Invariants;
 
-/// <summary>The leader's kernel beside a new one that is built from the same state.</summary>
-internal sealed class KernelChecks(SimulationWorld world)
+/// <summary>The leader's control loops beside new ones that are built from the same state.</summary>
+internal sealed class ControlLoopChecks(SimulationWorld world)
 {
     // Their own, so that looking changes nothing.
     private readonly SeededIds _ids = new(new Random(1));
@@ -19,29 +19,29 @@ internal sealed class KernelChecks(SimulationWorld world)
     {
         if (machine.Process?.Control is not { IsLeading: true } control) return;
         StoreSnapshot head = control.Core.Sequencer.Head;
-        if (control.Core.Kernel.Version != head.Version) return;
+        if (control.Core.Loops.Version != head.Version) return;
 
         // The same state, and nothing more to ask of it than last time.
-        if (_seen.Control == control && _seen.Head == head && (_seen.WasIdle || !control.Core.KernelIsIdle)) return;
-        _seen = (control, head, control.Core.KernelIsIdle);
-        Kernel fresh = new(world.Plan.Kernel);
+        if (_seen.Control == control && _seen.Head == head && (_seen.WasIdle || !control.Core.LoopsAreIdle)) return;
+        _seen = (control, head, control.Core.LoopsAreIdle);
+        ControlLoops fresh = new(world.Plan.Loops);
         fresh.Rebuild(head);
         world.Counts.Add("check: caches");
         BreachException.Require(
-            fresh.CacheFingerprint() == control.Core.Kernel.CacheFingerprint(),
+            fresh.CacheFingerprint() == control.Core.Loops.CacheFingerprint(),
             Breach.CachesDiffer,
-            $"{machine.Address} at v{head.Version}: {Difference(control.Core.Kernel.CacheFingerprint(), fresh.CacheFingerprint())}");
-        if (control.Core.KernelIsIdle) CheckIdle(machine, control, head, fresh);
+            $"{machine.Address} at v{head.Version}: {Difference(control.Core.Loops.CacheFingerprint(), fresh.CacheFingerprint())}");
+        if (control.Core.LoopsAreIdle) CheckIdle(machine, control, head, fresh);
     }
 
-    private void CheckIdle(ManagerMachine machine, ControlDriver control, StoreSnapshot head, Kernel fresh)
+    private void CheckIdle(ManagerMachine machine, ControlDriver control, StoreSnapshot head, ControlLoops fresh)
     {
-        world.Counts.Add("check: idle kernel");
+        world.Counts.Add("check: idle loops");
         WorkingTransaction again = new(head, head.Time);
-        control.Core.Kernel.Run(again, _ids, _random);
+        control.Core.Loops.Run(again, _ids, _random);
         BreachException.Require(
             again.IsEmpty,
-            Breach.IdleKernelWrites,
+            Breach.IdleLoopsWrite,
             $"{machine.Address} at v{head.Version}: a pass without any change writes {Describe(again.Changes)}");
 
         // All rows count as changed for a new one. What it explains better about waiting tasks is no decision.
@@ -49,8 +49,8 @@ internal sealed class KernelChecks(SimulationWorld world)
         fresh.Run(anew, _ids, _random);
         Change[] decisions = [.. anew.Changes.Where(change => !IsExplanation(change))];
         BreachException.Require(
-            decisions.Length == 0, Breach.IdleKernelWrites,
-            $"{machine.Address} at v{head.Version}: a new kernel finds what the old one has missed: {Describe(decisions)}");
+            decisions.Length == 0, Breach.IdleLoopsWrite,
+            $"{machine.Address} at v{head.Version}: new loops find what the old ones have missed: {Describe(decisions)}");
     }
 
     private static bool IsExplanation(Change change) =>

@@ -1,5 +1,5 @@
 using Cluster.Agent.Runtime;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -28,7 +28,7 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
     {
         if (leader.Control.Core.Sequencer is { UnacknowledgedEntries: > 0 } or { WaitingSubmissions: > 0 })
             return "the leader has entries that are not committed";
-        if (!leader.Control.Core.KernelIsIdle) return "the kernel has work";
+        if (!leader.Control.Core.LoopsAreIdle) return "the control loops have work";
         foreach (ManagerMachine manager in world.Managers)
         {
             bool isWanted = state.GetNode(world.AgentOf(manager).Id) is { Spec.Role: NodeRole.Manager };

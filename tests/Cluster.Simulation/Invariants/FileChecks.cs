@@ -20,9 +20,10 @@ internal static class FileChecks
     public static void Check(SimulationWorld world, ChangeBatch batch)
     {
         bool isReplaced =
-            batch.Changes.Any(static change => change is { Before: FileRecord { IsReplaced: false }, After: FileRecord { IsReplaced: true } });
+            batch.Changes.Any(static change => change is { Before: SecretRecord { IsReplaced: false }, After: SecretRecord { IsReplaced: true } });
         bool isRefreshed =
-            batch.Changes.Any(static change => change is { Before: FileRecord before, After: FileRecord after } && before.Revision != after.Revision);
+            batch.Changes.Any(
+                static change => change is { Before: SecretRecord before, After: SecretRecord after } && before.Revision != after.Revision);
         if (isReplaced) world.Counts.Add("file: replaced");
         if (!isReplaced && !isRefreshed) return;
         bool isOfStack = batch.Changes.Any(static change => change.After is RequestRecord request && StackChecks.IsDeployment(request.Operation));
@@ -44,11 +45,11 @@ internal static class FileChecks
         HashSet<(NodeId, UInt128)> used =
         [
             .. state.Tasks.Where(static task => task.Status.State >= TaskState.Assigned && !task.Status.State.IsTerminal())
-                .SelectMany(task => state.GetTemplate(task.Template)!.Container.Files.Select(file => (task.NodeId, file.Id.Value))),
+                .SelectMany(task => state.GetTemplate(task.Template)!.Container.Secrets.Select(file => (task.NodeId, file.Id.Value))),
         ];
         foreach ((NodeId node, AssignmentKey key) in held)
         {
-            if (key.Kind == AssignmentKind.File && !used.Contains((node, key.Id)))
+            if (key.Kind == AssignmentKind.Secret && !used.Contains((node, key.Id)))
                 throw new BreachException(Breach.SecretAstray, $"node {Short.Of(node)} is given {key} at v{state.Version}, which no task there uses");
         }
     }
@@ -56,15 +57,15 @@ internal static class FileChecks
     /// <summary>An older content that nobody needs; null: there is none.</summary>
     public static string? FindLeft(StoreSnapshot state)
     {
-        HashSet<FileId> needed =
+        HashSet<SecretId> needed =
         [
             .. state.Services.Select(static service => service.Spec).Concat(state.Revisions.SelectMany(static revision => revision.Services))
-                .SelectMany(static spec => spec.Container.Files).Select(static file => file.Id),
-            .. state.Revisions.SelectMany(static revision => revision.Files),
-            .. state.Tasks.Where(static task => !task.IsOver).SelectMany(task => state.GetTemplate(task.Template)!.Container.Files)
+                .SelectMany(static spec => spec.Container.Secrets).Select(static file => file.Id),
+            .. state.Revisions.SelectMany(static revision => revision.Secrets),
+            .. state.Tasks.Where(static task => !task.IsOver).SelectMany(task => state.GetTemplate(task.Template)!.Container.Secrets)
                 .Select(static file => file.Id),
         ];
-        return state.Files.FirstOrDefault(file => file.IsReplaced && !needed.Contains(file.Id)) is { } left
+        return state.Secrets.FirstOrDefault(file => file.IsReplaced && !needed.Contains(file.Id)) is { } left
             ? $"revision {left.Revision} of {left.Kind} {left.Name} is left"
             : null;
     }
@@ -75,9 +76,9 @@ internal static class FileChecks
         foreach ((TaskId id, SimulatedContainer container) in agent.Machine.Containers)
         {
             if (state.GetTask(id) is not { } task || state.GetTemplate(task.Template) is not { } template) continue;
-            foreach ((FileReference reference, ContainerFile file) in template.Container.Files.Zip(container.Plan.Files))
+            foreach ((SecretReference reference, ContainerSecret file) in template.Container.Secrets.Zip(container.Plan.Secrets))
             {
-                if (!state.GetFile(reference.Id)!.Content.AsSpan().SequenceEqual(file.Content.AsSpan()))
+                if (!state.GetSecret(reference.Id)!.Content.AsSpan().SequenceEqual(file.Content.AsSpan()))
                     return $"{agent.Name} has a container of {Short.Of(state, task)} with an old content of {reference.Name}";
             }
         }

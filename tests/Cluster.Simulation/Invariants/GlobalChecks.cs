@@ -42,6 +42,8 @@ internal static class GlobalChecks
             bool isTaken = taken.Contains(node.Id);
             // A job remembers where it has been, and who came after a scheduled run has missed it.
             if (service.Spec.Mode.IsJob() && (isTaken || service.Spec.Schedule is not null)) continue;
+            // An update that has paused takes nothing away.
+            if (isTaken && service.Update is { IsPaused: true }) continue;
             if (IsAvailable(state, node.Id) && fits != isTaken)
                 return $"node {Short.Of(node.Id)} {(fits ? "lacks its slot" : "has a slot and does not fit")}";
             if (isTaken && node.Spec.Availability == NodeAvailability.Drain) return $"node {Short.Of(node.Id)} is drained and has a slot";

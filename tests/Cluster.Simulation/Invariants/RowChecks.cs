@@ -12,6 +12,7 @@ internal sealed class RowChecks(SimulationWorld world)
 {
     private readonly UpdateChecks _updates = new(world);
     private readonly SlotChecks _slots = new(world);
+    private readonly VolumeChecks _volumes = new(world);
 
     public void Check(StoreSnapshot before, ChangeBatch batch, StoreSnapshot state)
     {
@@ -47,7 +48,7 @@ internal sealed class RowChecks(SimulationWorld world)
                     foreach (TaskRecord held in state.TasksOfNode(node.Id)) slots.Add((held.ServiceId, held.Slot));
                     break;
                 case { Table: Table.Services }:
-                    CheckService(batch, (ServiceRecord?)change.Before, (ServiceRecord?)change.After);
+                    CheckService(batch, state, (ServiceRecord?)change.Before, (ServiceRecord?)change.After);
                     break;
                 case { Table: Table.PortClaims }:
                     nodes.Add(((PortClaim)change.Row).Key.NodeId);
@@ -68,6 +69,8 @@ internal sealed class RowChecks(SimulationWorld world)
         world.StackChecks.Check(before, batch, state);
         FileChecks.Check(world, batch);
         _updates.Check(before, batch, state);
+        _volumes.Check(batch, state);
+        world.Data?.Check(batch, state);
     }
 
     public void CheckAll(StoreSnapshot state)
@@ -146,7 +149,7 @@ internal sealed class RowChecks(SimulationWorld world)
         BreachException.Require(isSame, Breach.TaskMoved, $"v{batch.Version}: task {name} changed its slot, template or ports");
     }
 
-    private void CheckService(ChangeBatch batch, ServiceRecord? before, ServiceRecord? after)
+    private void CheckService(ChangeBatch batch, StoreSnapshot state, ServiceRecord? before, ServiceRecord? after)
     {
         world.Trace.Line("service", $"v{batch.Version} {(after ?? before)!.Spec.Name}: "
             + $"{(after is null ? "deleted" : $"{after.Spec.Replicas} replicas{(after.Removing ? ", removing" : "")}")}");
@@ -158,6 +161,7 @@ internal sealed class RowChecks(SimulationWorld world)
         }
 
         bool isAsked = (before is not null && before.Spec == after.Spec && before.Removing == after.Removing) || _updates.IsRollback(before, after);
+        if (before is not null && world.Traffic is { } traffic) isAsked |= traffic.IsStep(before, after, state);
         BreachException.Require(
             isAsked || batch.Changes.Any(c => c.After is RequestRecord), Breach.AcknowledgedLost,
             $"v{batch.Version} by {batch.Actor} changes service {after.Spec.Name}, which nobody has asked for");

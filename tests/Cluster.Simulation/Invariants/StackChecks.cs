@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -53,7 +53,7 @@ internal sealed class StackChecks(SimulationWorld world)
 
         // That a service goes only when somebody asks for it is checked for all of them.
         StackRecord? former = before.FindStackByName(stack);
-        bool mayGo = change.Row is ServiceRecord or FileRecord { IsReplaced: true } || former is { Removing: true }
+        bool mayGo = change.Row is ServiceRecord or SecretRecord { IsReplaced: true } || former is { Removing: true }
             || (change.Row is NetworkRecord network && former?.Leaving.Contains(network.Id) == true);
         BreachException.Require(
             !change.IsDeletion || mayGo, Breach.StackInPart, $"v{state.Version} deletes {name} of stack {stack}, which nobody has removed");
@@ -84,7 +84,7 @@ internal sealed class StackChecks(SimulationWorld world)
         ];
         return StackMembers.ServicesOf(state, stack.Name).All(service => service.Removing && DependencyChecks.IsNeeded(state, service))
             && StackMembers.NetworksOf(state, stack.Name).All(network => users.Any(template => template.Networks.Any(own => own.Id == network.Id)))
-            && StackMembers.FilesOf(state, stack.Name).All(file => users.Any(template => template.Container.Files.Any(own => own.Id == file.Id)));
+            && StackMembers.SecretsOf(state, stack.Name).All(file => users.Any(template => template.Container.Secrets.Any(own => own.Id == file.Id)));
     }
 
     private void CheckDeployed(StoreSnapshot before, ChangeBatch batch, StoreSnapshot state, StackSpec spec, bool prune)
@@ -104,7 +104,7 @@ internal sealed class StackChecks(SimulationWorld world)
     {
         if (state.FindStackByName(spec.Name) is not { Removing: false }) return "it is not there";
         if (spec.Networks.FirstOrDefault(wanted => !IsThere(state, wanted)) is { } network) return $"network {network.Name} is not as it is to be";
-        if (spec.Files.FirstOrDefault(wanted => !IsThere(state, wanted)) is { } file) return $"{file} is not as it is to be";
+        if (spec.Secrets.FirstOrDefault(wanted => !IsThere(state, wanted)) is { } file) return $"{file} is not as it is to be";
         if (spec.Services.FirstOrDefault(wanted => !IsThere(state, wanted)) is { } service) return $"service {service.Name} is not as it is to be";
         if (!prune) return null;
         ServiceRecord? other = StackMembers.ServicesOf(state, spec.Name)
@@ -121,9 +121,9 @@ internal sealed class StackChecks(SimulationWorld world)
             .Where(network => !leaving.Contains(network.Id) && spec.Networks.All(wanted => wanted.Name != network.Spec.Name)
                 && !users.Any(user => user.Networks.Any(attachment => attachment.Id == network.Id)))
             .Select(network => $"network {network.Spec.Name} is still there")
-            .Concat(StackMembers.FilesOf(state, spec.Name)
-                .Where(file => !file.IsReplaced && spec.Files.All(wanted => wanted.Name != file.Name)
-                    && !users.Any(user => user.Container.Files.Any(reference => reference.Id == file.Id)))
+            .Concat(StackMembers.SecretsOf(state, spec.Name)
+                .Where(file => !file.IsReplaced && spec.Secrets.All(wanted => wanted.Name != file.Name)
+                    && !users.Any(user => user.Container.Secrets.Any(reference => reference.Id == file.Id)))
                 .Select(file => $"{file.Kind} {file.Name} is still there"))
             .FirstOrDefault();
     }
@@ -133,10 +133,10 @@ internal sealed class StackChecks(SimulationWorld world)
 
     private static bool IsThere(StoreSnapshot state, ServiceSpec wanted) =>
         state.FindServiceByName(wanted.Name) is { Removing: false } row && Plain(row.Spec) == Plain(wanted)
-            && row.Spec.Container.Files.All(file => state.GetFile(file.Id) is { IsReplaced: false });
+            && row.Spec.Container.Secrets.All(file => state.GetSecret(file.Id) is { IsReplaced: false });
 
-    private static bool IsThere(StoreSnapshot state, FileSpec wanted) =>
-        state.FindFileByName(wanted.Kind, wanted.Name) is { } row && row.Labels.Equals(wanted.Labels)
+    private static bool IsThere(StoreSnapshot state, SecretSpec wanted) =>
+        state.FindSecretByName(wanted.Kind, wanted.Name) is { } row && row.Labels.Equals(wanted.Labels)
             && row.Content.AsSpan().SequenceEqual(wanted.Content.AsSpan());
 
     /// <summary>Without what managers fill in, and without what a file does not say.</summary>
@@ -144,7 +144,7 @@ internal sealed class StackChecks(SimulationWorld world)
     {
         ForceUpdate = 0,
         Networks = spec.Networks.Select(attachment => attachment with { Id = default }).ToValueList(),
-        Container = spec.Container with { Files = spec.Container.Files.Select(reference => reference with { Id = default }).ToValueList() },
+        Container = spec.Container with { Secrets = spec.Container.Secrets.Select(reference => reference with { Id = default }).ToValueList() },
     };
 
     private void CheckStack(StoreSnapshot state, StackRecord stack, bool isGone)
@@ -160,7 +160,7 @@ internal sealed class StackChecks(SimulationWorld world)
     }
 
     private static IEnumerable<(string Stack, string Name)> MembersOf(StoreSnapshot state) =>
-        state.Services.Concat<object>(state.Networks).Concat(state.Files).Select(Member).OfType<(string Stack, string Name)>();
+        state.Services.Concat<object>(state.Networks).Concat(state.Secrets).Select(Member).OfType<(string Stack, string Name)>();
 
     private static (string Stack, string Name)? Member(object row)
     {
@@ -168,7 +168,7 @@ internal sealed class StackChecks(SimulationWorld world)
         {
             ServiceRecord service => (service.Spec.Labels, $"service {service.Spec.Name}"),
             NetworkRecord network => (network.Spec.Labels, $"network {network.Spec.Name}"),
-            FileRecord file => (file.Labels, $"{file.Kind} {file.Name}"),
+            SecretRecord file => (file.Labels, $"{file.Kind} {file.Name}"),
             _ => (null, ""),
         };
         return labels?.Get(StackRecord.Label) is { } stack ? (stack, name) : null;

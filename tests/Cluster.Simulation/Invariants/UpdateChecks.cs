@@ -15,7 +15,10 @@ internal sealed class UpdateChecks(SimulationWorld world)
     /// <summary>Nobody has asked for this change of the spec, but for the policy that is in it.</summary>
     public bool IsRollback(ServiceRecord? before, ServiceRecord after)
     {
-        bool isRollback = before is { Update.State: UpdateState.Updating, Spec.Update.FailureAction: UpdateFailureAction.Rollback }
+        bool mayGoBack =
+            before is { Update.State: UpdateState.Updating, Spec.Update.FailureAction: UpdateFailureAction.Rollback }
+            or { Update.Trial: not null } || TrialChecks.IsForRequests(after);
+        bool isRollback = mayGoBack && before is not null
             && after.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted }
             && after.Spec == before.PreviousSpec && after.PreviousSpec is null;
         if (isRollback) world.Histories.RolledBack(after);
@@ -24,10 +27,14 @@ internal sealed class UpdateChecks(SimulationWorld world)
 
     /// <summary>That of the update, or of the rollback, whichever goes on.</summary>
     public static UpdatePolicy PolicyOf(ServiceRecord service) =>
-        service.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused } ? service.Spec.Rollback : service.Spec.Update;
+        service.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused } ? service.Spec.Rollback
+        : service is { Spec.Update.Strategy: UpdateStrategy.Rolling, Update: null or { Trial: null } }
+            ? service.Spec.Update
+        : service.Spec.Update with { Order = UpdateOrder.StartFirst };
 
     public void Check(StoreSnapshot before, ChangeBatch batch, StoreSnapshot state)
     {
+        if (world.HasReleases) new TrialChecks(world).Check(before, batch, state);
         SortedSet<ServiceId> services = [];
         foreach (Change change in batch.Changes)
         {
@@ -37,16 +44,16 @@ internal sealed class UpdateChecks(SimulationWorld world)
                     world.Counts.Add($"update: {was.Update?.State.ToString() ?? "none"} to {now.Update!.State}");
                     world.Trace.Line("update", $"v{batch.Version} {now.Spec.Name}: {now.Update.State}, {now.Update.Message}");
                     break;
-                case { Before: TaskRecord { DesiredState: TaskState.Running } was, After: TaskRecord { DesiredState: TaskState.Shutdown } } when Runs(
-                    before, was):
-                    services.Add(was.ServiceId);
+                case { Before: null, After: TaskRecord { DesiredState: TaskState.Ready } made }:
+                    services.Add(made.ServiceId);
                     break;
             }
         }
 
         foreach (ServiceId id in services)
         {
-            if (state.GetService(id) is { Removing: false, Update.IsGoingOn: true } service) CheckWidth(before, state, service);
+            if (state.GetService(id) is { Removing: false, Update: { IsGoingOn: true, Trial: null } } service)
+                CheckWidth(before, state, service);
         }
     }
 
@@ -57,7 +64,7 @@ internal sealed class UpdateChecks(SimulationWorld world)
         task.Status.State == TaskState.Running && state.GetNode(task.NodeId) is { Status.State: not NodeState.Down };
 
     /// <summary>
-    /// The slots whose running task was stopped for a new one, and those whose new task had not come to run before, are no more than the policy's
+    /// The slots whose running task gets a successor, and those whose new task had not come to run before, are no more than the policy's
     /// parallelism; but where nothing ran, everything may be exchanged.
     /// </summary>
     private void CheckWidth(StoreSnapshot before, StoreSnapshot state, ServiceRecord service)
@@ -72,16 +79,18 @@ internal sealed class UpdateChecks(SimulationWorld world)
             // Scaled away in the same moment, or its new task is gone with its node and the restart policy wants no other.
             if (!HasNew(state, service, slot.Key)) continue;
             TaskRecord? renewed = slot.FirstOrDefault(task => task.DesiredState <= TaskState.Running && task.Template == service.Template);
+
+            // A successor is called off when the drain of its predecessor's node ends: the slot had come to run before.
+            if (renewed is not null && state.GetTask(renewed.Id) is not { DesiredState: <= TaskState.Running }
+                && slot.Any(task => task.Template == service.Template && Runs(before, task))) continue;
             if (renewed is not null) open += IsAwaited(before, state, service, renewed) ? 1 : 0;
-            else if (slot.Any(
-                task => Runs(before, task) && MayStay(state, service, task) && state.GetTask(task.Id) is { DesiredState: TaskState.Shutdown }))
-                taken++;
+            else if (slot.Any(task => Runs(before, task) && MayStay(state, service, task))) taken++;
         }
 
         if (taken == 0) return;
         world.Counts.Add("update: checked for its width");
         BreachException.Require(
-            open + taken <= parallelism, Breach.UpdateTooWide, $"v{state.Version}: the update of {service.Spec.Name} stops {taken} tasks while "
+            open + taken <= parallelism, Breach.UpdateTooWide, $"v{state.Version}: the update of {service.Spec.Name} exchanges {taken} tasks while "
                 + $"{open} others have not come to run, with a parallelism of {parallelism}");
     }
 
@@ -91,12 +100,14 @@ internal sealed class UpdateChecks(SimulationWorld world)
         var since = task.Meta.CreatedAt > service.Update!.StartedAt ? task.Meta.CreatedAt : service.Update.StartedAt;
         bool isAway = !task.SlotNode.IsNone && !GlobalChecks.IsAvailable(state, task.SlotNode);
         return !isAway && task.StartAfter.IsNone && !task.Status.State.IsTerminal() && !HasCome(before, task)
-            && state.Time < since + world.Plan.Kernel.UpdatePatience;
+            && state.Time < since + world.Plan.Loops.UpdateTimeout;
     }
 
-    /// <summary>What is drained, or is where the service may not be any more, has to go anyway.</summary>
+    /// <summary>A task has to go anyway if its node is drained or no longer suits it, or if its volume moves.</summary>
     private static bool MayStay(StoreSnapshot state, ServiceRecord service, TaskRecord task) =>
         state.GetNode(task.NodeId) is { Spec.Availability: not NodeAvailability.Drain } node
+        && !state.VolumeClaimsOfService(service.Spec.Name).Any(claim =>
+            claim.Key.Slot == task.Slot && state.FindVolume(claim.NodeId, claim.Key.Volume) is { IsClosed: true })
         && service.Spec.Placement.Constraints.All(
             text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));
 

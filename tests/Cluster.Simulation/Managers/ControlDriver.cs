@@ -1,6 +1,6 @@
 using Cluster.Control;
-using Cluster.Control.Commands;
-using Cluster.Control.Turns;
+using Cluster.Control.Api;
+using Cluster.Control.EventLoop;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Raft;
@@ -12,19 +12,19 @@ using Cluster.Store.Sequencing;
 
 namespace Cluster.Simulation.Managers;
 
-/// <summary>When a simulated manager's <see cref="ControlCore"/> has its turns, and the way from there to its consensus and back.</summary>
-internal sealed class ControlDriver(SimulationWorld world, ManagerProcess process) : IControlHost
+/// <summary>When a simulated manager's <see cref="EventLoopCore"/> has its turns, and the way from there to its consensus and back.</summary>
+internal sealed class ControlDriver(SimulationWorld world, ManagerProcess process) : IEventLoopHost
 {
     private readonly TimeSpan _startedAt = process.Machine.Clock.Monotonic;
     private readonly Random _random = new(world.Random.Next());
     private List<Action> _work = [];
     private List<Action> _spareWork = [];
-    private ControlCore? _core;
+    private EventLoopCore? _core;
     private bool _isTurnPlanned;
     private long _wakeTicket;
     private Action? _turn;
 
-    public ControlCore Core => _core ?? throw new InvalidOperationException("not started");
+    public EventLoopCore Core => _core ?? throw new InvalidOperationException("not started");
 
     public StoreSnapshot Published { get; private set; } = StoreSnapshot.Empty;
 
@@ -36,7 +36,7 @@ internal sealed class ControlDriver(SimulationWorld world, ManagerProcess proces
     {
         Published = state;
         process.Sessions.Restored(state);
-        _core = new ControlCore(state, appliedIndex, world.Plan.Sequencer, world.Plan.Kernel, world.Ids, _random, this);
+        _core = new EventLoopCore(state, appliedIndex, world.Plan.Sequencer, world.Plan.Loops, world.Ids, _random, this);
         _core.EntryApplied += Note;
         _core.LeadershipChanged += NoteLeadership;
         _core.LeadershipChanged += leads => process.Supervisor.LeadershipChanged(leads, Published, Core.Now);
@@ -83,7 +83,7 @@ internal sealed class ControlDriver(SimulationWorld world, ManagerProcess proces
     }
 
     public void Fail(string actor, SubmitOutcome outcome) =>
-        throw new BreachException(Breach.Product, $"{process.Name}: a command of {actor} failed: {outcome.Refusal?.Message}{outcome.Fault}");
+        throw new BreachException(Breach.Product, $"{process.Name}: a command of {actor} failed: {outcome.Error?.Message}{outcome.Fault}");
 
     private void PlanTurn()
     {

@@ -8,7 +8,7 @@ namespace Cluster.Simulation.Managers;
 internal sealed class LeaderCalls(SimulationWorld world, ManagerProcess process)
 {
     /// <summary>As in the manager role.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
     private readonly Random _random = new(world.Random.Next());
@@ -21,7 +21,7 @@ internal sealed class LeaderCalls(SimulationWorld world, ManagerProcess process)
     private void Attempt(Action<ManagerProcess, Action<LeaderAnswer?>> there, Action<LeaderAnswer?> answer, TimeSpan since)
     {
         if (!process.IsAlive) return;
-        if (world.Queue.Elapsed - since > Patience)
+        if (world.Queue.Elapsed - since > Timeout)
         {
             answer(null);
             return;

@@ -1,7 +1,6 @@
-using Cluster.Control.Commands;
-using Cluster.Control.Dispatch;
-using Cluster.Control.Members;
-using Cluster.Control.Supervision;
+using Cluster.Control.Api;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Membership;
 using Cluster.Simulation.World;
 using Cluster.Store;
 
@@ -100,10 +99,10 @@ internal sealed class ManagerProcess
         {
             Raft.With(core =>
             {
-                if (QuorumTurn.Run(core, Control.Leadership, Control.Published) is not { } step) return;
-                _world.Counts.Add($"members: {(step as QuorumStep.Change)?.Wish.Kind.ToString() ?? step.GetType().Name}");
+                if (MembershipLoop.Run(core, Control.Leadership, Control.Published) is not { } step) return;
+                _world.Counts.Add($"members: {(step as MembershipStep.Change)?.Wish.Kind.ToString() ?? step.GetType().Name}");
                 _world.Trace.Line(Name, $"changes the group: {step}");
-                if (step is QuorumStep.Release release)
+                if (step is MembershipStep.Release release)
                     Control.Post(() => Control.Core.Submit("members", tx => ManagerCommands.Release(tx, release.Node, release.Member)));
             });
         }

@@ -1,4 +1,4 @@
-using Cluster.Control.Turns;
+using Cluster.Control.EventLoop;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Messages;
@@ -17,6 +17,8 @@ namespace Cluster.Simulation.Managers;
 /// </summary>
 internal sealed class RaftDriver(SimulationWorld world, ManagerProcess process)
 {
+    private static readonly TimeSpan RoomPoll = TimeSpan.FromMilliseconds(500);
+
     private readonly ManagerMachine _machine = process.Machine;
     private readonly Func<MemberId, DurableLog?> _durableOf = id => world.DurableOf(id, process.Group);
     private readonly Action<RaftMessage>?[] _deliveries = new Action<RaftMessage>?[world.Plan.Seats];
@@ -90,7 +92,7 @@ internal sealed class RaftDriver(SimulationWorld world, ManagerProcess process)
         try
         {
             using IRaftSnapshotWriter writer = Storage.CreateSnapshot(metadata);
-            SnapshotWriter.Write(state, writer.Content, CancellationToken.None);
+            StateWriter.Write(state, writer.Content, CancellationToken.None);
             writer.Commit();
         }
         catch (RaftStorageException)
@@ -170,6 +172,16 @@ internal sealed class RaftDriver(SimulationWorld world, ManagerProcess process)
         try
         {
             foreach (PersistBatch batch in batches) Storage.Append(batch);
+        }
+        catch (RaftStorageException e) when (e.MayBeRepeated)
+        {
+            world.Counts.Add("raft: waits for room");
+            process.After(RoomPoll, () =>
+            {
+                (_queued, _isSyncing) = ([.. batches, .. _queued], false);
+                StartSync();
+            });
+            return;
         }
         catch (RaftStorageException)
         {
@@ -252,7 +264,7 @@ internal sealed class RaftDriver(SimulationWorld world, ManagerProcess process)
     private StoreSnapshot ReadSnapshot(SnapshotMetadata snapshot)
     {
         using Stream content = Storage.OpenSnapshot(snapshot);
-        StoreSnapshot state = SnapshotReader.Read(content, CancellationToken.None);
+        StoreSnapshot state = StateReader.Read(content, CancellationToken.None);
         world.History.CheckRestored(process.Name, state);
         return state;
     }

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Raft;

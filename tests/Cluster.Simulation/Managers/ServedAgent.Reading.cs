@@ -1,13 +1,12 @@
-using Cluster.Agent.Sessions;
-using Cluster.Control.Dispatch;
-using Cluster.Control.Supervision;
+using Cluster.Agent.Session;
+using Cluster.Control.Dispatcher;
 using Cluster.Model;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 using Cluster.Simulation.Invariants;
 using Cluster.Store;
 using Cluster.Store.Sequencing;
-using TaskStatusUpdate = Cluster.Control.Supervision.TaskStatusUpdate;
+using TaskStatusUpdate = Cluster.Control.Dispatcher.ReportedTaskStatus;
 
 namespace Cluster.Simulation.Managers;
 
@@ -34,20 +33,26 @@ internal sealed partial class ServedAgent
         switch (message)
         {
             case AgentMessage.Statuses statuses:
-                TaskStatusUpdate[] updates = [.. statuses.Updates.Select(u => new TaskStatusUpdate(u.TaskId, u.Status))];
-                Tell<StatusUpdateResult>(session, (_, tx) => StatusUpdates.Apply(tx, _node, updates), _ =>
+                ReportedTaskStatus[] updates = [.. statuses.Updates.Select(u => new ReportedTaskStatus(u.TaskId, u.Status))];
+                Tell<StatusUpdateResult>(session, (_, tx) => TaskStatusUpdates.Apply(tx, _node, updates), _ =>
                 {
                     _connection.SayToAgent(new ManagerMessage.StatusAcknowledgement(statuses.Sequence));
                     HaveRead(session);
                 });
                 return;
-            case AgentMessage.News news:
+            case AgentMessage.NodeStatusUpdate news:
                 SessionReport report = session.Report(Control.Core.Elapsed);
                 Tell(
                     session,
-                    (leader, tx) => leader.Supervisor.TakeNews(tx, report, news.Description, _connection.Agent.Address, news.Departure),
+                    (leader, tx) => leader.Supervisor.UpdateNode(tx, report, news.Description, _connection.Agent.Address, news.Leave),
                     _ => HaveHeard(session, news));
                 return;
+            case AgentMessage.VolumeReport volumes:
+                ReportVolumes(session, volumes);
+                return;
+            case AgentMessage.Load load:
+                PassOn(load, _world.Queue.Elapsed);
+                break;
             case AgentMessage.Heartbeat:
                 _connection.SayToAgent(ManagerMessage.HeartbeatAcknowledgement.Instance);
                 break;
@@ -60,10 +65,38 @@ internal sealed partial class ServedAgent
         HaveRead(session);
     }
 
-    private void HaveHeard(AgentSession session, AgentMessage.News news)
+    /// <summary>As in the manager role, the session goes on, and a report is given up after three seconds.</summary>
+    private void PassOn(AgentMessage.Load load, TimeSpan since) => _process.Leader.Call(
+        (leader, reply) =>
+        {
+            if (_world.Queue.Elapsed - since < TimeSpan.FromSeconds(3))
+                leader.Control.Core.TakeLoad(_node, load.Report);
+            reply(new(IsDone: true, 0, []));
+        },
+        static _ => { });
+
+    /// <summary>The answer is that of the attempt which the leader has confirmed.</summary>
+    private void ReportVolumes(AgentSession session, AgentMessage.VolumeReport report) => _process.Leader.Call(
+        (leader, reply) => leader.Control.Submit(
+            $"node:{_node}", tx => leader.Supervisor.Volumes.Take(tx, _node, report.Volumes),
+            (outcome, advice) => reply(LeaderAnswer.Of(outcome, 0) is { } answer
+                ? answer with { Advice = advice.IsOk ? advice.Value : [] } : null)),
+        answer =>
+        {
+            if (answer is not { IsDone: true })
+            {
+                Control.Post(() => _process.Sessions.End(session));
+                return;
+            }
+
+            _connection.SayToAgent(new ManagerMessage.VolumeAnswer(report.Sequence, answer.Advice));
+            HaveRead(session);
+        });
+
+    private void HaveHeard(AgentSession session, AgentMessage.NodeStatusUpdate news)
     {
-        _world.Counts.Add($"news: {news.Departure}");
-        if (news.Departure == Departure.Left)
+        _world.Counts.Add($"news: {news.Leave}");
+        if (news.Leave == LeaveState.Left)
         {
             _connection.SayToAgent(new SessionFarewell());
             Control.Post(() => _process.Sessions.End(session));

@@ -1,7 +1,6 @@
-using Cluster.Agent.Sessions;
-using Cluster.Control.Assignments;
-using Cluster.Control.Dispatch;
-using Cluster.Control.Supervision;
+using Cluster.Agent.Session;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
@@ -11,7 +10,7 @@ using Cluster.Simulation.World;
 using Cluster.Store;
 using Cluster.Store.Sequencing;
 using Cluster.Testing.Agent;
-using TaskStatusUpdate = Cluster.Control.Supervision.TaskStatusUpdate;
+using TaskStatusUpdate = Cluster.Control.Dispatcher.ReportedTaskStatus;
 
 namespace Cluster.Simulation.Managers;
 
@@ -41,7 +40,7 @@ internal sealed partial class ServedAgent : IAgentStream
 
     private ControlDriver Control => _process.Control;
 
-    void IAgentStream.Welcome(AgentSession session, IEnumerable<string> managers, WantedIdentity identity)
+    void IAgentStream.Welcome(AgentSession session, IEnumerable<string> managers, DesiredIdentity identity)
     {
         _world.Counts.Add(Control.IsLeading ? "session: on the leader" : "session: on a follower");
         _connection.SayToAgent(new SessionWelcome(session.Id, session.HeartbeatPeriod, identity.Incarnation, [.. managers], identity));
@@ -56,7 +55,7 @@ internal sealed partial class ServedAgent : IAgentStream
 
     void IAgentStream.ChangeManagers(IEnumerable<string> addresses) => _connection.SayToAgent(new ManagerMessage.ManagerList([.. addresses]));
 
-    void IAgentStream.ChangeIdentity(WantedIdentity identity) => _connection.SayToAgent(new ManagerMessage.RoleChange(identity));
+    void IAgentStream.ChangeIdentity(DesiredIdentity identity) => _connection.SayToAgent(new ManagerMessage.RoleChange(identity));
 
     void IAgentStream.ChangeAssignments() => PlanWrite();
 
@@ -84,7 +83,7 @@ internal sealed partial class ServedAgent : IAgentStream
             !isBehind || answer.Session is null,
             Breach.ServedBehind,
             $"{_process.Name} is at v{committed.Version} and serves {_connection.Agent}, which has seen v{_hello.Version}");
-        _world.Counts.Add($"session: {answer.Verdict}");
+        _world.Counts.Add($"session: {answer.Decision}");
         if (answer.Session is not { } session)
         {
             Refuse(new SessionRefusal(IsFinal: false, answer.Message));
@@ -102,9 +101,9 @@ internal sealed partial class ServedAgent : IAgentStream
             () => _process.Sessions.Begin(session, readyAt, Control.Published)));
     }
 
-    private void Refuse(SessionRefusal refusal)
+    private void Refuse(SessionRefusal error)
     {
-        _connection.SayToAgent(refusal);
+        _connection.SayToAgent(error);
         End();
     }
 

@@ -124,7 +124,8 @@ public sealed class PlantedBugWorkshop : IDisposable
         ProcessStartInfo start =
             new(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
 
-        // Most bugs are caught by one of the first seeds: to watch code first, so as to compile it better, pays after a hundred.
+        // Most bugs are caught by one of the first seeds, which take less time than to optimise all code before it runs.
+        start.Environment["DOTNET_TC_QuickJit"] = "1";
         start.Environment["DOTNET_TieredPGO"] = "0";
         using Process process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start");
         StringBuilder errors = new();

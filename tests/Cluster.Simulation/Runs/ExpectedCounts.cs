@@ -39,6 +39,16 @@ internal static class ExpectedCounts
         "raft: snapshot saved", "raft: snapshot sent", "store: snapshot read", "raft: leadership lost", "network: message lost",
         "network: message twice", "agent: temporary fault", "agent: fatal fault", "agent: cancelled", "agent: was removed from the cluster: leaves",
         "agent: has left the cluster", "news: None", "news: Leaving", "news: Left", "read: answered", "read: not confirmed", "read: on a follower",
-        "check: caches", "check: holdings", "check: idle kernel", "check: histories of objects",
+        "volume: task with its data",
+        "volume: given up", "volume: forgotten with its service and node", "check: caches", "check: holdings", "check: idle loops",
+        "check: histories of objects",
+    ];
+
+    /// <summary>The same for the seeds with volumes.</summary>
+    public static readonly IReadOnlyList<string> OfVolumes =
+    [
+        "volume: moved", "volume: move-failed", "volume: Returning", "volume: Preparing", "volume: blocked",
+            "volume: failover",
+        "volume: lost writes kept", "volume: lease ends", "volume: watchdog kills",
     ];
 }

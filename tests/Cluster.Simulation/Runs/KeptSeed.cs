@@ -14,7 +14,7 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1006, "asked for the time before its first leadership, a new cluster's clock began in the year 1 and never caught up"),
         new(
             20012,
-            "a node was removed and leadership changed before the kernel had drawn its conclusions: the next leader never replaced the node's tasks"),
+            "a node was removed and leadership changed before the control loops had run: the next leader never replaced the node's tasks"),
         new(20014, "a node was promoted again before its demotion was complete: the group cannot take its removed member back, and tried for ever"),
         new(
             20261122571,
@@ -90,5 +90,14 @@ internal sealed record KeptSeed(ulong Seed, string Found)
             930002683,
             "each silent node was marked as down by a change of its own, also when it had come back before its turn: on a slow disk all nodes "
                 + "went up and down for ever"),
+        new(1013, "an update gave a slot a third task while one of its two left a drained node"),
+        new(1053, "what was scaled away ended late, and the next task of its slot, which had waited for that, was never allowed to run"),
+        new(1054, "the successor of a task that left a drained node was on a drained node, too, and stayed there"),
+        new(1049, "a task on a drained node waited on for its successor when the order of its service had been changed to stop-first"),
+        new(20261225011, "an update that paused for a late task did not end the task that was pulling an image for it"),
+        new(20261225246, "under a limit of replicas per node, a new leader placed a successor that the old one had let wait"),
+        new(20261225134, "a new leader claimed a released volume again for the old task, which still ran"),
+        new(990000000170, "an update kept a task that had failed on a drained node, and stopped its successor"),
+        new(20261225223, "without task history, an update that continues after failures tried the same slots for ever"),
     ];
 }

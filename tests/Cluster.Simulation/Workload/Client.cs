@@ -10,7 +10,7 @@ namespace Cluster.Simulation.Workload;
 /// <summary>Asks managers to do operations; asks again, with the same request id, as long as the outcome is unknown.</summary>
 internal sealed class Client(SimulationWorld world, Random random)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private int _manager;
 
     public int Outstanding { get; private set; }
@@ -30,7 +30,7 @@ internal sealed class Client(SimulationWorld world, Random random)
 
     private void Read(UInt128 id, Func<StoreView, ObjectState> look, TimeSpan since, int number)
     {
-        if (world.Queue.Elapsed - since > Patience) return;
+        if (world.Queue.Elapsed - since > Timeout) return;
         ManagerMachine manager = world.Managers[number];
         bool isHeard = false;
         void Hear(Action then)
@@ -73,7 +73,7 @@ internal sealed class Client(SimulationWorld world, Random random)
     private void Attempt(Operation operation)
     {
         if (operation.IsAnswered) return;
-        if (!operation.IsStubborn && world.Queue.Elapsed - operation.IssuedAfter > Patience)
+        if (!operation.IsStubborn && world.Queue.Elapsed - operation.IssuedAfter > Timeout)
         {
             world.Counts.Add("client: outcome never known");
             world.Trace.Line("client", $"gives up: {operation.What}");
@@ -145,7 +145,7 @@ internal sealed class Client(SimulationWorld world, Random random)
         if (operation.IsAnswered) return;
         world.Counts.Add($"client: {outcome.Status}");
         if (outcome.Status is not (SubmitStatus.Committed or SubmitStatus.Refused)
-            || outcome.Refusal is { Kind: RefusalKind.Busy or RefusalKind.LimitExceeded }
+            || outcome.Error is { Kind: ErrorKind.Busy or ErrorKind.LimitExceeded }
             || (operation.IsStubborn && outcome.Status == SubmitStatus.Refused))
         {
             Retry(operation, attempt);
@@ -155,11 +155,11 @@ internal sealed class Client(SimulationWorld world, Random random)
         operation.IsAnswered = true;
         Outstanding--;
         operation.Ended?.Invoke();
-        if (outcome.Refusal is { } refusal)
+        if (outcome.Error is { } error)
         {
             operation.WasRefused = true;
-            world.Counts.Add($"refused: {operation.Name} {refusal.Kind}");
-            world.Trace.Line("client", $"refused: {operation.What}: {refusal.Message}");
+            world.Counts.Add($"refused: {operation.Name} {error.Kind}");
+            world.Trace.Line("client", $"refused: {operation.What}: {error.Message}");
             return;
         }
 

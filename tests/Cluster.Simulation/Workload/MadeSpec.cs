@@ -19,7 +19,7 @@ internal sealed class MadeSpec
     public UInt128 Take(ServiceRecord service)
     {
         if (_tried[0] is not { } wanted) return service.Id.Value;
-        _tried.Add(wanted with { Networks = service.Spec.Networks, Container = wanted.Container with { Files = service.Spec.Container.Files } });
+        _tried.Add(wanted with { Networks = service.Spec.Networks, Container = wanted.Container with { Secrets = service.Spec.Container.Secrets } });
         if (!_isSeen) Spec = _tried[^1];
         return service.Id.Value;
     }

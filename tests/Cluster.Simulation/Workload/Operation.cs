@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Simulation.Invariants;

@@ -26,7 +26,10 @@ internal sealed class ServiceDrafts(Random random)
         },
         DependsOn = name[^1] == '2' ? [new ServiceDependency(name[..^1] + '1', DependencyCondition.Healthy)] : [],
         Replicas = Replicas(),
-        Container = new ContainerSpec { Image = random.OneIn(15) ? SimulatedMachine.MissingImage : "web:1", Env = [$"N={random.Next(3)}"] },
+        Container = new ContainerSpec
+        {
+            Image = random.OneIn(15) ? SimulatedMachine.MissingImage : "web:1", Env = [$"N={random.Next(3)}"], Mounts = MountsOf(name),
+        },
         Resources = new ResourceRequirements
         {
             Reservations = random.OneIn(2) ? default : new Resources(random.Next(1, 15) * 100_000_000L, random.Next(1, 32) * (64L << 20)),
@@ -80,6 +83,14 @@ internal sealed class ServiceDrafts(Random random)
     public NodeDescription Changed(NodeDescription node) => random.OneIn(3)
         ? node with { TcpPorts = random.OneIn(2) ? [] : [8080 + random.Next(4)] }
         : node with { Images = random.OneIn(4) ? [] : [ImageReference.KeyOf($"web:{random.Next(1, 6)}")] };
+
+    /// <summary>One volume that all slots share, one for each slot, or both. Not drawn either.</summary>
+    private static ValueList<Mount> MountsOf(string name)
+    {
+        Mount shared = new() { Type = MountType.Volume, Source = "shared", Target = "/shared" };
+        Mount own = new() { Type = MountType.Volume, Source = "own-{{.Task.Slot}}", Target = "/own" };
+        return name[^1] switch { '6' => [shared], '8' => [own], '0' => [shared, own], _ => [] };
+    }
 
     private UpdatePolicy Policy() => new()
     {

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -26,7 +26,7 @@ internal sealed class SharedObjects(SimulationWorld world, Random random)
     public Operation? Draw(StoreSnapshot view)
     {
         NetworkRecord[] networks = [.. view.Networks.Where(static network => !network.IsIngress && IsByItself(network.Spec.Labels))];
-        FileRecord[] files = [.. view.Files.Where(static file => !file.IsReplaced && IsByItself(file.Labels))];
+        SecretRecord[] files = [.. view.Secrets.Where(static file => !file.IsReplaced && IsByItself(file.Labels))];
         return random.Next(30) switch
         {
             0 or 1 when networks.Length < MostNetworks => CreateNetwork(),
@@ -43,13 +43,13 @@ internal sealed class SharedObjects(SimulationWorld world, Random random)
     {
         ValueList<NetworkAttachment> networks = view.Networks.Where(network => !network.IsIngress && IsUsed(network.Spec.Labels))
             .Select(static network => new NetworkAttachment(network.Spec.Name, network.Id, [])).ToValueList();
-        ValueList<FileReference> files = view.Files.Where(file => !file.IsReplaced && IsUsed(file.Labels))
-            .Select(static file => new FileReference(file.Kind, file.Name, file.Id, file.Name, 0, 0, FileReference.DefaultMode)).ToValueList();
+        ValueList<SecretReference> files = view.Secrets.Where(file => !file.IsReplaced && IsUsed(file.Labels))
+            .Select(static file => new SecretReference(file.Kind, file.Name, file.Id, file.Name, 0, 0, SecretReference.DefaultMode)).ToValueList();
         bool isPublished = random.OneIn(4);
         return spec with
         {
             Networks = networks,
-            Container = spec.Container with { Files = files },
+            Container = spec.Container with { Secrets = files },
             EndpointMode = !isPublished && random.OneIn(4) ? EndpointMode.Dnsrr : EndpointMode.Vip,
             Ports = isPublished
                 ? [.. spec.Ports, new PortSpec(PortProtocol.Tcp, 443, random.OneIn(3) ? 0 : 8082 + random.Next(4), PublishMode.Ingress)]
@@ -84,34 +84,34 @@ internal sealed class SharedObjects(SimulationWorld world, Random random)
 
     private Operation CreateFile()
     {
-        FileSpec spec =
-            new() { Kind = random.OneIn(2) ? FileKind.Secret : FileKind.Config, Name = $"file{++_last}", Content = [(byte)random.Next(256)] };
+        SecretSpec spec =
+            new() { Kind = random.OneIn(2) ? SecretKind.Secret : SecretKind.Config, Name = $"file{++_last}", Content = [(byte)random.Next(256)] };
         return new Operation(
-            FileCommands.CreateRequest(spec.Kind).Operation,
+            SecretCommands.CreateRequest(spec.Kind).Operation,
             $"create {spec.Kind} {spec.Name}",
             new RequestId(world.Ids.Next()),
-            tx => WorkloadDriver.IdOf(FileCommands.Create(tx, spec, world.Ids), row => row.Id.Value),
-            (view, id) => view.GetFile(new FileId(id)) is { } row && row.Name == spec.Name
+            tx => WorkloadDriver.IdOf(SecretCommands.Create(tx, spec, world.Ids), row => row.Id.Value),
+            (view, id) => view.GetSecret(new SecretId(id)) is { } row && row.Name == spec.Name
                 && row.Content.AsSpan().SequenceEqual(spec.Content.AsSpan()));
     }
 
-    private Operation UpdateFile(FileRecord file)
+    private Operation UpdateFile(SecretRecord file)
     {
         ImmutableArray<byte> content = [(byte)random.Next(256)];
-        LiveRefresh? refresh = random.OneIn(2) ? new LiveRefresh("") : null;
+        HotReload? refresh = random.OneIn(2) ? new HotReload("") : null;
         return new Operation(
-            FileCommands.UpdateRequest(file.Kind).Operation,
+            SecretCommands.UpdateRequest(file.Kind).Operation,
             $"update {file.Kind} {file.Name}{(refresh is null ? "" : " in running containers")}",
             new RequestId(world.Ids.Next()),
             tx => WorkloadDriver.IdOf(
-                FileCommands.Update(tx, file.Kind, file.Id, file.Meta.Version, file.Labels, content, refresh, world.Ids), row => row.Id.Value),
-            (view, id) => view.GetFile(new FileId(id)) is { } row && row.Content.AsSpan().SequenceEqual(content.AsSpan()));
+                SecretCommands.Update(tx, file.Kind, file.Id, file.Meta.Version, file.Labels, content, refresh, world.Ids), row => row.Id.Value),
+            (view, id) => view.GetSecret(new SecretId(id)) is { } row && row.Content.AsSpan().SequenceEqual(content.AsSpan()));
     }
 
-    private Operation RemoveFile(FileRecord file) => new(
-        FileCommands.RemoveRequest(file.Kind).Operation,
+    private Operation RemoveFile(SecretRecord file) => new(
+        SecretCommands.RemoveRequest(file.Kind).Operation,
         $"remove {file.Kind} {file.Name}",
         new RequestId(world.Ids.Next()),
-        tx => WorkloadDriver.IdOf(FileCommands.Remove(tx, file.Kind, file.Id), id => id.Value),
-        (view, id) => view.GetFile(new FileId(id)) is null);
+        tx => WorkloadDriver.IdOf(SecretCommands.Remove(tx, file.Kind, file.Id), id => id.Value),
+        (view, id) => view.GetSecret(new SecretId(id)) is null);
 }

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -48,7 +48,7 @@ internal sealed class StackFiles(SimulationWorld world, SharedObjects shared, Ra
             $"deploy stack {spec.Name} with {string.Join(", ", spec.Services.Select(service => service.Name))}{(prune ? " and no others" : "")}",
             request,
             tx => known is not null && tx.GetStack(known.Id) is null
-                ? Refusal.NotFound($"stack {known.Name} is gone")
+                ? ClusterError.NotFound($"stack {known.Name} is gone")
                 : WorkloadDriver.IdOf(StackCommands.Deploy(tx, spec, prune, world.Ids), deployment => deployment.Stack.Id.Value),
             (view, id) => view.GetStack(new StackId(id)) is { Removing: false });
     }
@@ -77,9 +77,9 @@ internal sealed class StackFiles(SimulationWorld world, SharedObjects shared, Ra
         {
             Name = name,
             Networks = [new NetworkSpec { Name = $"{name}_net{number}", Labels = labels, Subnet = subnet }],
-            Files = [new FileSpec
+            Secrets = [new SecretSpec
             {
-                Kind = random.OneIn(2) ? FileKind.Secret : FileKind.Config,
+                Kind = random.OneIn(2) ? SecretKind.Secret : SecretKind.Config,
                 Name = $"{name}_file{number}",
                 Labels = labels,
                 Content = [(byte)number],
@@ -93,7 +93,7 @@ internal sealed class StackFiles(SimulationWorld world, SharedObjects shared, Ra
     {
         ServiceSpec spec = shared.Use(_drafts.New($"{stack.Name}_s{number}"), view);
         IEnumerable<NetworkAttachment> others = spec.Networks.Where(attachment => stack.Networks.All(own => own.Name != attachment.Name));
-        IEnumerable<FileReference> otherFiles = spec.Container.Files.Where(reference => stack.Files.All(own => own.Name != reference.Name));
+        IEnumerable<SecretReference> otherFiles = spec.Container.Secrets.Where(reference => stack.Secrets.All(own => own.Name != reference.Name));
         return spec with
         {
             Labels = Labels.Empty.With(StackRecord.Label, stack.Name),
@@ -101,7 +101,7 @@ internal sealed class StackFiles(SimulationWorld world, SharedObjects shared, Ra
                 .Concat(others.Select(attachment => attachment with { Id = default })).ToValueList(),
             Container = spec.Container with
             {
-                Files = stack.Files.Select(own => new FileReference(own.Kind, own.Name, default, own.Name, 0, 0, FileReference.DefaultMode))
+                Secrets = stack.Secrets.Select(own => new SecretReference(own.Kind, own.Name, default, own.Name, 0, 0, SecretReference.DefaultMode))
                     .Concat(otherFiles.Select(reference => reference with { Id = default })).ToValueList(),
             },
         };
@@ -122,8 +122,8 @@ internal sealed class StackFiles(SimulationWorld world, SharedObjects shared, Ra
             {
                 Networks = file.Networks.Select(network => network with { Labels = network.Labels.With("tier", $"{random.Next(4)}") }).ToValueList(),
             },
-            3 => file with { Files = file.Files.Select(own => own with { Labels = own.Labels.With("tier", $"{random.Next(4)}") }).ToValueList() },
-            4 => file with { Files = file.Files.Select(own => own with { Content = [(byte)random.Next(256)] }).ToValueList() },
+            3 => file with { Secrets = file.Secrets.Select(own => own with { Labels = own.Labels.With("tier", $"{random.Next(4)}") }).ToValueList() },
+            4 => file with { Secrets = file.Secrets.Select(own => own with { Content = [(byte)random.Next(256)] }).ToValueList() },
             _ => file with { Services = others.Append(_drafts.Changed(one)).ToValueList() },
         };
     }

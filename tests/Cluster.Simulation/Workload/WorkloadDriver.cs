@@ -1,5 +1,6 @@
-using Cluster.Control.Certificates;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
+using Cluster.Control.CertificateAuthority;
+using Cluster.Control.Scheduler;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -17,7 +18,7 @@ namespace Cluster.Simulation.Workload;
 /// <summary>
 /// What people do with the cluster: found it, join nodes, create, scale, change, roll back and remove services, drain, label and remove nodes.
 /// </summary>
-internal sealed class WorkloadDriver
+internal sealed partial class WorkloadDriver
 {
     private const int MostServices = 7;
 
@@ -32,6 +33,7 @@ internal sealed class WorkloadDriver
     private readonly StackFiles _stacks;
     private readonly SimulatedIssuer _issuer = new();
     private readonly JoinSecrets _secrets;
+    private readonly HashSet<string> _released = [];
     private int _lastService;
 
     public WorkloadDriver(SimulationWorld world, Random random)
@@ -52,12 +54,16 @@ internal sealed class WorkloadDriver
 
     public bool IsQuiet => _client.Outstanding == 0;
 
+    /// <summary>Whether somebody has given up data that the service waits for.</summary>
+    public bool HasReleased(string service) => _released.Contains(service);
+
     public void Start()
     {
         Found();
         foreach (AgentNode node in _world.Agents.Skip(1)) JoinLater(node, _random.OneIn(4) ? _random.Between(5, 120) : _random.Between(0.5, 10));
         PlanNext();
         PlanRead();
+        if (_world.HasReleases) PlanVisits();
         PlanNodeChange();
     }
 
@@ -95,7 +101,7 @@ internal sealed class WorkloadDriver
     private Result<NodeRecord> Admit(WorkingTransaction transaction, AdmissionRequest request)
     {
         Result<NodeRecord> admitted = NodeAdmission.Admit(transaction, request, _issuer, _world.Ids);
-        return admitted.Refusal is { Kind: RefusalKind.FailedPrecondition } && request.TokenSecret == _secrets.Manager
+        return admitted.Error is { Kind: ErrorKind.FailedPrecondition } && request.TokenSecret == _secrets.Manager
             ? NodeAdmission.Admit(transaction, request with { TokenSecret = _secrets.Worker }, _issuer, _world.Ids)
             : admitted;
     }
@@ -105,7 +111,7 @@ internal sealed class WorkloadDriver
         "manager.announce",
         $"{address} announces itself as member {member:x}",
         default,
-        tx => IdOf(ManagerCommands.Announce(tx, node, incarnation, new ManagerInfo(member, address)), record => record.Id.Value),
+        tx => IdOf(ManagerCommands.Announce(tx, node, incarnation, new ManagerInfo(member, address, _world.FeatureLevel)), record => record.Id.Value),
         (_, _) => true)
     {
         Ended = ended,
@@ -140,7 +146,7 @@ internal sealed class WorkloadDriver
             CertificateDer = [.. first.Key],
             NodeSpec = new NodeSpec { Name = first.WantedName },
             Description = first.Description,
-            Manager = new ManagerInfo(_world.Managers[0].Member.Value, _world.Managers[0].Address),
+            Manager = new ManagerInfo(_world.Managers[0].Member.Value, _world.Managers[0].Address, _world.FeatureLevel),
         };
         _client.Issue(new Operation(
             "cluster.init", "found the cluster", default, tx => IdOf(ClusterCommands.Init(tx, init), _ => init.NodeId.Value), (view, id) =>
@@ -167,6 +173,9 @@ internal sealed class WorkloadDriver
     /// <summary>What the operator sees is the committed state, which may be another one when the operation arrives.</summary>
     private Operation? Draw(StoreSnapshot view)
     {
+        if (_world.Traffic is not null) return DrawForScaling(view);
+        if (_world.Volumes is not null) return DrawForVolumes(view);
+        if (_world.HasReleases) return DrawForReleases(view);
         if ((_shared.Draw(view) ?? _stacks.Draw(view)) is { } other) return other;
         ServiceRecord[] services = [.. view.Services.Where(s => !s.Removing)];
         NodeRecord[] nodes = [.. view.Nodes];
@@ -190,7 +199,11 @@ internal sealed class WorkloadDriver
     {
         // A name that was given up is taken again at once, while the tasks of before still stop.
         string? free = view.Services.FirstOrDefault(service => service.Removing && view.FindServiceByName(service.Spec.Name) is null)?.Spec.Name;
-        ServiceSpec spec = _shared.Use(_drafts.New(free ?? $"svc{++_lastService}"), view);
+        return Create(_shared.Use(_drafts.New(free ?? $"svc{++_lastService}"), view));
+    }
+
+    private Operation Create(ServiceSpec spec)
+    {
         MadeSpec made = new(spec);
         return new Operation(
             ServiceCommands.CreateRequest.Operation,
@@ -230,19 +243,30 @@ internal sealed class WorkloadDriver
     private Operation Change(ServiceRecord service, StoreSnapshot view)
     {
         ValueList<PortSpec> ofNodes = service.Spec.Ports.Where(port => port.Mode == PublishMode.Host).ToValueList();
-        ServiceSpec spec = _random.OneIn(5) ? _shared.Use(service.Spec with { Ports = ofNodes }, view) : _drafts.Changed(service.Spec);
+        return Change(service, view, _random.OneIn(5)
+            ? _shared.Use(service.Spec with { Ports = ofNodes }, view) : _drafts.Changed(service.Spec));
+    }
+
+    private Operation Change(ServiceRecord service, StoreSnapshot view, ServiceSpec spec)
+    {
         MadeSpec made = new(spec);
+        bool releases = WaitsForRemovedNode(view, service);
+        if (releases) _released.Add(service.Spec.Name);
         return new Operation(
             ServiceCommands.UpdateRequest.Operation,
-            $"update {service.Spec.Name} from v{service.Meta.Version}",
+            $"update {service.Spec.Name} from v{service.Meta.Version}{(releases ? " and release its volumes" : "")}",
             NewRequest(),
-            tx => IdOf(ServiceCommands.Update(tx, service.Id, service.Meta.Version, spec), made.Take),
+            tx => IdOf(ServiceCommands.Update(tx, service.Id, service.Meta.Version, spec, releases), made.Take),
             (view, id) => made.IsThatOf(view.GetService(new ServiceId(id))))
         {
             Object = service.Id.Value,
             Effect = ObjectState.Changes<ServiceSpec>(present => present == service.Spec ? made.Spec : null),
         };
     }
+
+    private static bool WaitsForRemovedNode(StoreSnapshot view, ServiceRecord service) =>
+        view.VolumeClaimsOfService(service.Spec.Name).Any(claim => VolumeClaims.IsOfRemovedNode(view, claim)
+            && view.TasksOfSlot(service.Id, claim.Key.Slot).Any(static task => task is { DesiredState: <= TaskState.Running, NodeId.IsNone: true }));
 
     private Operation RollBack(ServiceRecord service)
     {
@@ -282,17 +306,7 @@ internal sealed class WorkloadDriver
             : _random.Next(6) switch { 0 => NodeAvailability.Drain, 1 => NodeAvailability.Pause, _ => NodeAvailability.Active };
         Labels labels = _random.OneIn(2) ? node.Spec.Labels : node.Spec.Labels.With(ServiceDrafts.Zone, _random.Pick(ServiceDrafts.Zones));
         string name = _random.OneIn(4) ? $"renamed-{node.Id}" : node.Spec.Name;
-        NodeSpec spec = node.Spec with { Name = name, Availability = availability, Labels = labels };
-        return new Operation(
-            NodeCommands.UpdateRequest.Operation,
-            $"update node {Short.Of(node.Id)} to {availability}, zone {labels.Get(ServiceDrafts.Zone)}",
-            NewRequest(),
-            tx => IdOf(NodeCommands.Update(tx, node.Id, node.Meta.Version, spec), row => row.Id.Value),
-            (view, id) => view.GetNode(new NodeId(id))?.Spec == spec)
-        {
-            Object = node.Id.Value,
-            Effect = ObjectState.Changes<NodeSpec>(present => present == node.Spec ? spec : null),
-        };
+        return UpdateNode(node, node.Spec with { Name = name, Availability = availability, Labels = labels });
     }
 
     private Operation ChangeSettings(ClusterRecord cluster)
@@ -374,7 +388,7 @@ internal sealed class WorkloadDriver
 
     public static Result<UInt128> IdOf<T>(Result<T> result, Func<T, UInt128> id)
     {
-        if (result.Refusal is { } refusal) return refusal;
+        if (result.Error is { } error) return error;
         return id(result.Value);
     }
 }

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Cluster.Control.Certificates;
+using Cluster.Control.CertificateAuthority;
 using Cluster.Model.Ids;
 using Cluster.Model.States;
 

@@ -63,7 +63,7 @@ internal sealed record SimulationPlan
 
     public required ClusterSpec Cluster { get; init; }
 
-    public required KernelOptions Kernel { get; init; }
+    public required ControlLoopOptions Loops { get; init; }
 
     public required SequencerOptions Sequencer { get; init; }
 
@@ -76,6 +76,20 @@ internal sealed record SimulationPlan
         bool changes = random.OneIn(managers == 1 ? 3 : 2);
         return Draw(random, managers, Math.Min(managers + (changes ? random.Next(1, 3) : 0), 5), changes);
     }
+
+    /// <summary>
+    /// A cluster that goes back to an older state knows nothing of the moves since, so it promises nothing about them.
+    /// Fewer faults of the usual kinds leave time for copies.
+    /// </summary>
+    public SimulationPlan ForVolumes() => this with
+    {
+        Agents = Math.Clamp(Agents, Math.Max(Seats, 4), 6),
+        FaultPeriod = FaultPeriod * 2,
+        ContainerEndPeriod = ContainerEndPeriod * 2,
+        FaultWeights = FaultWeights.ToDictionary(
+            static pair => pair.Key, static pair => pair.Key is FaultKind.ForcedNewCluster or FaultKind.RestoredBackup
+                ? 0 : pair.Value),
+    };
 
     public override string ToString() =>
         $"{Managers} managers on {Seats} machines{(ChangesMembers ? ", changing" : "")}, {Agents} agents, "
@@ -118,12 +132,12 @@ internal sealed record SimulationPlan
             HeartbeatPeriod = random.Pick([TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(5)]),
             OrphanAfter = random.OneIn(2) ? random.Between(20, 90) : TimeSpan.FromHours(24),
         },
-        Kernel = new KernelOptions
+        Loops = new ControlLoopOptions
         {
             MaxRows = random.OneIn(3) ? random.Next(60, 300) : 2_000,
             FullPassPeriod = random.OneIn(2) ? TimeSpan.FromHours(2) : random.Between(20, 300),
             FullPassTasks = random.Next(10, 200),
-            UpdatePatience = random.Between(20, 60),
+            UpdateTimeout = random.Between(20, 60),
         },
         Sequencer = new SequencerOptions
         {

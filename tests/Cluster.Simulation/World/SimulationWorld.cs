@@ -1,3 +1,4 @@
+using Cluster.Model;
 using System.Collections.Immutable;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
@@ -7,6 +8,7 @@ using Cluster.Simulation.Agents;
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Invariants;
 using Cluster.Simulation.Managers;
+using Cluster.Simulation.Volumes;
 using Cluster.Simulation.Workload;
 using Cluster.Store;
 using Cluster.Testing.Agent;
@@ -20,7 +22,21 @@ namespace Cluster.Simulation.World;
 /// </summary>
 internal sealed class SimulationWorld
 {
+    /// <summary>
+    /// From this seed on, agents copy volumes and people keep databases. Lower seeds draw nothing for that, so changes
+    /// of
+    /// it leave their histories alone.
+    /// </summary>
+    public const ulong FirstVolumeSeed = 1_000_000_000_000;
+
+    /// <summary>From this seed up to those with volumes, people release canaries and blue-green updates.</summary>
+    public const ulong FirstReleaseSeed = 990_000_000_000;
+
     private const int StepsBetweenFullChecks = 2_500;
+
+    /// <summary>In a million seeds from this one on, services scale by their visitors.</summary>
+    public const ulong FirstScalingSeed = 980_000_000_000;
+
     private static readonly ClusterTime Epoch = ClusterTime.FromUtc(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private static readonly TimeSpan CalmStep = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShortestElection = TimeSpan.FromMilliseconds(500);
@@ -28,7 +44,7 @@ internal sealed class SimulationWorld
     private readonly FaultInjector _faults;
     private readonly RowChecks _rows;
     private StoreSnapshot? _checked;
-    private readonly KernelChecks _kernels;
+    private readonly ControlLoopChecks _kernels;
     private readonly AssignmentChecks _assignments;
     private readonly ConvergenceCheck _convergence;
 
@@ -37,6 +53,10 @@ internal sealed class SimulationWorld
         Seed = seed;
         Random = Chance.FromSeed(seed);
         Plan = SimulationPlan.Draw(Random);
+        if (seed >= FirstVolumeSeed)
+            (Plan, Data, Volumes) =
+                (Plan.ForVolumes(), new DataChecks(this), new VolumeFaults(this, new Random(Random.Next())));
+
         Queue = new EventQueue(Epoch);
         Trace = new SimulationTrace(Queue, trace);
         Ids = new SeededIds(new Random(Random.Next()));
@@ -63,12 +83,21 @@ internal sealed class SimulationWorld
         Agents = [.. Enumerable.Range(0, Plan.Agents).Select(n => new AgentNode(this, n))];
         Workload = new WorkloadDriver(this, new Random(Random.Next()));
         _faults = new FaultInjector(this, new Random(Random.Next()));
-        _kernels = new KernelChecks(this);
+        if (Scales) Traffic = new SiteTraffic(this, new Random(Random.Next()));
+        _kernels = new ControlLoopChecks(this);
         _assignments = new AssignmentChecks(this);
         _convergence = new ConvergenceCheck(this, _assignments);
     }
 
     public ulong Seed { get; }
+
+    /// <summary>What its managers can read: in a part of all runs no more than the first release.</summary>
+    public int FeatureLevel =>
+        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales ? FeatureLevels.First : FeatureLevels.Supported;
+
+    public bool HasReleases => Seed is >= FirstReleaseSeed and < FirstVolumeSeed;
+
+    private bool Scales => Seed is >= FirstScalingSeed and < FirstScalingSeed + 1_000_000;
 
     public Random Random { get; }
 
@@ -98,6 +127,15 @@ internal sealed class SimulationWorld
     public ClientHistories Histories { get; }
 
     public MachineChecks MachineChecks { get; }
+
+    /// <summary>Null below <see cref="FirstVolumeSeed"/>.</summary>
+    public DataChecks? Data { get; }
+
+    /// <summary>Null below <see cref="FirstVolumeSeed"/>.</summary>
+    public VolumeFaults? Volumes { get; }
+
+    /// <summary>Null but for the seeds from <see cref="FirstScalingSeed"/> on.</summary>
+    public SiteTraffic? Traffic { get; }
 
     public StackChecks StackChecks { get; }
 
@@ -142,12 +180,14 @@ internal sealed class SimulationWorld
         foreach (ManagerMachine manager in Managers) new RoleKeeper(this, manager, Workload).Start();
         Workload.Start();
         _faults.Start();
+        Volumes?.Start();
+        Traffic?.Start();
         while (Queue.Elapsed < SimulationPlan.LeastTime || Workload.Operations < SimulationPlan.LeastOperations
             || _faults.Struck < SimulationPlan.LeastFaults)
             Advance(CalmStep);
         MakeCalm();
         TimeSpan calmSince = Queue.Elapsed;
-        while (_convergence.Find() is { } wrong)
+        while ((_convergence.Find() ?? Data?.Find(History.Head) ?? Traffic?.Find(History.Head)) is { } wrong)
         {
             BreachException.Require(
                 Queue.Elapsed - calmSince < SimulationPlan.MostCalm,
@@ -160,6 +200,7 @@ internal sealed class SimulationWorld
         foreach (ManagerMachine manager in Managers.Where(m => m.HasRole))
             History.CheckBytes(manager.Address, manager.Process!.Control.Core.Replica.Committed);
         Histories.Check();
+        Data?.CheckKept();
         foreach (AgentNode agent in Agents) agent.CollectCounts();
         Counts.Add("run: seeds");
         Counts.Add("run: operations", Workload.Operations);

@@ -168,7 +168,7 @@ public sealed class ContainerRuntimeContract(
         Invariant.Check(await runtime.PrepareAsync(Plan(taskId, sleeps), ct) is null, "nothing is checked where nobody says how");
         await runtime.RemoveAsync(taskId, ct);
         ContainerPlan plan = Plan(taskId, sleeps with { HealthCheck = checks(3) with { Retries = 5 } });
-        HealthPlan? health = await runtime.PrepareAsync(plan, ct);
+        HealthCheckConfig? health = await runtime.PrepareAsync(plan, ct);
         Invariant.Check(health is { Retries: 5 }, "the plan is the service's");
         Invariant.Check(health == await runtime.PrepareAsync(plan, ct), "preparing again gives the same plan");
         Invariant.Check(await HasNoResultAsync(taskId, health!, ct), "what does not run is not checked");
@@ -180,7 +180,7 @@ public sealed class ContainerRuntimeContract(
         Invariant.Check(await HasNoResultAsync(taskId, health!, ct), "what has ended is not checked");
     }
 
-    private async Task<bool> HasNoResultAsync(TaskId taskId, HealthPlan plan, CancellationToken ct)
+    private async Task<bool> HasNoResultAsync(TaskId taskId, HealthCheckConfig plan, CancellationToken ct)
     {
         try
         {

@@ -17,6 +17,9 @@ internal sealed class InMemoryContainerFiles(ConcurrentDictionary<string, byte[]
 
     public async Task ReadAsync(string path, Stream archive, CancellationToken ct) => await archive.WriteAsync(archives[path], ct);
 
+    public async Task ExportAsync(IEnumerable<string> mounts, Stream archive, CancellationToken ct) =>
+        await archive.WriteAsync(archives.GetValueOrDefault("/", []), ct);
+
     public async Task WriteAsync(string directory, Stream archive, CancellationToken ct)
     {
         using MemoryStream all = new();

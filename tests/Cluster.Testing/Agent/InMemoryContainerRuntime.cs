@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Cluster.Agent.Runtime;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
+using Cluster.Model.States;
 
 namespace Cluster.Testing.Agent;
 
@@ -26,10 +27,10 @@ public sealed class InMemoryContainerRuntime(SimulatedMachine machine, TimeProvi
     /// <summary>After every change, under the lock.</summary>
     public event Action? Changed;
 
-    public async Task<HealthPlan?> PrepareAsync(ContainerPlan plan, CancellationToken ct)
+    public async Task<HealthCheckConfig?> PrepareAsync(ContainerPlan plan, CancellationToken ct)
     {
         await BeginAsync("prepare", plan.TaskId, ct);
-        HealthPlan? health = null;
+        HealthCheckConfig? health = null;
         Change(() => health = machine.Prepare(plan));
         return health;
     }
@@ -64,7 +65,7 @@ public sealed class InMemoryContainerRuntime(SimulatedMachine machine, TimeProvi
     }
 
     /// <summary>Answers as the container's <see cref="SimulatedContainer.Condition"/> says.</summary>
-    public async Task<HealthResult> CheckHealthAsync(TaskId taskId, HealthPlan plan, CancellationToken ct)
+    public async Task<HealthResult> CheckHealthAsync(TaskId taskId, HealthCheckConfig plan, CancellationToken ct)
     {
         await BeginAsync("check", taskId, ct);
         HealthResult result = HealthResult.Healthy;
@@ -93,7 +94,7 @@ public sealed class InMemoryContainerRuntime(SimulatedMachine machine, TimeProvi
         await ending.CancelAsync();
     }
 
-    public async Task RefreshFilesAsync(TaskId taskId, ValueList<ContainerFile> files, CancellationToken ct)
+    public async Task ReloadSecretsAsync(TaskId taskId, ValueList<ContainerSecret> files, CancellationToken ct)
     {
         await BeginAsync("refresh files", taskId, ct);
         Change(() => machine.RefreshFiles(taskId, files));
@@ -141,12 +142,21 @@ public sealed class InMemoryContainerRuntime(SimulatedMachine machine, TimeProvi
     public Task<ValueList<string>> ReadPortsAsync(string image, CancellationToken ct) => Task.FromResult<ValueList<string>>(["80/tcp"]);
 
     /// <summary>An image runs <c>serve</c>.</summary>
+    public Task<ContainerSize> MeasureFilesAsync(TaskId taskId, CancellationToken ct) => Task.FromResult(new ContainerSize(2_000, 4_000_000));
+
     public Task<ValueList<string>> ReadProcessAsync(ContainerSpec container, CancellationToken ct) =>
         Task.FromResult<ValueList<string>>([.. container.Command.IsEmpty ? ["serve"] : container.Command, .. container.Args]);
 
     public Task<ValueList<Mount>> ReadMountsAsync(ContainerPlan plan, CancellationToken ct) => Task.FromResult(plan.Container.Mounts
         .Select(mount => mount.Source.Length > 0 ? mount : mount with { Source = $".anonymous-{plan.TaskId}" })
         .Concat(plan.SharedMounts).ToValueList());
+
+    public Task<ValueList<Mount>> NameVolumesAsync(ContainerPlan plan, CancellationToken ct) => Task.FromResult(plan.Container.Mounts
+        .Where(static mount => mount is { Type: MountType.Volume, Source: "", Storage: null })
+        .Select(mount => mount with { Source = AnonymousVolume.NameOf(plan.TaskId + mount.Target), VolumeLabels = AnonymousVolume.Labels })
+        .ToValueList());
+
+    public Task KeepVolumesAsync(TaskId taskId, CancellationToken ct) => BeginAsync("keep volumes", taskId, ct);
 
     public Task RefreshNetworkAsync(ContainerPlan plan, CancellationToken ct) => BeginAsync("refresh network", plan.TaskId, ct);
 

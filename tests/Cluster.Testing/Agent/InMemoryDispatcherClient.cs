@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 
 namespace Cluster.Testing.Agent;
 

@@ -6,8 +6,8 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Testing.Agent;
 
-/// <summary><see cref="ILocalNetworkPlane"/> on the same machine, and under the same lock, as an <see cref="InMemoryContainerRuntime"/>.</summary>
-public sealed class InMemoryNetworkPlane(SimulatedMachine machine, InMemoryContainerRuntime runtime) : ILocalNetworkPlane
+/// <summary><see cref="ILocalNetworkDriver"/> on the same machine, and under the same lock, as an <see cref="InMemoryContainerRuntime"/>.</summary>
+public sealed class InMemoryNetworkDriver(SimulatedMachine machine, InMemoryContainerRuntime runtime) : ILocalNetworkDriver
 {
     public Task<NetworkSandbox> AttachAsync(NetworkRequest request, CancellationToken ct)
     {

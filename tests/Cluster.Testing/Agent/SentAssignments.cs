@@ -1,6 +1,6 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.Codec;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Objects;
 
 namespace Cluster.Testing.Agent;

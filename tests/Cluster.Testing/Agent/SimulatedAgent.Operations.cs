@@ -162,7 +162,7 @@ public sealed partial class SimulatedAgent
                 if (drain.Closing is not null) Machine.Close(taskId);
                 return new OperationOutcome.Draining(Machine.CountConnections(taskId));
             case TaskOperation.Refresh refresh:
-                Machine.RefreshFiles(taskId, refresh.Files);
+                Machine.RefreshFiles(taskId, refresh.Secrets);
                 break;
             case TaskOperation.Stop:
                 Machine.End(taskId, new ContainerExit(143, now, OutOfMemory: false));

@@ -1,4 +1,4 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
 using Cluster.Model;
@@ -37,6 +37,11 @@ public sealed partial class SimulatedAgent
 
     /// <summary>The agent has given this session up and wants another.</summary>
     public event Action<long, string>? Closed;
+
+    /// <summary>
+    /// Raised before each effect, for those that this class does not carry out: the effects on volumes.
+    /// </summary>
+    public event Action<AgentEffect>? Asked;
 
     /// <summary>Counts what happened, by name.</summary>
     public SortedDictionary<string, int> Counts { get; } = new(StringComparer.Ordinal);
@@ -104,6 +109,7 @@ public sealed partial class SimulatedAgent
 
     private void Perform(AgentEffect effect)
     {
+        Asked?.Invoke(effect);
         switch (effect)
         {
             case AgentEffect.StartOperation start:

@@ -17,7 +17,7 @@ public sealed class SimulatedContainer(ContainerPlan plan)
     public ContainerExit? Exit { get; internal set; }
 
     /// <summary>As its specification says; the simulated images say nothing.</summary>
-    public HealthPlan? Health { get; } = HealthPlan.Of(plan.Container.HealthCheck, null, []);
+    public HealthCheckConfig? Health { get; } = HealthCheckConfig.Of(plan.Container.HealthCheck, null, []);
 
     /// <summary>What checks of its health find: healthy at first, unless the command of the check is <c>answer N</c>, which ends with N.</summary>
     public HealthResult Condition { get; set; } = plan.Container.HealthCheck?.Test is { Count: 3 } test && test[1] == Answer

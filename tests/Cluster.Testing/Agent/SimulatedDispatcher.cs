@@ -1,6 +1,6 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.Tasks;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -21,7 +21,7 @@ public sealed class SimulatedDispatcher
     private readonly ISimulationScheduler _scheduler;
     private readonly SortedDictionary<TaskId, TaskAssignment> _assigned = [];
     private readonly SortedDictionary<TaskId, TaskStatus> _observed = [];
-    private readonly SortedDictionary<FileId, FileRecord> _files = [];
+    private readonly SortedDictionary<SecretId, SecretRecord> _files = [];
     private readonly SortedDictionary<AssignmentKey, AssignmentItem> _others = [];
     private Dictionary<AssignmentKey, UInt128>? _held;
     private bool _isChanged;
@@ -52,7 +52,7 @@ public sealed class SimulatedDispatcher
     public IReadOnlyDictionary<TaskId, TaskStatus> Observed => _observed;
 
     /// <summary>The secrets and configs that tasks may refer to; one that is not here yet is not sent.</summary>
-    public IReadOnlyDictionary<FileId, FileRecord> Files => _files;
+    public IReadOnlyDictionary<SecretId, SecretRecord> Files => _files;
 
     public int Heartbeats { get; private set; }
 
@@ -107,7 +107,7 @@ public sealed class SimulatedDispatcher
         Changed();
     }
 
-    public void Put(FileRecord file)
+    public void Put(SecretRecord file)
     {
         _files[file.Id] = file;
         Changed();
@@ -133,9 +133,9 @@ public sealed class SimulatedDispatcher
         foreach (AssignmentItem item in SentAssignments.ItemsOf(_assigned.Keys.Select(Sent))) wanted[item.Key] = item;
         foreach (TaskAssignment task in _assigned.Values.Where(task => !HasEnded(task.TaskId)))
         {
-            foreach (FileReference reference in task.Template.Container.Files)
+            foreach (SecretReference reference in task.Template.Container.Secrets)
             {
-                if (_files.TryGetValue(reference.Id, out FileRecord? file)) wanted[AssignmentKey.Of(file.Id)] = AssignmentItem.Of(file);
+                if (_files.TryGetValue(reference.Id, out SecretRecord? file)) wanted[AssignmentKey.Of(file.Id)] = AssignmentItem.Of(file);
             }
         }
 
@@ -187,7 +187,7 @@ public sealed class SimulatedDispatcher
 
         bool endsNow = update.Status.State.IsTerminal() && !HasEnded(update.TaskId);
         _observed[update.TaskId] = update.Status;
-        if (endsNow && !assigned.Template.Container.Files.IsEmpty) Changed();
+        if (endsNow && !assigned.Template.Container.Secrets.IsEmpty) Changed();
     }
 
     private ManagerMessage.Assignments Bring(Dictionary<AssignmentKey, UInt128> held, bool isComplete = false)

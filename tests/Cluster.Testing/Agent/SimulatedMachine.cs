@@ -25,6 +25,9 @@ public sealed class SimulatedMachine
     /// <summary>Told when a container's process has ended.</summary>
     public event Action<TaskId, ContainerExit>? Ended;
 
+    /// <summary>Raised when a container was created.</summary>
+    public event Action<TaskId>? Prepared;
+
     /// <summary>Told when a process was started.</summary>
     public event Action<TaskId>? Started;
 
@@ -95,12 +98,13 @@ public sealed class SimulatedMachine
         foreach (NetworkRequest request in wanted) Attach(request);
     }
 
-    public HealthPlan? Prepare(ContainerPlan plan)
+    public HealthCheckConfig? Prepare(ContainerPlan plan)
     {
         if (plan.Container.Image == MissingImage) throw new RuntimeException($"no such image: {plan.Container.Image}", IsTemporary: false);
         if (_containers.TryGetValue(plan.TaskId, out SimulatedContainer? known) && known.State != RuntimeTaskState.Absent) return known.Health;
         SimulatedContainer container = _containers[plan.TaskId] = new SimulatedContainer(plan);
         _logs.TryAdd(plan.TaskId, []);
+        Prepared?.Invoke(plan.TaskId);
         return container.Health;
     }
 
@@ -130,9 +134,9 @@ public sealed class SimulatedMachine
     }
 
     /// <summary>A container that is gone needs nothing.</summary>
-    public void RefreshFiles(TaskId taskId, ValueList<ContainerFile> files)
+    public void RefreshFiles(TaskId taskId, ValueList<ContainerSecret> files)
     {
-        if (_containers.TryGetValue(taskId, out SimulatedContainer? container)) container.Plan = container.Plan with { Files = files };
+        if (_containers.TryGetValue(taskId, out SimulatedContainer? container)) container.Plan = container.Plan with { Secrets = files };
     }
 
     /// <summary>Null while it runs, or before it was started.</summary>

@@ -1,6 +1,6 @@
 using Cluster.Control;
-using Cluster.Control.Commands;
-using Cluster.Control.Supervision;
+using Cluster.Control.Api;
+using Cluster.Control.Dispatcher;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -13,30 +13,35 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Testing.Control;
 
 /// <summary>
-/// A control plane without consensus: a state, its kernel, a clock that the test moves, and words for what happens in tests. Every
+/// A control plane without consensus: a state, its control loops, a clock that the test moves, and words for what happens in tests. Every
 /// transaction is sealed and noted as the sequencer would.
 /// </summary>
 public sealed class ControlScene
 {
     public static readonly ClusterTime Start = new(new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks);
 
-    public ControlScene(int seed = 1, KernelOptions? options = null)
+    /// <param name="featureLevel">Managers that come later have to say that they can read it.</param>
+    public ControlScene(int seed = 1, ControlLoopOptions? options = null, int? featureLevel = null)
     {
-        Kernel = new Kernel(options);
+        Loops = new ControlLoops(options);
         Random = new Random(seed);
         Change(t => t.Put(new ClusterRecord
         {
             Id = new(Ids.Next()),
             Root = new RootAuthority([], []),
             JoinSecrets = new JoinSecrets(11, 22),
+            FeatureLevel = featureLevel ?? FeatureLevels.Supported,
         }));
     }
+
+    /// <summary>Looks at each transaction before it is sealed, in all scenes.</summary>
+    public static Action<WorkingTransaction>? Sealing { get; set; }
 
     public StoreSnapshot State { get; private set; } = StoreSnapshot.Empty;
 
     public ClusterTime Now { get; private set; } = Start;
 
-    public Kernel Kernel { get; }
+    public ControlLoops Loops { get; }
 
     public CountingIds Ids { get; } = new();
 
@@ -45,7 +50,7 @@ public sealed class ControlScene
     /// <summary>The changes of the last pass that was not empty.</summary>
     public IReadOnlyList<Change> LastPass { get; private set; } = [];
 
-    public Decision LastDecision { get; private set; }
+    public ReconcileResult LastDecision { get; private set; }
 
     /// <summary>A transaction of somebody else.</summary>
     public void Change(Action<WorkingTransaction> body)
@@ -54,6 +59,9 @@ public sealed class ControlScene
         body(transaction);
         Seal(transaction);
     }
+
+    /// <summary>As when all managers can read what this feature level brings: scenes begin at the first.</summary>
+    public void RaiseTo(int level) => Change(t => t.Put(t.Cluster! with { FeatureLevel = level }));
 
     /// <summary>A command; a refusal fails the test.</summary>
     public T Do<T>(Func<WorkingTransaction, Result<T>> command)
@@ -64,19 +72,19 @@ public sealed class ControlScene
     }
 
     /// <summary>A command that must be refused, without having written anything.</summary>
-    public Refusal Refuses<T>(Func<WorkingTransaction, Result<T>> command)
+    public ClusterError Refuses<T>(Func<WorkingTransaction, Result<T>> command)
     {
         WorkingTransaction transaction = new(State, Now);
-        Refusal? refusal = command(transaction).Refusal;
-        return refusal is not null && transaction.IsEmpty ? refusal : throw new InvalidOperationException(
-            refusal is null ? "the command was carried out" : $"refused, but something was written: {refusal.Message}");
+        ClusterError? error = command(transaction).Error;
+        return error is not null && transaction.IsEmpty ? error : throw new InvalidOperationException(
+            error is null ? "the command was carried out" : $"refused, but something was written: {error.Message}");
     }
 
     /// <summary>One pass; whether it wrote something.</summary>
     public bool Pass()
     {
         WorkingTransaction transaction = new(State, Now);
-        LastDecision = Kernel.Run(transaction, Ids, Random);
+        LastDecision = Loops.Run(transaction, Ids, Random);
         if (transaction.IsEmpty) return false;
         LastPass = transaction.Changes;
         Seal(transaction);
@@ -91,13 +99,13 @@ public sealed class ControlScene
             if (!Pass() && !LastDecision.MoreWork) return;
         }
 
-        throw new InvalidOperationException("the kernel does not come to rest");
+        throw new InvalidOperationException("the control loops do not come to rest");
     }
 
     /// <summary>Lets time pass while nobody leads.</summary>
     public void Sleep(TimeSpan span) => Now += span;
 
-    /// <summary>Lets time pass, with a pass whenever the kernel asked for one.</summary>
+    /// <summary>Lets time pass, with a pass whenever the loops asked for one.</summary>
     public void Advance(TimeSpan span)
     {
         ClusterTime until = Now + span;
@@ -113,7 +121,7 @@ public sealed class ControlScene
         Settle();
     }
 
-    /// <summary>Named as its host, or by the kernel when another node has the name.</summary>
+    /// <summary>Named as its host, or by the control loops when another node has the name.</summary>
     public NodeId AddNode(string hostname = "w", Resources? resources = null, Labels? labels = null, NodeRole role = NodeRole.Worker)
     {
         NodeId id = new(Ids.Next());
@@ -162,7 +170,7 @@ public sealed class ControlScene
     public void Drain(NodeId id) => SetNode(id, n => n with { Spec = n.Spec with { Availability = NodeAvailability.Drain } });
 
     public void Report(TaskRecord task, TaskState state, string error = "") =>
-        Change(t => StatusUpdates.Apply(t, task.NodeId, [new(task.Id, new TaskStatus { State = state, Error = error })]));
+        Change(t => TaskStatusUpdates.Apply(t, task.NodeId, [new(task.Id, new TaskStatus { State = state, Error = error })]));
 
     /// <summary>Every ready node's agent does what it is told, until nothing changes at the present time.</summary>
     public void AgentsObey()
@@ -176,7 +184,7 @@ public sealed class ControlScene
             foreach (TaskRecord task in open) Report(task, AgentGoal(task));
         }
 
-        throw new InvalidOperationException("agents and kernel do not come to rest");
+        throw new InvalidOperationException("agents and control loops do not come to rest");
     }
 
     public IReadOnlyList<TaskRecord> TasksOf(ServiceId service) => [.. State.TasksOfService(service)];
@@ -193,7 +201,7 @@ public sealed class ControlScene
         if (task.Status.State < TaskState.Assigned || task.Status.State.IsTerminal()) return task.Status.State;
         return task.DesiredState switch
         {
-            TaskState.Ready => TaskState.Ready,
+            TaskState.Ready or TaskState.Complete => TaskState.Ready,
             TaskState.Running => TaskState.Running,
             _ => TaskState.Shutdown,
         };
@@ -202,8 +210,9 @@ public sealed class ControlScene
     private void Seal(WorkingTransaction transaction)
     {
         if (transaction.IsEmpty) return;
+        Sealing?.Invoke(transaction);
         ulong previous = State.Version;
         State = transaction.Seal();
-        Kernel.Note(previous, State.Version, transaction.Changes);
+        Loops.OnEvent(previous, State.Version, transaction.Changes);
     }
 }

@@ -69,7 +69,7 @@ public sealed class SimulatedRaftDisk
     internal void Append(PersistBatch batch)
     {
         if (IsFull)
-            throw new RaftStorageException("The disk is full.", RaftStorageError.DiskFull);
+            throw new RaftStorageException("The disk is full.", RaftStorageError.DiskFull) { MayBeRepeated = true };
         FailIfTold();
         if (batch.Snapshot is { } mark && !_snapshots.ContainsKey(mark.Position))
             throw new RaftStorageException($"There is no snapshot {mark.Position}.", RaftStorageError.Corrupt);

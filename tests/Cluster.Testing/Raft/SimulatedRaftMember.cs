@@ -191,10 +191,16 @@ public sealed class SimulatedRaftMember
             foreach (var batch in batches)
                 _storage!.Append(batch);
         }
-        catch (RaftStorageException)
+        catch (RaftStorageException e) when (e.MayBeRepeated)
         {
             _world.Coverage.Count("disk full");
-            _world.CrashFor(this, 500);
+            _world.Timeline.After(100, () =>
+            {
+                if (life != _life || Core is null)
+                    return;
+                (_queued, _isSyncing) = ([.. batches, .. _queued], false);
+                StartSync();
+            });
             return;
         }
 

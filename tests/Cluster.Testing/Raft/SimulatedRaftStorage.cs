@@ -48,9 +48,9 @@ internal sealed class SimulatedRaftStorage(SimulatedRaftDisk disk, RecoveredLog 
         {
             action();
         }
-        catch (RaftStorageException)
+        catch (RaftStorageException e)
         {
-            HasFailed = true;
+            HasFailed = !e.MayBeRepeated;
             throw;
         }
     }

@@ -53,8 +53,8 @@ public static class StoreRows
             Status = new() { State = state, Message = "as built" },
         };
 
-    public static FileRecord Secret(ulong id, int bytes) =>
-        new() { Id = new(id), Kind = FileKind.Secret, Name = $"secret{id}", Content = [.. new byte[bytes]] };
+    public static SecretRecord Secret(ulong id, int bytes) =>
+        new() { Id = new(id), Kind = SecretKind.Secret, Name = $"secret{id}", Content = [.. new byte[bytes]] };
 
     public static PortClaim Claim(ulong node, int port, ulong task) => new(new(new(node), PortProtocol.Tcp, port), new(task));
 
@@ -76,15 +76,18 @@ public static class StoreRows
 
     public static PublishedPort Published(int port, ulong service) => new(new(PortProtocol.Tcp, port), new(service));
 
-    public static FileRecord File(ulong id, FileKind kind = FileKind.Secret, string? name = null) =>
+    public static SecretRecord File(ulong id, SecretKind kind = SecretKind.Secret, string? name = null) =>
         new() { Id = new(id), Kind = kind, Name = name ?? $"file{id}", Content = [1, 2, 3] };
 
     public static Revision Revision(ulong owner, int number) => new()
     {
         Key = new(owner, number),
         Services = [Service(owner).Spec],
-        Files = [new(owner)],
+        Secrets = [new(owner)],
     };
 
     public static StackRecord Stack(ulong id, string? name = null) => new() { Id = new(id), Name = name ?? $"stack{id}" };
+
+    public static VolumeClaim VolumeClaim(string service, int slot, string volume, int node) =>
+        new(new(service, slot, volume), new NodeId((UInt128)node), new ClusterTime(5));
 }

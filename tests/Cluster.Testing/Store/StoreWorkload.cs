@@ -35,7 +35,7 @@ public sealed class StoreWorkload(Random random)
             case 12: tx.Put(StoreRows.History(id % 5 + 1, (int)id, random.Next(100))); break;
             case 13: tx.Put(StoreRows.Network(id) with { IsIngress = random.Next(2) == 0 }); break;
             case 14: tx.Delete(StoreRows.Network(id)); break;
-            case 15: tx.Put(StoreRows.File(id, (FileKind)random.Next(2))); break;
+            case 15: tx.Put(StoreRows.File(id, (SecretKind)random.Next(2))); break;
             case 16: tx.Delete(StoreRows.File(id)); break;
             case 17: tx.Put(StoreRows.Stack(id) with { Removing = random.Next(2) == 0 }); break;
             case 18: tx.Delete(StoreRows.Stack(id)); break;
@@ -61,12 +61,13 @@ public sealed class StoreWorkload(Random random)
     private TaskTemplate Template(ulong id)
     {
         TaskTemplate template = StoreRows.Template(id);
-        FileId file = new((ulong)random.Next(1, 4));
+        SecretId file = new((ulong)random.Next(1, 4));
         return template with
         {
             Networks = random.Next(2) == 0 ? [new("", new((ulong)random.Next(1, 4)), [])] : ValueList.Create<NetworkAttachment>([]),
             Container =
-                template.Container with { Files = [new(FileKind.Secret, "", file, "a", 0, 0, 0), new(FileKind.Secret, "", file, "b", 0, 0, 0)] },
+                template.Container with { Secrets = [new(SecretKind.Secret, "", file, "a", 0, 0, 0),
+                    new(SecretKind.Secret, "", file, "b", 0, 0, 0)] },
         };
     }
 

@@ -36,7 +36,7 @@ public sealed class AgentClockTests
     [InlineData("MemFree: 1 kB\nMemTotal: 5 kB", 5L * 1024)]
     [InlineData("", 0L)]
     [InlineData("MemTotal: nonsense kB", 0L)]
-    public void Reads_the_memory_of_the_machine(string text, long bytes) => Assert.Equal(bytes, NodeProbe.TotalMemoryBytes(text));
+    public void Reads_the_memory_of_the_machine(string text, long bytes) => Assert.Equal(bytes, NodeDescriber.TotalMemoryBytes(text));
 
     private sealed class SetTime : TimeProvider
     {

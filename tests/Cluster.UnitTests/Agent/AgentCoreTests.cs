@@ -42,6 +42,9 @@ public sealed class AgentCoreTests
     [InlineData(0, false, TaskState.Complete, "")]
     [InlineData(0, true, TaskState.Complete, "")] // one of its processes, which it has made up for
     [InlineData(3, false, TaskState.Failed, "task: non-zero exit (3)")]
+    [InlineData(
+        3, true, TaskState.Failed,
+            "task: non-zero exit (3): the kernel had killed one of its processes earlier for lack of memory")]
     [InlineData(137, true, TaskState.Failed, "task: non-zero exit (137): out of memory, the kernel killed it at its memory limit")]
     public void Reports_how_the_process_ended(int code, bool outOfMemory, TaskState state, string error)
     {

@@ -1,9 +1,9 @@
 using Cluster.Agent.Networking;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
 using Cluster.Api.Codec;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -26,7 +26,7 @@ public sealed class AgentHoldingTests
     public void A_secret_is_asked_for_again_after_a_restart()
     {
         AgentScenario s = AgentScenario.Connected();
-        s.AssignAndRun(new AssignmentBuilder(T).With(c => c with { Files = [s.AnyFile()] }).Build());
+        s.AssignAndRun(new AssignmentBuilder(T).With(c => c with { Secrets = [s.AnyFile()] }).Build());
         Assert.Contains(s.Agent.Core.Held, IsFile);
         s.KillAgent();
         s.Agent.Start();
@@ -129,7 +129,7 @@ public sealed class AgentHoldingTests
     {
         AgentCore core = new(new AgentCoreOptions { NodeId = AgentScenario.Node }, AgentState.Empty);
         core.Handle(new AgentEvent.SessionOpened(1, new SessionWelcome("s", TimeSpan.FromSeconds(5), 1, [])), new ClusterTime(1));
-        FileRecord file = StoreRows.File(5);
+        SecretRecord file = StoreRows.File(5);
         Assert.False(Forgets(1, AssignmentItem.Of(file)));
         Assert.False(Forgets(2, AssignmentItem.Of(file)));
         Assert.True(Forgets(3, AssignmentItem.Of(file with { Content = [9], Revision = 2 })));
@@ -138,8 +138,8 @@ public sealed class AgentHoldingTests
 
         bool Forgets(ulong version, params AssignmentItem[] held) => core.Handle(
             new AgentEvent.Received(1, SentAssignments.Message(1, version, isComplete: true, held, [], SentAssignments.DigestOf(held))),
-            new ClusterTime(2)).Effects.Contains(AgentEffect.ForgetFiles.Instance);
+            new ClusterTime(2)).Effects.Contains(AgentEffect.ForgetSecrets.Instance);
     }
 
-    private static bool IsFile(AssignmentKey key) => key.Kind == AssignmentKind.File;
+    private static bool IsFile(AssignmentKey key) => key.Kind == AssignmentKind.Secret;
 }

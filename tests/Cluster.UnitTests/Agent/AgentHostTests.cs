@@ -1,6 +1,6 @@
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Metrics;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -192,7 +192,7 @@ public sealed class AgentHostTests : IAsyncLifetime
         _hostname = "before";
         InMemorySession session = await StartAsync();
         _hostname = "after";
-        Assert.Equal(new("after", Departure.None), await NewsAsync(session));
+        Assert.Equal(new("after", LeaveState.None), await NewsAsync(session));
     }
 
     [Fact]
@@ -203,15 +203,15 @@ public sealed class AgentHostTests : IAsyncLifetime
         await AssignAsync(session, 1, assignment);
         await ReadUntilAsync(session, 1, TaskState.Running);
         await _host!.LeaveAsync(Ct);
-        Assert.Equal(new("w1", Departure.Leaving), await NewsAsync(session));
+        Assert.Equal(new("w1", LeaveState.Leaving), await NewsAsync(session));
         Assert.Equal(RuntimeTaskState.Running, _machine.Containers[AssignmentBuilder.Id(1)].State);
 
         // A session that is lost on the way changes nothing.
         session.End("the cable was pulled");
         session = await _dispatcher.AcceptAsync(Ct);
-        Assert.Equal(new("w1", Departure.Leaving), await NewsAsync(session));
+        Assert.Equal(new("w1", LeaveState.Leaving), await NewsAsync(session));
         await AssignAsync(session, 2, assignment with { DesiredState = TaskState.Shutdown });
-        Assert.Equal(new("w1", Departure.Left), await NewsAsync(session));
+        Assert.Equal(new("w1", LeaveState.Left), await NewsAsync(session));
         Assert.False(_running.IsCompleted);
         session.End();
         await _running.WaitAsync(Ct);
@@ -232,7 +232,7 @@ public sealed class AgentHostTests : IAsyncLifetime
         NodeId = AgentScenario.Node,
         StatePath = Path.Combine(_directory, "tasks"),
         Runtime = _runtime,
-        Networks = new InMemoryNetworkPlane(_machine, _runtime),
+        Networks = new InMemoryNetworkDriver(_machine, _runtime),
         Dispatcher = _dispatcher,
         DescribeAsync = _ => Task.FromResult(new NodeDescription { Hostname = _hostname, Os = "linux", Architecture = "amd64" }),
         DescribePeriod = TimeSpan.FromMilliseconds(10),
@@ -277,14 +277,14 @@ public sealed class AgentHostTests : IAsyncLifetime
     }
 
     /// <summary>What the agent says next of its node; reports on the way are acknowledged.</summary>
-    private async Task<(string Hostname, Departure Departure)> NewsAsync(InMemorySession session)
+    private async Task<(string Hostname, LeaveState Departure)> NewsAsync(InMemorySession session)
     {
         while (true)
         {
             switch (await session.FromAgent.ReadAsync(Ct))
             {
-                case AgentMessage.News news:
-                    return (news.Description.Hostname, news.Departure);
+                case AgentMessage.NodeStatusUpdate news:
+                    return (news.Description.Hostname, news.Leave);
                 case AgentMessage.Statuses batch:
                     await session.TellAsync(new ManagerMessage.StatusAcknowledgement(batch.Sequence), Ct);
                     break;

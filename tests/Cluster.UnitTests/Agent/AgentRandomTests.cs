@@ -100,7 +100,7 @@ public sealed class AgentRandomTests
         Assert.Equal(scenario.Manager.Wanted().Values.Select(item => item.Content).OfType<TaskEndpoint>(), scenario.Machine.Table.Tasks);
         Assert.Equal(scenario.Manager.Wanted().Values.Select(item => item.Content).OfType<NetworkAssignment>(), scenario.Machine.Table.Networks);
         Assert.All(
-            scenario.Agent.Stored.Items.Where(item => item.Key.Kind == AssignmentKind.File),
+            scenario.Agent.Stored.Items.Where(item => item.Key.Kind == AssignmentKind.Secret),
             item => Assert.True(item.Content.IsEmpty, $"seed {seed}: {item} is stored"));
     }
 }
@@ -186,7 +186,7 @@ internal sealed class RandomHistory(AgentScenario scenario)
         int port = 8000 + _random.Next(3);
         bool isFree = !scenario.Manager.Assigned.Values.Any(a => a.HostPorts.Any(p => p.PublishedPort == port) && !IsOver(a.TaskId));
         if (kind > 8 && isFree) builder.Port(port);
-        if (kind is 5 or 6) builder.With(c => c with { Files = [scenario.AnyFile()] });
+        if (kind is 5 or 6) builder.With(c => c with { Secrets = [scenario.AnyFile()] });
         if (kind is 6 or 7) builder.On(scenario.AnyNetwork());
         scenario.Manager.Assign(builder.Build());
     }

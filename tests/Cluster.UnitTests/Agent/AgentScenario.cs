@@ -1,6 +1,6 @@
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -37,10 +37,10 @@ internal sealed class AgentScenario
 
     public SimulatedDispatcher Manager { get; }
 
-    public FileReference AnyFile()
+    public SecretReference AnyFile()
     {
-        FileRecord file = Manager.Files[new FileId((ulong)Random.Next(1, 4))];
-        return new FileReference(file.Kind, file.Name, file.Id, "", 0, 0, FileReference.DefaultMode);
+        SecretRecord file = Manager.Files[new SecretId((ulong)Random.Next(1, 4))];
+        return new SecretReference(file.Kind, file.Name, file.Id, "", 0, 0, SecretReference.DefaultMode);
     }
 
     /// <summary>The managers tell of it before a task is on it.</summary>

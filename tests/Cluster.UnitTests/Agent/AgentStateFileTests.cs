@@ -1,13 +1,16 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cluster.Agent.State;
-using Cluster.Control.Assignments;
+using Cluster.Api.Codec;
+using Cluster.Control.Dispatcher.Assignments;
+using Cluster.Model.Hashing;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 using Cluster.Testing.Agent;
 using Cluster.Testing.Store;
+using Cluster.UnitTests.Architecture;
 using Xunit;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
@@ -45,6 +48,32 @@ public sealed class AgentStateFileTests : IDisposable
     {
         AgentStateFile.Open(Path, Identity).Dispose();
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path));
+    }
+
+    /// <summary>Made by Compatibility/Stored/make-f8a716d.</summary>
+    [Fact]
+    public void Takes_over_what_format_1_holds()
+    {
+        File.Copy(System.IO.Path.Combine(Sources.Root, "tests/Cluster.UnitTests/Compatibility/Stored/f8a716d/tasks"), Path);
+        for (int opening = 1; opening <= 2; opening++)
+        {
+            using AgentStateFile file = AgentStateFile.Open(Path, Identity);
+            Assert.Null(file.Damage);
+            Assert.Equal((7UL, 99UL), (file.Loaded.Incarnation, file.Loaded.Version));
+            TaskTemplate template = Assert.IsType<TaskTemplate>(AssignmentCodec.ReadContent(file.Loaded.Items[0], _ => null));
+            Assert.Equal(("lab/web:1", "A=1", 80), (template.Container.Image, template.Container.Env[0], template.Ports[0].TargetPort));
+            Assert.True(TaskTemplates.IsConsistent(template));
+            TaskAssignment[] tasks =
+                [.. file.Loaded.Items.Skip(1).Select(item => (TaskAssignment)AssignmentCodec.ReadContent(item, _ => template)!)];
+            Assert.Equal(
+                [(new TaskId(11), 1, TaskState.Running), (new TaskId(12), 2, TaskState.Shutdown)],
+                tasks.Select(t => (t.TaskId, t.Slot, t.DesiredState)));
+            Assert.Equal((new ServiceId(21), "web", "b"), (tasks[0].ServiceId, tasks[0].ServiceName, tasks[0].ServiceLabels.Get("a")));
+            Assert.Equal([new HostPort(PortProtocol.Tcp, 80, 8080)], tasks[0].HostPorts);
+            Assert.Equal(
+                [(TaskState.Running, 42, null, false), (TaskState.Failed, 0, 137, true)],
+                file.Loaded.Statuses.Select(one => (one.Status.State, (int)one.Status.Pid, one.Status.ExitCode, one.IsCleared)));
+        }
     }
 
     /// <summary>When others have filled the disk, it must take in which of them is to go.</summary>
@@ -144,7 +173,7 @@ public sealed class AgentStateFileTests : IDisposable
     [Fact]
     public void Never_holds_what_is_in_a_secret()
     {
-        FileRecord secret = StoreRows.File(5) with { Content = [.. "hunter2hunter2"u8] };
+        SecretRecord secret = StoreRows.File(5) with { Content = [.. "hunter2hunter2"u8] };
         using (AgentStateFile file = AgentStateFile.Open(Path, Identity))
             file.Append([new AgentStateChange.PutItem(SentAssignments.Pack(AssignmentItem.Of(secret)))]);
         Assert.Equal(-1, File.ReadAllBytes(Path).AsSpan().IndexOf("hunter2"u8));

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Cluster.Rpc;
@@ -14,7 +14,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using AgentMessage = Cluster.Api.V1.AgentMessage;
-using AssignmentItem = Cluster.Control.Assignments.AssignmentItem;
+using AssignmentItem = Cluster.Control.Dispatcher.Assignments.AssignmentItem;
 using ManagerMessage = Cluster.Api.V1.ManagerMessage;
 using Task = System.Threading.Tasks.Task;
 
@@ -74,9 +74,9 @@ public sealed class DispatcherClientTests : IAsyncLifetime
         DispatcherClient client = Client([Address], lists.Enqueue);
         await using IDispatcherSession session = await client.OpenAsync(Presented with { Version = 41, Digest = 5 }, Ct);
         Assert.Equal(("s1", TimeSpan.FromSeconds(3)), (session.Welcome.SessionId, session.Welcome.HeartbeatPeriod));
-        await foreach (Cluster.Agent.Sessions.ManagerMessage message in session.ReadAsync(Ct))
+        await foreach (Cluster.Agent.Session.ManagerMessage message in session.ReadAsync(Ct))
         {
-            var assignments = Assert.IsType<Cluster.Agent.Sessions.ManagerMessage.Assignments>(message);
+            var assignments = Assert.IsType<Cluster.Agent.Session.ManagerMessage.Assignments>(message);
             Assert.Equal(42UL, assignments.Version);
             Assert.Equal((sent, (UInt128)5), (assignments.Put.Single(), assignments.Digest));
             break;
@@ -112,9 +112,10 @@ public sealed class DispatcherClientTests : IAsyncLifetime
     [Fact]
     public async Task Gives_up_when_all_managers_refuse_the_certificate()
     {
-        _manager.Play = (_, _, _) => throw new RpcException(new Status(StatusCode.PermissionDenied, "node 9 is not part of this cluster"));
+        const string Reason = "node 9 was removed; to bring it back: cluster node leave";
+        _manager.Play = (_, _, _) => throw new RpcException(new Status(StatusCode.PermissionDenied, Reason));
         NodeRefusedException e = await Assert.ThrowsAsync<NodeRefusedException>(() => Client([Address]).OpenAsync(Presented, Ct));
-        Assert.Contains("not part of this cluster", e.Message, StringComparison.Ordinal);
+        Assert.Contains("was removed", e.Message, StringComparison.Ordinal);
         Assert.Contains("leave", e.Message, StringComparison.Ordinal);
     }
 
@@ -134,7 +135,7 @@ public sealed class DispatcherClientTests : IAsyncLifetime
         await using IDispatcherSession session = await Client([Address]).OpenAsync(Presented, Ct);
         SessionLostException e = await Assert.ThrowsAsync<SessionLostException>(async () =>
         {
-            await foreach (Cluster.Agent.Sessions.ManagerMessage _ in session.ReadAsync(Ct))
+            await foreach (Cluster.Agent.Session.ManagerMessage _ in session.ReadAsync(Ct))
             {
             }
         });
@@ -155,7 +156,7 @@ public sealed class DispatcherClientTests : IAsyncLifetime
         await using IDispatcherSession session = await Client([Address]).OpenAsync(Presented, Ct);
         Cluster.Model.Objects.TaskStatus status = new() { State = Cluster.Model.States.TaskState.Failed, ExitCode = 3, Error = "boom" };
         await session.SendAsync(
-            new Cluster.Agent.Sessions.AgentMessage.Statuses(1, [new Cluster.Agent.Sessions.TaskStatusUpdate(AssignmentBuilder.Id(1), status)]), Ct);
+            new Cluster.Agent.Session.AgentMessage.Statuses(1, [new Cluster.Agent.Session.TaskStatusUpdate(AssignmentBuilder.Id(1), status)]), Ct);
         Assert.Equal(status, (await batch.Task.WaitAsync(Ct)).Updates.Single().Status.ToModel());
         await session.PublishLogsAsync("sub", Lines(), Ct);
         Assert.Equal(["sub", "sub", "sub"], _manager.Logs.Publications.Select(p => p.SubscriptionId));

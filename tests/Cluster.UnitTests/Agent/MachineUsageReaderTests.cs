@@ -3,9 +3,9 @@ using Xunit;
 
 namespace Cluster.UnitTests.Agent;
 
-public sealed class MachineProbeTests
+public sealed class MachineUsageReaderTests
 {
     [Fact]
     public void Counts_what_is_neither_idle_nor_waits_nor_belongs_to_others() =>
-        Assert.Equal(1 + 2 + 4 + 32 + 64, MachineProbe.BusyTicks("cpu  1 2 4 8 16 32 64 128 1 2"));
+        Assert.Equal(1 + 2 + 4 + 32 + 64, MachineUsageReader.BusyTicks("cpu  1 2 4 8 16 32 64 128 1 2"));
 }

@@ -12,7 +12,7 @@ namespace Cluster.UnitTests.Agent;
 
 public sealed class NetworkApplierTests
 {
-    private readonly HeldPlane _plane = new();
+    private readonly HeldPlane _driver = new();
     private readonly NetworkApplier _applier;
 
     public NetworkApplierTests()
@@ -25,7 +25,7 @@ public sealed class NetworkApplierTests
                 NodeId = AgentScenario.Node,
                 StatePath = "",
                 Runtime = new InMemoryContainerRuntime(machine, TimeProvider.System),
-                Networks = _plane,
+                Networks = _driver,
                 Dispatcher = new InMemoryDispatcherClient(),
                 DescribeAsync = _ => Task.FromResult(new NodeDescription()),
                 Logger = NullLogger.Instance,
@@ -37,34 +37,34 @@ public sealed class NetworkApplierTests
     public async Task Applies_the_newest_table_and_leaves_out_what_it_has_replaced()
     {
         _applier.Apply(Table(1));
-        await _plane.Called.WaitAsync();
+        await _driver.Called.WaitAsync();
         _applier.Apply(Table(2));
         Task second = _applier.Tried;
         _applier.Apply(Table(3));
         Assert.False(second.IsCompleted);
-        _plane.Go.Release(2);
+        _driver.Go.Release(2);
         await second;
-        Assert.Equal([Table(1), Table(3)], _plane.Applied);
+        Assert.Equal([Table(1), Table(3)], _driver.Applied);
         await _applier.Tried;
     }
 
     [Fact]
     public async Task A_table_that_failed_holds_nobody_up_and_gives_way_to_the_next()
     {
-        _plane.Failures = 1;
-        _plane.Go.Release(2);
+        _driver.Failures = 1;
+        _driver.Go.Release(2);
         _applier.Apply(Table(1));
         await _applier.Tried;
-        Assert.Empty(_plane.Applied);
+        Assert.Empty(_driver.Applied);
         _applier.Apply(Table(2));
         await _applier.Tried;
-        Assert.Equal([Table(2)], _plane.Applied);
+        Assert.Equal([Table(2)], _driver.Applied);
     }
 
     private static NetworkTable Table(uint number) => NetworkTable.Empty with { NodeAddress = NetworkAddress.FromV4(number) };
 
     /// <summary>Applies when it is let go.</summary>
-    private sealed class HeldPlane : INetworkPlane
+    private sealed class HeldPlane : INetworkDriver
     {
         public SemaphoreSlim Called { get; } = new(0);
 

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Agent;
 
-public sealed class FilePlannerTests
+public sealed class SecretPlannerTests
 {
     private static readonly AgentCoreOptions Options = new() { NodeId = new NodeId(9), Os = "linux", Architecture = "arm64" };
 
@@ -32,30 +32,30 @@ public sealed class FilePlannerTests
     [InlineData("""a {{ secret "other" }}""", "config site, line 1: there is none of this name")]
     public void Refuses_what_nobody_knows_without_showing_the_content(string template, string message)
     {
-        string refusal = Plan(template, isTemplate: true).Refusal!.Message;
-        Assert.StartsWith(message, refusal, StringComparison.Ordinal);
-        Assert.DoesNotContain("swordfish", refusal, StringComparison.Ordinal);
+        string error = Plan(template, isTemplate: true).Error!.Message;
+        Assert.StartsWith(message, error, StringComparison.Ordinal);
+        Assert.DoesNotContain("swordfish", error, StringComparison.Ordinal);
     }
 
-    private static string Text(Result<ValueList<ContainerFile>> files) => Encoding.UTF8.GetString(files.Value[0].Content.AsSpan());
+    private static string Text(Result<ValueList<ContainerSecret>> files) => Encoding.UTF8.GetString(files.Value[0].Content.AsSpan());
 
-    private static Result<ValueList<ContainerFile>> Plan(string template, bool isTemplate)
+    private static Result<ValueList<ContainerSecret>> Plan(string template, bool isTemplate)
     {
-        HeldFiles held = new();
-        held.Put(new FileId(1), new FileContent([.. Encoding.UTF8.GetBytes(template)], null, isTemplate));
-        held.Put(new FileId(2), new FileContent([.. "swordfish"u8], null));
-        held.Put(new FileId(3), new FileContent([.. "{{ .Task.ID }}"u8], null, IsTemplate: true));
+        SecretStore held = new();
+        held.Put(new SecretId(1), new SecretContent([.. Encoding.UTF8.GetBytes(template)], null, isTemplate));
+        held.Put(new SecretId(2), new SecretContent([.. "swordfish"u8], null));
+        held.Put(new SecretId(3), new SecretContent([.. "{{ .Task.ID }}"u8], null, IsTemplate: true));
         TaskAssignment task = new AssignmentBuilder(5).Slot(3).Build();
         ContainerSpec container = task.Template.Container with
         {
             Env = ["HOST=db.{{.Task.Slot}}"],
-            Files =
+            Secrets =
             [
-                new FileReference(FileKind.Config, "site", new FileId(1), "/etc/site.conf", 0, 0, 0x124),
-                new FileReference(FileKind.Secret, "password-2", new FileId(2), "password", 0, 0, 0x124),
-                new FileReference(FileKind.Config, "extra", new FileId(3), "", 0, 0, 0x124),
+                new SecretReference(SecretKind.Config, "site", new SecretId(1), "/etc/site.conf", 0, 0, 0x124),
+                new SecretReference(SecretKind.Secret, "password-2", new SecretId(2), "password", 0, 0, 0x124),
+                new SecretReference(SecretKind.Config, "extra", new SecretId(3), "", 0, 0, 0x124),
             ],
         };
-        return new FilePlanner(Options, task with { Template = task.Template with { Container = container } }, held).Plan();
+        return new SecretPlanner(Options, task with { Template = task.Template with { Container = container } }, held).Plan();
     }
 }

@@ -1,4 +1,4 @@
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.Codec;
 using Cluster.Model.Objects;
 using Cluster.Testing.Agent;
@@ -14,7 +14,7 @@ public sealed class SessionPartsTests
     [Fact]
     public void Ring_takes_every_manager_in_turn()
     {
-        ManagerRing ring = new(["a", "b", "c"], Seeded);
+        ManagerRemotes ring = new(["a", "b", "c"], Seeded);
         HashSet<string> seen = [];
         for (int i = 0; i < 3; i++)
         {
@@ -28,7 +28,7 @@ public sealed class SessionPartsTests
     [Fact]
     public void Ring_backs_off_until_a_round_takes_eight_seconds_and_recovers()
     {
-        ManagerRing ring = new(["a", "b"], Seeded);
+        ManagerRemotes ring = new(["a", "b"], Seeded);
         Assert.InRange(ring.Failed().TotalMilliseconds, 50, 100);
         Assert.InRange(ring.Failed().TotalMilliseconds, 50, 100);
         Assert.InRange(ring.Failed().TotalMilliseconds, 100, 200);
@@ -41,7 +41,7 @@ public sealed class SessionPartsTests
     [Fact]
     public void Ring_gives_up_only_when_every_manager_refuses_in_turn()
     {
-        ManagerRing ring = new(["a", "b"], Seeded);
+        ManagerRemotes ring = new(["a", "b"], Seeded);
         Assert.NotNull(ring.Refused());
         ring.Failed();
         Assert.NotNull(ring.Refused());
@@ -51,7 +51,7 @@ public sealed class SessionPartsTests
     [Fact]
     public void Ring_follows_new_lists_but_never_forgets_everybody()
     {
-        ManagerRing ring = new(["a"], Seeded);
+        ManagerRemotes ring = new(["a"], Seeded);
         Assert.False(ring.Update([]));
         Assert.True(ring.Update(["x", "a", "x"]));
         Assert.Equal("a", ring.Current);

@@ -1,3 +1,4 @@
+using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
 using Cluster.Model;
 using Cluster.Model.Ids;
@@ -23,14 +24,27 @@ public sealed class TaskPlannerTests
         Assert.StartsWith(
             Refusal + ", and the service's seccomp profile allows mount, which the default one forbids: start its clusterd",
             RefusalOf(Node, new() { SeccompProfile = Weak }), StringComparison.Ordinal);
-        Assert.Null(RefusalOf(Node with { Grants = ["privileged"] }, new() { SeccompProfile = Weak }));
+        Assert.Null(RefusalOf(Node with { Allowed = ["privileged"] }, new() { SeccompProfile = Weak }));
         Assert.Null(RefusalOf(Node, new() { SeccompProfile = Weak.Replace("mount", "write", StringComparison.Ordinal) }));
+    }
+
+    [Fact]
+    public void Stops_as_the_service_says_now()
+    {
+        TaskAssignment task = new AssignmentBuilder(5)
+            .With(container => container with { StopSignal = "SIGINT", StopGracePeriod = TimeSpan.FromSeconds(2) }).Build();
+        Assert.Equal(new StopOptions("SIGINT", TimeSpan.FromSeconds(2)), TaskPlanner.Stop(task));
+        Assert.Equal(TaskPlanner.DefaultDrain, TaskPlanner.Drain(task));
+        TaskAssignment changed = task with { StopPeriods = new(TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(20)) };
+        Assert.Equal(new StopOptions("SIGINT", TimeSpan.FromMinutes(1)), TaskPlanner.Stop(changed));
+        Assert.Equal(TimeSpan.FromSeconds(20), TaskPlanner.Drain(changed));
+        Assert.Equal(StopOptions.DefaultGrace, TaskPlanner.Stop(task with { StopPeriods = new(null, null) }).Grace);
     }
 
     private static string? RefusalOf(AgentCoreOptions node, Privileges privileges)
     {
         TaskAssignment task = new AssignmentBuilder(5).Build();
         ContainerSpec container = task.Template.Container with { Privileges = privileges };
-        return TaskPlanner.Plan(node, task with { Template = task.Template with { Container = container } }).Refusal?.Message;
+        return TaskPlanner.Plan(node, task with { Template = task.Template with { Container = container } }).Error?.Message;
     }
 }

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Agent;
 
-public sealed class PlaceholdersTests
+public sealed class TaskTemplateExpanderTests
 {
     private static readonly AgentCoreOptions Options = new() { NodeId = new NodeId(9), Os = "linux", Architecture = "arm64" };
     private static readonly TaskAssignment Assignment = new AssignmentBuilder(5).Slot(3).ServiceLabel("tier", "front").Build();
@@ -33,7 +33,7 @@ public sealed class PlaceholdersTests
     [InlineData("""{{ printf "%s-%02d" .Service.Name .Task.Slot }}""", "web-03")]
     [InlineData("a {{- /* nothing */ -}} b", "ab")]
     public void Expands_what_swarm_expands(string text, string expected) =>
-        Assert.Equal(expected, new Placeholders(Options, Assignment).Expand(text, "x").Value);
+        Assert.Equal(expected, new TaskTemplateExpander(Options, Assignment).Expand(text, "x").Value);
 
     [Theory]
     [InlineData("{{.Task.Slots}}", "'.Task.Slots': there is no such field; fields are ID, Name, Slot")]
@@ -43,25 +43,26 @@ public sealed class PlaceholdersTests
     [InlineData("{{secret \"a\"}}", "'secret': there is no such function; functions are and, eq")]
     public void Refuses_what_it_does_not_know(string text, string message)
     {
-        string refusal = new Placeholders(Options, Assignment).Expand(text, "env[0]").Refusal!.Message;
-        Assert.Contains(message, refusal, StringComparison.Ordinal);
-        Assert.StartsWith("env[0]", refusal, StringComparison.Ordinal);
+        string error = new TaskTemplateExpander(Options, Assignment).Expand(text, "env[0]").Error!.Message;
+        Assert.Contains(message, error, StringComparison.Ordinal);
+        Assert.StartsWith("env[0]", error, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Bounds_what_comes_out()
     {
-        Placeholders placeholders = new(Options, new AssignmentBuilder(5).ServiceLabel("long", new string('x', 30_000)).Build());
-        Refusal one = placeholders.Expand("{{.Service.Labels.long}}{{.Service.Labels.long}}", "env[0]").Refusal!;
+        TaskTemplateExpander placeholders = new(Options, new AssignmentBuilder(5).ServiceLabel("long", new string('x', 30_000)).Build());
+        ClusterError one = placeholders.Expand("{{.Service.Labels.long}}{{.Service.Labels.long}}", "env[0]").Error!;
         Assert.Equal("env[0]: more than 32768 characters once it is filled in", one.Message);
         for (int i = 0; i < 8; i++) Assert.True(placeholders.Expand("{{.Service.Labels.long}}", "env[0]").IsOk);
-        Refusal all = placeholders.Expand("{{.Service.Labels.long}}", "env[8]").Refusal!;
+        ClusterError all = placeholders.Expand("{{.Service.Labels.long}}", "env[8]").Error!;
         Assert.Equal("env[8] and the texts before it: more than 262144 characters once the placeholders are filled in", all.Message);
     }
 
     [Fact]
     public void Puts_the_node_where_a_global_task_has_no_slot() =>
-        Assert.Equal("0000000000000000000000009", new Placeholders(Options, Assignment with { Slot = 0 }).Expand("{{.Task.Slot}}", "x").Value);
+        Assert.Equal(
+            "0000000000000000000000009", new TaskTemplateExpander(Options, Assignment with { Slot = 0 }).Expand("{{.Task.Slot}}", "x").Value);
 
     [Fact]
     public void Expands_hostname_environment_and_mounts()

@@ -22,13 +22,13 @@ public sealed class CodecErrorTests
             },
         };
         CodecException e = Assert.Throws<CodecException>(() => service.ToModel());
-        Assert.Equal("spec.container.mounts[1].type: is missing; allowed are bind, volume, tmpfs, image", e.Message);
+        Assert.Equal("spec.container.mounts[1].type: is missing; you can use bind, volume, tmpfs, image, cluster", e.Message);
     }
 
     [Theory]
     [InlineData("", "id: is missing; an id is 25 characters of 0-9 and a-z")]
     [InlineData("xyz", "id: 'xyz' is not an id; an id is 25 characters of 0-9 and a-z")]
-    [InlineData("0000000000000000000000000", "id: is zero, which is no id")]
+    [InlineData("0000000000000000000000000", "id: is zero, which is not an id")]
     public void Refuses_a_bad_id(string id, string message) =>
         Assert.Equal(message, Assert.Throws<CodecException>(() => new V1.Task { Id = id }.ToModel()).Message);
 
@@ -39,7 +39,7 @@ public sealed class CodecErrorTests
 
     [Fact]
     public void Refuses_an_unknown_enum_value() => Assert.Equal(
-        "mode: 77 is not a known value; allowed are replicated, global, replicated-job, global-job",
+        "mode: 77 is not a known value; you can use replicated, global, replicated-job, global-job",
         Assert.Throws<CodecException>(() => new V1.ServiceSpec { Mode = (V1.ServiceMode)77, Container = new() }.ToModel()).Message);
 
     [Fact]

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using Cluster.Api.Codec;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Hashing;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
+using Cluster.Model.Routes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.UnitTests.Model;
@@ -56,7 +57,7 @@ public sealed class CodecRoundTripTests
         Assert.All([random.Next<ClusterSpec>()], spec => Assert.Equal(spec, spec.ToProto().ToModel()));
         Assert.All([random.Next<StackSpec>()], spec => Assert.Equal(spec, spec.ToProto().ToModel()));
         Assert.All([random.Next<NetworkRecord>()], row => Assert.Equal(row, row.ToProto().ToModel()));
-        Assert.All([random.Next<FileRecord>()], row => Assert.Equal(row, row.ToProto().ToModel()));
+        Assert.All([random.Next<SecretRecord>()], row => Assert.Equal(row, row.ToProto().ToModel()));
         Assert.All([random.Next<Cluster.Model.Objects.TaskStatus>()], status => Assert.Equal(status, status.ToProto().ToModel()));
     });
 
@@ -64,15 +65,19 @@ public sealed class CodecRoundTripTests
     public void Keeps_what_nodes_hold() => ForAll(random =>
     {
         TaskAssignment task = random.Next<TaskAssignment>() with { ObservedState = TaskState.Assigned };
-        FileRecord file = random.Next<FileRecord>();
+        SecretRecord file = random.Next<SecretRecord>();
+        ServiceEndpoint service = random.Next<ServiceEndpoint>();
+        service = service with { PublishedPorts = [.. service.PublishedPorts.OrderBy(port => port.IsLoopbackOnly)] };
         AssignmentItem[] items =
         [
             AssignmentItem.Of(task.Template), AssignmentItem.Of(task), AssignmentItem.Of(random.Next<NodeEndpoint>()),
-            AssignmentItem.Of(random.Next<NetworkAssignment>()), AssignmentItem.Of(random.Next<ServiceEndpoint>()),
+            AssignmentItem.Of(random.Next<NetworkAssignment>()), AssignmentItem.Of(service),
             AssignmentItem.Of(random.Next<TaskEndpoint>()), AssignmentItem.Of(random.Next<ContainerAttachment>()),
+            AssignmentItem.Of(random.Next<Cluster.Model.Volumes.VolumeAssignment>() with { Snapshot = new(3, 4, true) }),
+            new(new(AssignmentKind.Routes, 1), 1, random.Next<ServiceRoutes>()),
         ];
         Assert.All(items, item => Assert.Equal(item.Content, Read(item)));
-        FileContent content = (FileContent)Read(AssignmentItem.Of(file))!;
+        SecretContent content = (SecretContent)Read(AssignmentItem.Of(file))!;
         Assert.Equal(file.Content.ToArray(), content.Bytes.ToArray());
         Assert.Equal(file.Refresh, content.Refresh);
         Assert.Equal(Enum.GetValues<AssignmentKind>(), items.Append(AssignmentItem.Of(file)).Select(item => item.Key.Kind).Order());
@@ -109,7 +114,7 @@ public sealed class CodecRoundTripTests
     [
         random.Next<ClusterRecord>(), random.Next<NodeRecord>(), random.Next<ServiceRecord>(), random.Next<TaskTemplate>(),
         random.Next<TaskRecord>(), random.Next<PortClaim>(), random.Next<RestartHistory>(), random.Next<RequestRecord>(),
-        random.Next<NetworkRecord>(), random.Next<AddressClaim>(), random.Next<PublishedPort>(), random.Next<FileRecord>(),
+        random.Next<NetworkRecord>(), random.Next<AddressClaim>(), random.Next<PublishedPort>(), random.Next<SecretRecord>(),
         random.Next<StackRecord>(), random.Next<Revision>(),
     ];
 
@@ -117,7 +122,7 @@ public sealed class CodecRoundTripTests
     [
         random.Next<ClusterId>(), random.Next<NodeId>(), random.Next<ServiceId>(), random.Next<TemplateId>(),
         random.Next<TaskId>(), random.Next<PortClaimKey>(), random.Next<SlotKey>(), random.Next<RequestId>(),
-        random.Next<NetworkId>(), random.Next<AttachedAddress>(), random.Next<PublishedPortKey>(), random.Next<FileId>(), random.Next<StackId>(),
+        random.Next<NetworkId>(), random.Next<AttachedAddress>(), random.Next<PublishedPortKey>(), random.Next<SecretId>(), random.Next<StackId>(),
         random.Next<RevisionKey>(),
     ];
 

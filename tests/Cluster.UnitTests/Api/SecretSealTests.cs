@@ -2,21 +2,21 @@ using System.Runtime.CompilerServices;
 using Cluster.Api.Codec;
 using Cluster.Api.Sealing;
 using Cluster.Api.V1;
-using Cluster.Control.Assignments;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Testing.Agent;
 using Cluster.Testing.Store;
 using Google.Protobuf;
 using Xunit;
-using AssignmentItem = Cluster.Control.Assignments.AssignmentItem;
-using FileContent = Cluster.Model.Objects.FileContent;
+using AssignmentItem = Cluster.Control.Dispatcher.Assignments.AssignmentItem;
+using SecretContent = Cluster.Model.Objects.SecretContent;
 
 namespace Cluster.UnitTests.Api;
 
-public sealed class FileSealTests : IDisposable
+public sealed class SecretSealTests : IDisposable
 {
     private static readonly byte[] Secret = [.. "a secret that is long enough to be found"u8];
 
-    private readonly FileSeal _manager = new(), _agent = new();
+    private readonly SecretSeal _manager = new(), _agent = new();
 
     public void Dispose()
     {
@@ -32,7 +32,7 @@ public sealed class FileSealTests : IDisposable
             Assignments sent = Seal(i, _agent.PublicKey);
             Assert.Equal(-1, sent.ToByteArray().AsSpan().IndexOf(Secret));
             PackedItem opened = _agent.Open(sent.Put.Single().ToModel());
-            Assert.Equal(Secret, ((FileContent)AssignmentCodec.ReadContent(opened, _ => null)!).Bytes.ToArray());
+            Assert.Equal(Secret, ((SecretContent)AssignmentCodec.ReadContent(opened, _ => null)!).Bytes.ToArray());
             Assert.True(opened.Stored.Opened.IsDefault);
         }
     }

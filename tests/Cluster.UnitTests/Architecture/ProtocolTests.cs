@@ -107,7 +107,7 @@ public sealed class ProtocolTests
         File.Exists(RecordPath) ? FileDescriptorSet.Parser.WithExtensionRegistry(Options).ParseFrom(File.ReadAllBytes(RecordPath)) : new();
 
     /// <summary>Every file under proto/cluster, as it is compiled into Cluster.Api.</summary>
-    private static FileDescriptorSet Current() => new()
+    internal static FileDescriptorSet Current() => new()
     {
         File =
         {

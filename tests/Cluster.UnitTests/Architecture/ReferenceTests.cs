@@ -21,14 +21,18 @@ public sealed class ReferenceTests
         ["Agent"] = ["Model", "Api", "Rpc", "Metrics"],
         ["Containers"] = ["Agent", "Model", "Rpc"],
         ["Network"] = ["Agent", "Model"],
+        ["Proxy"] = ["Agent", "Model", "Api", "Rpc.Server", "Metrics"],
         ["Manager"] = ["Model", "Rpc", "Rpc.Server", "Api", "Raft", "Store", "Control", "Metrics"],
         ["Node"] = ["Model", "Rpc", "Rpc.Server", "Api", "Metrics"],
         ["DockerFormat"] = ["Model", "Api"],
         ["DockerApi"] = ["Model", "Rpc", "Rpc.Server", "Api", "DockerFormat"],
-        ["Dashboard"] = ["Model", "Api", "DockerFormat"],
+        ["Dashboard"] = ["Model", "Api", "Compose", "DockerFormat"],
         ["Dashboard.Server"] = ["Model", "Rpc", "Rpc.Server", "Api", "Dashboard"],
         ["Daemon"] =
-            ["Node", "Manager", "Agent", "Containers", "Network", "DockerApi", "Dashboard.Server", "Model", "Rpc", "Rpc.Server", "Metrics"],
+        [
+            "Node", "Manager", "Agent", "Containers", "Network", "DockerApi", "Dashboard.Server", "Model", "Api", "Rpc",
+            "Rpc.Server", "Metrics", "Proxy",
+        ],
         ["Cli"] = ["Model", "Rpc", "Api", "Compose", "DockerFormat", "Dashboard"],
     };
 
@@ -62,7 +66,7 @@ public sealed class ReferenceTests
     public void Simulation_refers_to_nothing_that_does_io(string file) =>
         Assert.Empty(ReferencesOf(file).Except([.. AllowedForSimulation, "Testing"]));
 
-    /// <summary>The consensus that the benchmarks compare the own one with; src/ARCHITECTURE.md says why it is not used.</summary>
+    /// <summary>The consensus that the benchmarks compare the own one with; docs/decisions.md says why it is not used.</summary>
     [Fact]
     public void DotNext_is_only_measured()
     {

@@ -56,7 +56,8 @@ public sealed partial class TidinessTests
     }
 
     [Fact]
-    public void Generated_code_is_only_at_the_edges() => AssertOnlyIn(["Cluster.Api", "Cluster.Containers"], "*.csproj", ProtobufItem());
+    public void Generated_code_is_only_at_the_edges() =>
+        AssertOnlyIn(["Cluster.Api", "Cluster.Containers", "Cluster.DockerApi"], "*.csproj", ProtobufItem());
 
     [Fact]
     public void Every_enumeration_on_the_wire_starts_with_unspecified() =>

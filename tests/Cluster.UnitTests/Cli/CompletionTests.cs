@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Sockets;
 using Cluster.Api.V1;
 using Cluster.Cli.CommandLine;
+using Cluster.Cli.Completion;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
@@ -18,6 +19,7 @@ public sealed class CompletionTests : IAsyncLifetime
         _daemon.Control.Nodes.Add(Records.Node(Records.W1, "w1"));
         _daemon.Control.Services.Add(Records.Web());
         _daemon.Control.Counts.Add(new ServiceCounts());
+        _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Running));
         _daemon.Control.Networks.Add(Records.Network("back"));
         _daemon.Control.Files.Add(Records.File(FileKind.Secret, "password"));
         _daemon.Control.Files.Add(Records.File(FileKind.Config, "site.conf"));
@@ -39,11 +41,49 @@ public sealed class CompletionTests : IAsyncLifetime
     [InlineData("cluster secret inspect ", "password")]
     [InlineData("cluster config rm s", "site.conf")]
     [InlineData("cluster image save ", "docker.io/lab/web:1")]
+    [InlineData("cluster help service cr", "create")]
+    [InlineData("cluster service create -p 80 --net", "--network")]
+    [InlineData("cluster service create --env A=b --mount type=volume --constraint a==b --repl", "--replicas")]
+    [InlineData("cluster run --env A=b --net", "--network")]
+    [InlineData("cluster run -p 80:80 ", "docker.io/lab/web:1")]
+    [InlineData("cluster service create --network b", "back")]
+    [InlineData("cluster service create --network=b", "--network=back")]
+    [InlineData("cluster service create --secret ", "password")]
+    [InlineData("cluster node update --availability ", "drain")]
+    [InlineData("cluster service update --update-order=s", "--update-order=start-first")]
+    [InlineData("cluster task exec ", "web.1")]
+    [InlineData("cluster exec w", "web.1")]
+    [InlineData("cluster logs w", "web")]
     public async Task Offers_what_can_stand_there(string line, string offered)
     {
         CliResult result = await CompleteAsync(_daemon.Socket, line, new Patience(Timeout.InfiniteTimeSpan));
         Assert.Contains(offered, result.Output.Split('\n'));
     }
+
+    /// <summary>Not flags among names, nor the words of another system, nor what belongs to a program.</summary>
+    [Theory]
+    [InlineData("cluster service scale ", "--")]
+    [InlineData("cluster service ls -", "/h")]
+    [InlineData("cluster service ls -", "/?")]
+    [InlineData("cluster run lab/web:1 --net", "--network")]
+    [InlineData("cluster task exec web.1 ls --us", "--user")]
+    [InlineData("cluster servcie ", "ls")]
+    public async Task Offers_nothing_else(string line, string offered)
+    {
+        CliResult result = await CompleteAsync(_daemon.Socket, line, new Patience(Timeout.InfiniteTimeSpan));
+        Assert.DoesNotContain(result.Output.Split('\n'), one => one.StartsWith(offered, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Knows_values_of_flags_that_there_are()
+    {
+        RootCommand root = CliRoot.Create(new CliContext { RawOutput = TextWriter.Null, RawError = TextWriter.Null });
+        HashSet<string> flags = [.. AllOptions(root)];
+        Assert.Empty(CompletionValues.Words.Keys.Where(name => name.StartsWith("--", StringComparison.Ordinal) && !flags.Contains(name)));
+    }
+
+    private static IEnumerable<string> AllOptions(Command command) =>
+        [.. command.Options.Select(static option => option.Name), .. command.Subcommands.SelectMany(AllOptions)];
 
     [Fact]
     public async Task Offers_no_name_that_would_command_the_terminal()
@@ -59,12 +99,12 @@ public sealed class CompletionTests : IAsyncLifetime
     {
         string path = Path.Combine(Path.GetDirectoryName(_daemon.Socket)!, "silent.sock");
         using Socket silent = Listen(path);
-        Patience patience = new(TimeSpan.Zero);
+        Patience timeout = new(TimeSpan.Zero);
 
-        CliResult result = await CompleteAsync(path, "cluster service rm ", patience);
+        CliResult result = await CompleteAsync(path, "cluster service rm ", timeout);
         Assert.DoesNotContain("web", result.Output, StringComparison.Ordinal);
         Assert.Empty(result.Error);
-        Assert.Equal(TimeSpan.FromMilliseconds(300), patience.Asked);
+        Assert.Equal(TimeSpan.FromMilliseconds(300), timeout.Asked);
     }
 
     [Fact]
@@ -110,7 +150,7 @@ public sealed class CompletionTests : IAsyncLifetime
 
     [Fact]
     public async Task Refuses_a_shell_that_it_does_not_know() =>
-        Assert.Contains("allowed are bash, zsh and fish", await _daemon.FailAsync("completion", "tcsh"), StringComparison.Ordinal);
+        Assert.Contains("you can use bash, zsh and fish", await _daemon.FailAsync("completion", "tcsh"), StringComparison.Ordinal);
 
     private static Task<CliResult> CompleteAsync(string socket, string line, TimeProvider time) =>
         CliResult.OfAsync(name => name == "CLUSTER_SOCKET" ? socket : null, secret: null, [$"[suggest:{line.Length}]", line], time: time);

@@ -85,7 +85,7 @@ public sealed class ContainerCommandTests : IAsyncLifetime
                 "--memory-swap", "96m", "--shm-size", "1m", "--tmpfs", "/run:size=2m", "--gpus", "\"device=0,2\"", "--cpuset-mems", "0",
                 "--cpu-quota", "50000", "--blkio-weight", "100", "--device-read-bps", "/dev/sda:1m", "lab/web:1");
             Assert.Equal(printed.Trim(), await File.ReadAllTextAsync(id));
-            Assert.Contains("there is a file", await _daemon.FailAsync("run", "--cidfile", id, "lab/web:1"), StringComparison.Ordinal);
+            Assert.Contains("already exists: --cidfile", await _daemon.FailAsync("run", "--cidfile", id, "lab/web:1"), StringComparison.Ordinal);
             string shown = await _daemon.OkAsync("inspect", "more");
             foreach (string part in (string[])
                 [
@@ -148,28 +148,28 @@ public sealed class ContainerCommandTests : IAsyncLifetime
     [InlineData("network container:none: No such container: none", "run", "--network", "container:none", "lab/web:1")]
     [InlineData("and the container type network mode", "run", "-P", "--network", "container:web", "lab/web:1")]
     [InlineData("volumes from 'db:rx': a container is needed, or CONTAINER:ro", "run", "--volumes-from", "db:rx", "lab/web:1")]
-    [InlineData("--ip is its address on one network that was made", "run", "--ip", "10.0.0.2", "lab/web:1")]
+    [InlineData("--ip needs exactly one network created", "run", "--ip", "10.0.0.2", "lab/web:1")]
     [InlineData("cpuset cpus 'all': numbers and ranges are needed", "run", "--cpuset-cpus", "all", "lab/web:1")]
     [InlineData("network back not found on this machine, which is in no cluster: 'cluster network create", "run", "--network", "back", "lab/web:1")]
-    [InlineData("--entrypoint '' takes the image's away: say what to run, after the image", "run", "-d", "--entrypoint", "", "lab/web:1")]
-    [InlineData("--filter name=a(b: this is no pattern", "ps", "--filter", "name=a(b")]
-    [InlineData("--network-alias is a name on a network that was made", "run", "--network-alias", "db", "lab/web:1")]
-    [InlineData("--network none and --network host exclude each other", "run", "--network", "none", "--network", "host", "lab/web:1")]
+    [InlineData("--entrypoint '' clears the image's entrypoint: give a command after the image", "run", "-d", "--entrypoint", "", "lab/web:1")]
+    [InlineData("--filter name=a(b: invalid pattern", "ps", "--filter", "name=a(b")]
+    [InlineData("--network-alias needs a network created", "run", "--network-alias", "db", "lab/web:1")]
+    [InlineData("--network none and --network host cannot be combined", "run", "--network", "none", "--network", "host", "lab/web:1")]
     [InlineData("network 'back' cannot be combined with network host", "run", "--network", "back", "--network", "host", "lab/web:1")]
-    [InlineData("--tty: standard input is no terminal here", "run", "-it", "lab/web:1")]
-    [InlineData("web does not run: 'cluster start' starts it", "attach", "web")]
+    [InlineData("standard input is not a terminal: leave out -t", "run", "-it", "lab/web:1")]
+    [InlineData("web is not running: 'cluster start' starts it", "attach", "web")]
     [InlineData("restart policy 'sometimes' is not known", "run", "--restart", "sometimes", "lab/web:1")]
-    [InlineData("cannot be started again (--restart)", "run", "--rm", "--restart", "always", "lab/web:1")]
+    [InlineData("--rm and --restart cannot be combined", "run", "--rm", "--restart", "always", "lab/web:1")]
     [InlineData("'nowhere' is not an address of this machine", "run", "-p", "nowhere:80:80", "lab/web:1")]
     [InlineData("Invalid container name (a b)", "run", "--name", "a b", "lab/web:1")]
     [InlineData("'/a:/b:/c:ro' is not a volume", "run", "-v", "/a:/b:/c:ro", "lab/web:1")]
     [InlineData("restart policy 'always:3' is not known", "run", "--restart", "always:3", "lab/web:1")]
     [InlineData("No such image: lab/other:1", "run", "--pull", "never", "lab/other:1")]
-    [InlineData("--pull 'often': allowed are missing, always and never", "run", "--pull", "often", "lab/web:1")]
-    [InlineData("gpus 'some' are not possible: allowed are all", "run", "--gpus", "some", "lab/web:1")]
+    [InlineData("--pull 'often': you can use missing, always and never", "run", "--pull", "often", "lab/web:1")]
+    [InlineData("gpus 'some' is not valid: you can use all", "run", "--gpus", "some", "lab/web:1")]
     [InlineData("less than the memory alone", "run", "-m", "64m", "--memory-swap", "32m", "lab/web:1")]
     [InlineData("--device-read-bps '1m' is not DEVICE:RATE", "run", "--device-read-bps", "1m", "lab/web:1")]
-    [InlineData("--platform is not built yet: a machine has the variant", "run", "--platform", "linux/arm64", "lab/web:1")]
+    [InlineData("--platform is not built yet: a machine stores only the image variant", "run", "--platform", "linux/arm64", "lab/web:1")]
     [InlineData("No such container: web", "stop", "web")]
     [InlineData("Invalid signal: NOPE", "kill", "-s", "NOPE", "web")]
     public async Task Says_why_not(string reason, params string[] arguments)

@@ -59,13 +59,14 @@ public sealed class EventsCommandTests : IAsyncLifetime
         string[] lines = result.Output.TrimEnd().Split('\n');
         Assert.Equal(
             $"2026-01-02T03:04:05.0000000Z service update {Records.ServiceId} (name=web, replicas.old=1, replicas.new=3, updatestate.old=updating, "
-                + "updatestate.new=rollback_started, label.tier=front, by=user:olga)",
+                + "updatestate.new=rollback_started, label.tier=front, by=olga)",
             lines[0]);
         Assert.StartsWith("2026-01-02T03:04:05.0000000Z task create", lines[1], StringComparison.Ordinal);
         Assert.Contains("name=web.1.", lines[1], StringComparison.Ordinal);
         Assert.Contains("node=w1, state.new=running", lines[1], StringComparison.Ordinal);
-        Assert.Equal($"2026-01-02T03:04:05.0000000Z stack update {Records.ServiceId} (name=app, removing=true, by=user:ben)", lines[2]);
-        Assert.Contains("not kept any more", result.Error, StringComparison.Ordinal);
+        Assert.EndsWith("by=orchestrator)", lines[1], StringComparison.Ordinal);
+        Assert.Equal($"2026-01-02T03:04:05.0000000Z stack update {Records.ServiceId} (name=app, removing=true, by=ben)", lines[2]);
+        Assert.Contains("no longer kept", result.Error, StringComparison.Ordinal);
         Assert.True(_daemon.Watch.Asked!.WithPrevious);
         Assert.True(_daemon.Watch.Asked.UntilTicks > _daemon.Watch.Asked.SinceTicks);
     }
@@ -75,6 +76,9 @@ public sealed class EventsCommandTests : IAsyncLifetime
     [InlineData("type=stack", 1)]
     [InlineData("event=create", 1)]
     [InlineData("by=olga", 1)]
+    [InlineData("by=orchestrator", 1)]
+    [InlineData("by=kernel", 1)]
+    [InlineData("by=managers", 1)]
     [InlineData("node=w1", 1)]
     [InlineData("service=web", 2)]
     [InlineData("service=db", 0)]
@@ -96,6 +100,6 @@ public sealed class EventsCommandTests : IAsyncLifetime
         Assert.Contains("--since 'soon'", await _daemon.FailAsync("events", "--since", "soon"), StringComparison.Ordinal);
         Assert.Contains("--until is before --since", await _daemon.FailAsync("events", "--since", "1m", "--until", "2m"), StringComparison.Ordinal);
         Assert.Contains(
-            "allowed are cluster, config, network", await _daemon.FailAsync("events", "--filter", "type=volume"), StringComparison.Ordinal);
+            "you can use cluster, config, network", await _daemon.FailAsync("events", "--filter", "type=plugin"), StringComparison.Ordinal);
     }
 }

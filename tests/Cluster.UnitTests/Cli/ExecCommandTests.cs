@@ -57,7 +57,7 @@ public sealed class ExecCommandTests : IAsyncLifetime
     [Fact]
     public async Task Gives_it_the_terminal_where_there_is_one()
     {
-        Assert.Contains("no terminal", await _daemon.FailAsync("task", "exec", "-it", "web.1", "sh"), StringComparison.Ordinal);
+        Assert.Contains("not a terminal", await _daemon.FailAsync("task", "exec", "-it", "web.1", "sh"), StringComparison.Ordinal);
         _daemon.IsInputTerminal = true;
         Assert.Equal("TYPED", await _daemon.OkAsync("task", "exec", "-it", "web.1", "sh"));
         Assert.Equal((132u, 43u), (_daemon.Exec.Asked!.Terminal.Columns, _daemon.Exec.Asked.Terminal.Rows));
@@ -68,6 +68,15 @@ public sealed class ExecCommandTests : IAsyncLifetime
     {
         await _daemon.RunAsync("task", "exec", "-t", "web.1", "ls");
         Assert.Equal((80u, 24u), (_daemon.Exec.Asked!.Terminal.Columns, _daemon.Exec.Asked.Terminal.Rows));
+    }
+
+    [Fact]
+    public async Task Kills_a_task_or_sends_it_another_signal()
+    {
+        await _daemon.OkAsync("task", "kill", "web.1");
+        Assert.Equal(("web.1", "KILL"), (_daemon.Exec.Asked!.TaskId, _daemon.Exec.Asked.Signal));
+        await _daemon.OkAsync("task", "kill", "-s", "HUP", "web.1");
+        Assert.Equal("HUP", _daemon.Exec.Asked.Signal);
     }
 
     [Fact]

@@ -64,9 +64,9 @@ public sealed class FileCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("nothing is to be changed", "secret", "update", "password")]
+    [InlineData("nothing to update", "secret", "update", "password")]
     [InlineData("--refresh now: give rolling or live", "secret", "update", "--refresh", "now", "password", "-")]
-    [InlineData("--signal goes with --refresh live", "secret", "update", "--signal", "HUP", "password", "-")]
+    [InlineData("--signal requires --refresh live", "secret", "update", "--signal", "HUP", "password", "-")]
     [InlineData("signal 'HUPP' is not known", "secret", "update", "--refresh", "live", "--signal", "HUPP", "password", "-")]
     [InlineData("secret password has no label 'x'", "secret", "update", "--label-rm", "x", "password")]
     [InlineData("there is no file '/nope'", "secret", "create", "x", "/nope")]
@@ -75,7 +75,7 @@ public sealed class FileCommandTests : IAsyncLifetime
     [InlineData("/dev/zero has more than the 1024000 bytes", "config", "create", "x", "/dev/zero")]
     [InlineData("config name '-x' is not allowed", "config", "create", "--", "-x", "-")]
     [InlineData("--driver is not built yet", "secret", "create", "--driver", "vault", "x")]
-    [InlineData("--template-driver jinja is not known: allowed is golang", "config", "create", "--template-driver", "jinja", "x", "-")]
+    [InlineData("--template-driver jinja is not known: the only allowed value is golang", "config", "create", "--template-driver", "jinja", "x", "-")]
     [InlineData("no such file: gone", "secret", "rm", "gone")]
     [InlineData("no such file: site.conf", "secret", "inspect", "site.conf")]
     public async Task Refuses_what_makes_no_sense_and_what_is_not_built(string reason, params string[] arguments)

@@ -35,8 +35,8 @@ public sealed class JobCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("--timezone is for a job with --schedule", "--mode", "global-job", "--timezone", "UTC")]
     [InlineData("max concurrent is for mode replicated-job, not for replicated", "--max-concurrent", "2")]
-    [InlineData("a schedule is for what ends by itself", "--schedule", "@daily")]
-    [InlineData("leave update and rollback policies out", "--mode", "replicated-job", "--update-parallelism", "2")]
+    [InlineData("a schedule is only for jobs", "--schedule", "@daily")]
+    [InlineData("leave out the update and rollback policies", "--mode", "replicated-job", "--update-parallelism", "2")]
     public async Task Refuses_what_makes_no_sense(string error, params string[] flags) =>
         Assert.Contains(error, await _daemon.FailAsync(["service", "create", "--name", "x", .. flags, "lab/web:1"]), StringComparison.Ordinal);
 
@@ -48,7 +48,7 @@ public sealed class JobCommandTests : IAsyncLifetime
             await _daemon.OkAsync("service", "ls", "--filter", "mode=replicated-job", "--format", "{{.Mode}} {{.Replicas}}"));
         string text = await _daemon.OkAsync("service", "inspect", "--pretty", "web");
         Assert.Contains(" Total Completions:\t5\n Max Concurrent:\t2\n Schedule:\t0 3 * * *\n", text, StringComparison.Ordinal);
-        Assert.Contains(" Next Run:\t2026-01-02T03:00:00.", text, StringComparison.Ordinal);
+        Assert.Contains(" Next Run:\t2026-01-02 03:00 UTC\n", text, StringComparison.Ordinal);
         Assert.Equal("2 5\n", await _daemon.OkAsync(
             "service", "inspect", "web", "--format", "{{.Spec.Mode.ReplicatedJob.MaxConcurrent}} {{.Spec.Mode.ReplicatedJob.TotalCompletions}}"));
     }
@@ -64,11 +64,11 @@ public sealed class JobCommandTests : IAsyncLifetime
                 Run = 4, DueAtTicks = due, StartedAtTicks = due, EndedAtTicks = due + TimeSpan.FromSeconds(90).Ticks, State = JobRunState.Failed,
                 Succeeded = 1, Failed = 1, Message = "task: non-zero exit (3)",
             },
-            new JobRun { DueAtTicks = due, EndedAtTicks = due, State = JobRunState.Skipped, Message = "no manager began it in time" },
+            new JobRun { DueAtTicks = due, EndedAtTicks = due, State = JobRunState.Skipped, Message = "no manager started it in time" },
             new JobRun { Run = 9, StartedAtTicks = Records.Ago(TimeSpan.FromHours(1)), State = JobRunState.Running },
         ]);
         Assert.Equal(
-            "running  3 0 \nskipped 2026-01-01T03:00:00Z 0 0 no manager began it in time\n"
+            "running  3 0 \nskipped 2026-01-01T03:00:00Z 0 0 no manager started it in time\n"
                 + "failed 2026-01-01T03:00:00Z 1 1 task: non-zero exit (3)\n",
             await _daemon.OkAsync("service", "runs", "web", "--format", "{{.State}} {{.DueAt}} {{.Succeeded}} {{.Failed}} {{.Message}}"));
         string[] lines = (await _daemon.OkAsync("service", "runs", "web")).Split('\n');
@@ -80,7 +80,7 @@ public sealed class JobCommandTests : IAsyncLifetime
     public async Task Has_runs_and_other_services_have_not()
     {
         _daemon.Control.Services[0] = Records.Web();
-        Assert.Contains("service web is no job", await _daemon.FailAsync("service", "runs", "web"), StringComparison.Ordinal);
+        Assert.Contains("service web is not a job", await _daemon.FailAsync("service", "runs", "web"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,7 +30,8 @@ public sealed class LocalNetworkCommandTests : IAsyncLifetime
         string web = (await _daemon.OkAsync(
             "run", "-d", "--name", "web", "--network", "name=shop,alias=www", "--network-alias", "front", "lab/web:1")).Trim();
         Assert.Equal(
-            $"{{\"{web}\":{{\"Name\":\"web\",\"EndpointID\":\"{web}\",\"IPv4Address\":\"172.20.4.2/22\",\"IPv6Address\":\"\"}}}}\n",
+            $"{{\"{web}\":{{\"Name\":\"web\",\"EndpointID\":\"{web}\",\"IPv4Address\":\"172.20.4.2/22\",\"IPv6Address\":\"\","
+                + "\"MacAddress\":\"02:42:ac:14:04:02\"}}\n",
             await _daemon.OkAsync("network", "inspect", "-f", "{{json .Containers}}", "shop"));
         Assert.Equal(
             "shop [\"www\",\"front\"] 172.20.4.2\n",
@@ -50,7 +51,7 @@ public sealed class LocalNetworkCommandTests : IAsyncLifetime
         _daemon.Control.WhyNoNetworks = "this node is not a manager";
         CliResult listed = await _daemon.RunAsync("network", "ls", "--format", "{{.Name}}");
         Assert.Equal((0, "shop\n"), (listed.ExitCode, listed.Output));
-        Assert.Equal("warning: only networks of this machine are looked at: this node is not a manager\n", listed.Error);
+        Assert.Equal("warning: only networks of this machine are considered: this node is not a manager\n", listed.Error);
     }
 
     [Fact]

@@ -31,13 +31,17 @@ public sealed class ManagerCommandTests : IAsyncLifetime
     [Fact]
     public async Task Promotes_and_demotes()
     {
-        Assert.Equal("Node w1 promoted to a manager in the cluster.\n", await _daemon.OkAsync("node", "promote", "w1"));
+        CliResult promoted = await _daemon.RunAsync("node", "promote", "w1");
+        Assert.Equal("Node w1 promoted to a manager in the cluster.\n", promoted.Output);
+        Assert.Equal("in a few seconds 'cluster node ls' will show w1 as Reachable\n", promoted.Error);
         UpdateNodeRequest request = Assert.IsType<UpdateNodeRequest>(Assert.Single(_daemon.Control.Changes));
         Assert.Equal((Records.W1, NodeRole.Manager), (request.NodeId, request.Spec.Role));
-        Assert.Equal("Node w1 is already a worker.\n", await _daemon.OkAsync("node", "demote", "w1"));
+        CliResult again = await _daemon.RunAsync("node", "promote", "w1");
+        Assert.Equal(("Node w1 is already a manager.\n", ""), (again.Output, again.Error));
         Assert.Single(_daemon.Control.Changes);
         Assert.Contains("no node 'w9'", await _daemon.FailAsync("node", "promote", "w9"), StringComparison.Ordinal);
-        await _daemon.OkAsync("node", "update", "--role", "manager", "w1");
+        await _daemon.OkAsync("node", "demote", "w1");
+        Assert.Equal(promoted.Error, (await _daemon.RunAsync("node", "update", "--role", "manager", "w1")).Error);
         Assert.Equal(NodeRole.Manager, Assert.IsType<UpdateNodeRequest>(_daemon.Control.Changes[^1]).Spec.Role);
     }
 
@@ -70,7 +74,7 @@ public sealed class ManagerCommandTests : IAsyncLifetime
         Assert.Contains("only manager", await _daemon.OkAsync("node", "init", "--force-new-cluster"), StringComparison.Ordinal);
         Assert.True(_daemon.Node.Initialised!.ForceNewCluster);
         Assert.Contains(
-            "--advertise-addr has no place",
+            "--advertise-addr cannot be combined with",
             await _daemon.FailAsync("node", "init", "--force-new-cluster", "--advertise-addr", "192.0.2.1"),
             StringComparison.Ordinal);
     }
@@ -91,7 +95,7 @@ public sealed class ManagerCommandTests : IAsyncLifetime
         Assert.Equal("edge\n", await ContextAsync("use", "edge"));
         Assert.Equal("default false\nedge true\nlab false\n", await ContextAsync("ls", "--format", "{{.Name}} {{.Current}}"));
         Assert.Contains("192.0.2.7:2377,[2001:db8::1]:99", await ContextAsync("ls"), StringComparison.Ordinal);
-        Assert.Contains("for the machine that it runs on", (await CliResult.OfAsync(Environment, "image", "ls")).Error, StringComparison.Ordinal);
+        Assert.Contains("works only on the local machine", (await CliResult.OfAsync(Environment, "image", "ls")).Error, StringComparison.Ordinal);
         Assert.Equal("edge\n", await ContextAsync("rm", "edge"));
         Assert.Equal("default\nlab\n", await ContextAsync("ls", "-q"));
         Assert.Contains("no context edge", await ContextAsync("use", "edge"), StringComparison.Ordinal);
@@ -103,7 +107,7 @@ public sealed class ManagerCommandTests : IAsyncLifetime
     [InlineData("-x")]
     public async Task Refuses_a_context_name_that_is_none(string name)
     {
-        Assert.Contains("not a context's name", await ContextAsync("rm", "--", name), StringComparison.Ordinal);
+        Assert.Contains("not a valid context name", await ContextAsync("rm", "--", name), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,7 +115,8 @@ public sealed class ManagerCommandTests : IAsyncLifetime
     {
         string path = Path.Combine(_directory, "x");
         await File.WriteAllTextAsync(path, "hello");
-        Assert.Contains("is not what 'cluster cert issue' writes", await ContextAsync("create", "lab", "--identity", path), StringComparison.Ordinal);
+        Assert.Contains(
+            "is not an identity file from 'cluster cert issue'", await ContextAsync("create", "lab", "--identity", path), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -78,9 +78,9 @@ public sealed class NetworkCommandTests : IAsyncLifetime
     [InlineData("network front: encrypted is for overlay networks", "-d", "bridge", "-o", "encrypted", "front")]
     [InlineData("--subnet '10.5.0.1/16' is not a subnet", "--subnet", "10.5.0.1/16", "front")]
     [InlineData("subnet 10.5.0.0/30 is not allowed: from /8 to /29", "--subnet", "10.5.0.0/30", "front")]
-    [InlineData("subnet fd00::/64 of IPv6 is given, but not that the network has IPv6: add --ipv6", "--subnet", "fd00::/64", "front")]
+    [InlineData("subnet fd00::/64 is given, but IPv6 is not enabled: add --ipv6", "--subnet", "fd00::/64", "front")]
     [InlineData("IPv6 subnet fe80::/64 is not allowed: within fc00::/7 or 2000::/3, from /8 to /96", "--ipv6", "--subnet", "fe80::/64", "front")]
-    [InlineData("'10.6.0.0/16' is one subnet too many beside 10.5.0.0/16", "--subnet", "10.5.0.0/16", "--subnet", "10.6.0.0/16", "front")]
+    [InlineData("'10.6.0.0/16' conflicts with 10.5.0.0/16", "--subnet", "10.5.0.0/16", "--subnet", "10.6.0.0/16", "front")]
     [InlineData("network name 'ingress' is not allowed", "ingress")]
     [InlineData("network name 'host' is not allowed", "host")]
     [InlineData("--gateway 'here' is not an IP address", "--gateway", "here", "front")]
@@ -88,7 +88,7 @@ public sealed class NetworkCommandTests : IAsyncLifetime
     [InlineData("--aux-address '10.5.0.1' is not a name and an address", "--aux-address", "10.5.0.1", "front")]
     [InlineData("gateway 10.5.0.1 needs a subnet", "--gateway", "10.5.0.1", "front")]
     [InlineData("the option 'vxlan' is not known", "--opt", "vxlan=1", "front")]
-    [InlineData("--ingress is not built yet: the cluster makes the network for published ports itself", "--ingress", "front")]
+    [InlineData("--ingress is not built yet: the cluster creates the ingress network itself", "--ingress", "front")]
     [InlineData("gateway fd00:1::1 is not allowed: only an IPv4 address", "--ipv6", "--subnet", "fd00:1::/64", "--gateway", "fd00:1::1", "front")]
     [InlineData("--config-only is not built yet", "front", "--config-only")]
     public async Task Refuses_what_makes_no_sense_and_what_is_not_built(string reason, params string[] arguments)
@@ -100,11 +100,12 @@ public sealed class NetworkCommandTests : IAsyncLifetime
     [Fact]
     public async Task Verifies_the_networks_of_this_node()
     {
-        Assert.Equal("Nothing differs: this node's kernel has all that it should.\n", await _daemon.OkAsync("network", "verify"));
+        Assert.Equal("Nothing differs: this node's kernel is configured correctly.\n", await _daemon.OkAsync("network", "verify"));
         _daemon.Node.NetworkDifferences.Add("was missing: node: table ip cluster_mesh");
         Assert.Equal("was missing: node: table ip cluster_mesh\n1 difference was mended.\n", await _daemon.OkAsync("network", "verify"));
         _daemon.Node.NetworkDifferences[0] = "in the way: table ip filter: chain FORWARD";
-        Assert.EndsWith("FORWARD\nNothing else differs. What is in the way is not this node's to mend.\n", await _daemon.OkAsync("network", "verify"),
+        Assert.EndsWith(
+            "FORWARD\nNothing else differs. This node cannot remove these obstacles itself.\n", await _daemon.OkAsync("network", "verify"),
             StringComparison.Ordinal);
     }
 
@@ -143,7 +144,7 @@ public sealed class NetworkCommandTests : IAsyncLifetime
         Assert.Equal("ingress\n", await NamesAsync("type=builtin"));
         Assert.Equal("app\nback\nshop\nspare\n", await NamesAsync("type=custom"));
         Assert.Contains(
-            "--filter type=own: allowed are custom, builtin", await _daemon.FailAsync("network", "ls", "-f", "type=own"), StringComparison.Ordinal);
+            "--filter type=own: you can use custom, builtin", await _daemon.FailAsync("network", "ls", "-f", "type=own"), StringComparison.Ordinal);
 
         Task<string> NamesAsync(string filter) => _daemon.OkAsync("network", "ls", "-f", filter, "--format", "{{.Name}}");
     }
@@ -179,9 +180,9 @@ public sealed class NetworkCommandTests : IAsyncLifetime
         AddNetwork("free", 2);
         AddNetwork("zone", 3);
         _daemon.Control.Networks.Add(new Cluster.Api.V1.Network(Records.Network("ingress")) { Id = "00000000000000000000000n4", Ingress = true });
-        Assert.Contains("nobody is there to answer", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
+        Assert.Contains("the prompt got no answer", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
         _daemon.Input = "n\n";
-        Assert.Contains("Go on? [y/N] cluster: nothing was removed", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
+        Assert.Contains("Continue? [y/N] cluster: nothing was removed", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
         Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "label=colour"));
         Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "label!=tier=back"));
         Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "until=2026-01-02T00:00:00Z"));

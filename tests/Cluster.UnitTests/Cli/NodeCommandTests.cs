@@ -61,7 +61,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("colour=red", "'colour' is not known; keys are id, name")]
     [InlineData("name", "is not key=value")]
-    [InlineData("role=boss", "allowed are worker, manager")]
+    [InlineData("role=boss", "you can use worker, manager")]
     public async Task Refuses_unknown_filters(string filter, string error) =>
         Assert.Contains(error, await _daemon.FailAsync("node", "ls", "--filter", filter), StringComparison.Ordinal);
 
@@ -80,8 +80,6 @@ public sealed class NodeCommandTests : IAsyncLifetime
         Assert.Equal(
             ("192.0.2.1:99", TimeSpan.FromSeconds(9).Ticks, "https://ca.test/sign"),
             (request.ListenAddress, request.Spec.HeartbeatPeriodTicks, request.Spec.ExternalCas.Single().Url));
-        Assert.Contains(
-            "--max-snapshots is not needed", await _daemon.FailAsync("node", "init", "--max-snapshots", "1"), StringComparison.Ordinal);
         Assert.Contains("not a duration", await _daemon.FailAsync("node", "init", "--cert-expiry", "x"), StringComparison.Ordinal);
     }
 
@@ -100,7 +98,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
             "--default-addr-pool '10.20.0.1/16' is not a subnet", await _daemon.FailAsync("node", "init", "--default-addr-pool", "10.20.0.1/16"),
             StringComparison.Ordinal);
         Assert.Contains(
-            "--default-addr-pool has no place beside --force-new-cluster",
+            "--default-addr-pool cannot be combined with --force-new-cluster",
             await _daemon.FailAsync("node", "init", "--force-new-cluster", "--default-addr-pool", "10.20.0.0/16"),
             StringComparison.Ordinal);
     }
@@ -130,7 +128,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
             "cluster node join --token MANAGER-TOKEN 192.0.2.1:2377",
             await _daemon.OkAsync("node", "join-token", "manager"),
             StringComparison.Ordinal);
-        Assert.Contains("allowed are worker and manager", await _daemon.FailAsync("node", "join-token", "boss"), StringComparison.Ordinal);
+        Assert.Contains("you can use worker and manager", await _daemon.FailAsync("node", "join-token", "boss"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -163,7 +161,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         await _daemon.OkAsync("node", "update", "--name", "old", "w1");
         UpdateNodeRequest request = Assert.IsType<UpdateNodeRequest>(_daemon.Control.Changes[^1]);
         Assert.Equal((Records.W1, "old"), (request.NodeId, request.Spec.Name));
-        Assert.Contains("has to have a name", await _daemon.FailAsync("node", "update", "--name", "", "w1"), StringComparison.Ordinal);
+        Assert.Contains("the name cannot be empty", await _daemon.FailAsync("node", "update", "--name", "", "old"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -178,9 +176,9 @@ public sealed class NodeCommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--cert-expiry is a setting of the whole cluster, not of node w1", "--cert-expiry", "48h", "w1")]
-    [InlineData("--availability is about one node", "--availability", "drain")]
-    [InlineData("nothing is to be changed")]
-    [InlineData("--dispatcher-heartbeat: 0s is not more than nothing", "--dispatcher-heartbeat", "0s")]
+    [InlineData("--availability applies to one node", "--availability", "drain")]
+    [InlineData("nothing to update")]
+    [InlineData("--dispatcher-heartbeat: 0s must be greater than zero", "--dispatcher-heartbeat", "0s")]
     public async Task Refuses_to_mix_a_node_and_the_cluster(string error, params string[] flags)
     {
         Assert.Contains(error, await _daemon.FailAsync(["node", "update", .. flags]), StringComparison.Ordinal);
@@ -211,7 +209,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         Assert.Equal("SWMKEY-1-KEY1\n", await _daemon.OkAsync("node", "unlock-key", "-q"));
         Assert.Contains("    SWMKEY-1-KEY1\n", await _daemon.OkAsync("node", "unlock-key"), StringComparison.Ordinal);
         string rotated = await _daemon.OkAsync("node", "unlock-key", "--rotate");
-        Assert.Contains("unlocked with the one of before", rotated, StringComparison.Ordinal);
+        Assert.Contains("still needs the old key", rotated, StringComparison.Ordinal);
         Assert.Contains("    SWMKEY-1-KEY2\n", rotated, StringComparison.Ordinal);
         Assert.Equal(25, Assert.IsType<RotateUnlockKeyRequest>(_daemon.Control.Changes[^1]).RequestId.Length);
     }
@@ -239,6 +237,68 @@ public sealed class NodeCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Says_which_services_wait_for_a_node_that_is_drained_and_what_starts_them_elsewhere()
+    {
+        _daemon.Control.Claims.AddRange([Records.Claim("db", "data"), Records.Claim("db", "log")]);
+        CliResult result = await _daemon.RunAsync("node", "update", "--availability", "drain", "w1");
+        Assert.Equal((0, "w1\n"), (result.ExitCode, result.Output));
+        Assert.Equal(
+            "data of service db (volumes data, log) is on w1: its tasks stop, and resume when w1 is active again\n"
+                + "'cluster service update --release-volumes SERVICE' starts them elsewhere without that data\n",
+            result.Error);
+    }
+
+    [Fact]
+    public async Task Says_which_services_wait_for_a_node_that_is_removed()
+    {
+        _daemon.Control.Claims.Add(Records.Claim("db", "data"));
+        CliResult result = await _daemon.RunAsync("node", "rm", "w1");
+        Assert.Equal((0, "w1\n"), (result.ExitCode, result.Output));
+        Assert.Equal(
+            "data of service db (volume data) stays on the disk of w1: its tasks wait until this machine joins again as w1\n"
+                + "'cluster service update --release-volumes SERVICE' starts them elsewhere without that data\n"
+                + "the labels of w1 are removed with it; if the machine joins again, add them with:\n"
+                + "  cluster node update --label-add disk=ssd w1\n",
+            result.Error);
+    }
+
+    [Fact]
+    public async Task Says_which_labels_a_machine_lacks_that_has_joined_again()
+    {
+        Assert.Contains("no labels", (await _daemon.RunAsync("node", "leave", "-f")).Error, StringComparison.Ordinal);
+        Cluster.Api.V1.Node old = Records.Node("0000000000000000000000w11", "w1-2");
+        (old.Status.State, old.Spec.Labels["rack"]) = (NodeState.Down, "Bob's rack");
+        _daemon.Control.Nodes.Add(old);
+        Assert.Equal("", (await _daemon.RunAsync("node", "ls")).Error); // another host with a similar name
+        old.Description.Hostname = "w1";
+        const string Note = "w1 has joined again without the labels of its old entry w1-2; add them with:\n"
+            + "  cluster node update --label-add 'rack=Bob'\\''s rack' w1\n";
+        Assert.Equal(Note, (await _daemon.RunAsync("node", "ls")).Error);
+        Assert.Equal(Note, (await _daemon.RunAsync("node", "rm", "w1-2")).Error);
+    }
+
+    [Fact]
+    public async Task Info_says_why_the_node_is_not_connected()
+    {
+        _daemon.Node.ConnectionError = "192.0.2.1:2377: connection refused";
+        Assert.Contains(
+            "not connected to a manager, and keeps trying (192.0.2.1:2377: connection refused)\n",
+            await _daemon.OkAsync("info"), StringComparison.Ordinal);
+        _daemon.Node.ConnectedManager = "192.0.2.1:2377";
+        Assert.DoesNotContain("Warning", await _daemon.OkAsync("info"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("logs", "web")]
+    [InlineData("rm", "web")]
+    [InlineData("exec", "web.1", "ls")]
+    public async Task A_worker_says_that_services_are_handled_on_a_manager(params string[] command)
+    {
+        _daemon.Node.Role = NodeRole.Worker;
+        Assert.EndsWith("run the command on a manager)\n", (await _daemon.RunAsync(command)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Inspects_nodes()
     {
         Assert.Equal("m1 true amd64 ssd\n", await _daemon.OkAsync(
@@ -248,7 +308,13 @@ public sealed class NodeCommandTests : IAsyncLifetime
             "-f",
             "{{.Description.Hostname}} {{.ManagerStatus.Leader}} {{.Description.Platform.Architecture}} {{index .Spec.Labels \"disk\"}}"));
         Assert.StartsWith("[\n", await _daemon.OkAsync("node", "inspect", "m1"), StringComparison.Ordinal);
-        Assert.Contains(" Hostname:\tm1\n", await _daemon.OkAsync("node", "inspect", "--pretty", "m1"), StringComparison.Ordinal);
+        Cluster.Api.V1.Node m1 = _daemon.Control.Nodes.Single(static node => node.Id == Records.M1);
+        m1.Description.Resources = new Resources { NanoCpus = 2_000_000_000, MemoryBytes = 25_276_125_184 };
+        m1.Status.SinceTicks = new DateTime(2026, 1, 2, 3, 4, 5, DateTimeKind.Utc).Ticks;
+        string text = await _daemon.OkAsync("node", "inspect", "--pretty", "m1");
+        Assert.Contains(" Hostname:\tm1\n", text, StringComparison.Ordinal);
+        Assert.Contains("  CPUs:\t2\n  Memory:\t23.54GiB\n", text, StringComparison.Ordinal);
+        Assert.Contains(" Since:\t2026-01-02 03:04:05 UTC\n", text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -263,6 +329,6 @@ public sealed class NodeCommandTests : IAsyncLifetime
     [InlineData("{{.Sttus.State}}", "'.Sttus.State': there is no such field; fields are ID, ")]
     [InlineData("{{.ManagerStatus.Leader}}", "'.ManagerStatus.Leader': there is no such field; ")]
     [InlineData("{{(index .Spec.Labels \"zone\").Name}}", "there is no such field; ")]
-    public async Task Refuses_a_field_that_no_node_has_and_one_of_nothing(string format, string refusal) =>
-        Assert.Contains(refusal, await _daemon.FailAsync("node", "inspect", "-f", format, "w1"), StringComparison.Ordinal);
+    public async Task Refuses_a_field_that_no_node_has_and_one_of_nothing(string format, string error) =>
+        Assert.Contains(error, await _daemon.FailAsync("node", "inspect", "-f", format, "w1"), StringComparison.Ordinal);
 }

@@ -50,6 +50,30 @@ public sealed class OtherCommandTests : IAsyncLifetime
         Assert.Contains("the manager stops", await _daemon.FailAsync("service", "logs", "--raw", "web"), StringComparison.Ordinal);
     }
 
+    /// <summary>Whatever comes between its parts.</summary>
+    [Fact]
+    public async Task A_long_line_of_a_log_is_one_line()
+    {
+        string task = _daemon.Control.Tasks[0].Id;
+        LogLine Part(string text, LogStream stream = LogStream.Stdout)
+        {
+            LogLine line = FakeLogs.Line(task, text, stream);
+            line.GoesOn = true;
+            return line;
+        }
+
+        _daemon.Logs.Batches.Add(new LogBatch
+        {
+            Lines =
+            {
+                Part("{a"), FakeLogs.Line(task, "err\n", LogStream.Stderr), FakeLogs.Line("other", "short\n"), Part("b"),
+                FakeLogs.Line(task, "c}\n"), Part("no end"),
+            },
+        });
+        CliResult result = await _daemon.RunAsync("service", "logs", "--raw", "web");
+        Assert.Equal(("short\n{abc}\nno end", "err\n"), (result.Output, result.Error));
+    }
+
     [Fact]
     public async Task Shows_logs_in_other_forms()
     {
@@ -165,7 +189,7 @@ public sealed class OtherCommandTests : IAsyncLifetime
         Assert.Contains("a part has gone", await _daemon.FailAsync("image", "save", "-o", file, "lab/web:1"), StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(file)!, "saved.tar*"));
         _daemon.IsInputTerminal = true;
-        Assert.Contains("nothing for a terminal", await _daemon.FailAsync("image", "save", "lab/web:1"), StringComparison.Ordinal);
+        Assert.Contains("cannot write an archive to a terminal", await _daemon.FailAsync("image", "save", "lab/web:1"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -232,11 +256,10 @@ public sealed class OtherCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("a machine has the variant of an image that it can run", "image", "pull", "--platform", "linux/arm64", "nginx:1")]
-    [InlineData("name each tag in a command of its own", "image", "push", "--all-tags", "lab/web")]
-    [InlineData("only containers that run use anything", "service", "stats", "--all")]
-    [InlineData("a command ends with who runs it", "task", "exec", "-d", "web.1", "sh")]
-    [InlineData("a command may do what its container may", "task", "exec", "--privileged", "web.1", "sh")]
+    [InlineData("a machine stores only the image variant for its own platform", "image", "pull", "--platform", "linux/arm64", "nginx:1")]
+    [InlineData("use a separate command for each tag", "image", "push", "--all-tags", "lab/web")]
+    [InlineData("a command ends when its client exits", "task", "exec", "-d", "web.1", "sh")]
+    [InlineData("a command has the privileges of its container", "task", "exec", "--privileged", "web.1", "sh")]
     public async Task Says_why_a_flag_of_dockers_is_refused(string reason, params string[] command) =>
         Assert.Contains(reason, await _daemon.FailAsync(command), StringComparison.Ordinal);
 
@@ -257,10 +280,37 @@ public sealed class OtherCommandTests : IAsyncLifetime
         CliResult result = await CliResult.OfAsync("--socket", "/nonexistent/d.sock", "service", "ls");
         Assert.Equal(1, result.ExitCode);
         Assert.StartsWith(
-            "cluster: clusterd is not running on this machine: nobody listens at /nonexistent/d.sock; start it",
+            "cluster: clusterd is not running on this machine: nothing listens at /nonexistent/d.sock; start it",
             result.Error,
             StringComparison.Ordinal);
         Assert.Equal(1, result.Error.Count(c => c == '\n'));
+    }
+
+    [Theory]
+    [InlineData(false, "'cluster context create NAME --identity FILE' gives access to a remote cluster")]
+    [InlineData(true, "'cluster context use shop' selects a remote cluster")]
+    public async Task Names_contexts_on_a_machine_that_is_no_node(bool hasContext, string way)
+    {
+        string home = Directory.CreateTempSubdirectory("cli-").FullName;
+        try
+        {
+            string contexts = Directory.CreateDirectory(Path.Combine(home, "cluster", "contexts")).FullName;
+            if (hasContext) await File.WriteAllTextAsync(Path.Combine(contexts, "shop.pem"), "");
+            using StringWriter output = new(), error = new();
+            CliContext context = new()
+            {
+                RawOutput = output,
+                RawError = error,
+                Environment = name => name switch { "XDG_CONFIG_HOME" => home, "CLUSTER_SOCKET" => Path.Combine(home, "d.sock"), _ => null },
+                IsDaemonInstalled = static () => false,
+            };
+            Assert.Equal(1, await CliProgram.RunAsync(["node", "ls"], context, CancellationToken.None));
+            Assert.StartsWith($"cluster: this machine is not a node (it has no clusterd): {way}", error.ToString(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            Directory.Delete(home, recursive: true);
+        }
     }
 
     [Fact]
@@ -301,10 +351,8 @@ public sealed class OtherCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("swarm init --advertise-addr eth0", "'swarm init' is 'cluster node init' here")]
     [InlineData("swarm", "'swarm' is 'cluster node' here")]
-    [InlineData("container create lab/web:1", "'create' is 'cluster run' here")]
     [InlineData("compose up -d", "'compose up' is 'cluster stack deploy' here")]
     [InlineData("build .", "'build' is 'cluster image build' here")]
-    [InlineData("cp web:/etc/hosts .", "there is no 'cp' here: files come into containers as")]
     [InlineData("push nginx", "'push' is 'cluster image push' here")]
     [InlineData("pull nginx", "'pull' is 'cluster image pull' here")]
     [InlineData("history nginx", "'history' is 'cluster image history' here")]

@@ -30,12 +30,26 @@ public sealed class RegistryCommandTests : IAsyncLifetime
     [InlineData("--username is missing", "registry", "login", "registry.example.org")]
     [InlineData("'example' is not the address of a registry", "registry", "login", "-u", "alice", "example")]
     [InlineData("the password of alice has 1 to 16384 characters", "registry", "login", "-u", "alice", "--password-stdin")]
-    [InlineData("no certificate in PEM", "registry", "login", "--ca-cert", "/etc/hostname", "registry.example.org")]
+    [InlineData("no PEM certificate", "registry", "login", "--ca-cert", "/etc/hostname", "registry.example.org")]
+    [InlineData(
+        "'/dev/null' is empty", "registry", "login", "--ca-cert", "/dev/null", "-u", "alice", "registry.example.org")]
+    [InlineData("needs no --username", "registry", "login", "--identity-token", "-u", "alice", "registry.example.org")]
     [InlineData("'login' is 'cluster registry login' here", "login", "registry.example.org")]
     public async Task Refuses_what_is_no_login(string reason, params string[] arguments)
     {
         Assert.Contains(reason, await _daemon.FailAsync(arguments), StringComparison.Ordinal);
         Assert.Empty(_daemon.Control.Changes);
+    }
+
+    [Fact]
+    public async Task Sends_and_lists_an_insecure_registry_with_an_identity_token()
+    {
+        _daemon.Input = "t\n";
+        await _daemon.OkAsync("registry", "login", "--insecure", "--identity-token", "--password-stdin", "near:5000");
+        Registry sent = Assert.IsType<SetRegistryRequest>(Assert.Single(_daemon.Control.Changes)).Registry;
+        Assert.Equal(new Registry { Name = "near:5000", User = "<token>", Password = "t", Insecure = true }, sent);
+        _daemon.Control.Registries.Add(sent);
+        Assert.Matches("INSECURE\nnear:5000 .* true\n", await _daemon.OkAsync("registry", "ls"));
     }
 
     [Fact]

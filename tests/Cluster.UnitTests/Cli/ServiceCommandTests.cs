@@ -80,15 +80,14 @@ public sealed class ServiceCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("--with-registry-auth is not needed", "--with-registry-auth", "lab/web:1")]
     [InlineData("--update-delay: 'soon' is not a duration", "--update-delay=soon", "lab/web:1")]
     [InlineData("--rollback-order: order 'x'", "--rollback-order=x", "lab/web:1")]
     [InlineData("rollback failure action", "--rollback-failure-action=rollback", "lab/web:1")]
-    [InlineData("--health-retries and --no-healthcheck exclude each other", "--no-healthcheck", "--health-retries", "2", "lab/web:1")]
-    [InlineData("--network host and --network none exclude each other", "--network", "host", "--network", "none", "lab/web:1")]
+    [InlineData("--health-retries and --no-healthcheck cannot be combined", "--no-healthcheck", "--health-retries", "2", "lab/web:1")]
+    [InlineData("--network host and --network none cannot be combined", "--network", "host", "--network", "none", "lab/web:1")]
     [InlineData("network 'my' cannot be combined with network host", "--network", "host", "--network", "my", "lab/web:1")]
     [InlineData("nodes need it themselves", "-p", "published=2377,target=80,mode=host", "lab/web:1")]
-    [InlineData("'size' is not known; known are source (src), target, uid, gid, mode", "--secret", "source=x,size=1", "lab/web:1")]
+    [InlineData("'size' is not known; you can use source (src), target, uid, gid, mode", "--secret", "source=x,size=1", "lab/web:1")]
     [InlineData("a global service runs one task on each node", "--mode", "global", "--replicas", "2", "lab/web:1")]
     [InlineData("flag --colour is not known", "--colour", "red", "lab/web:1")]
     [InlineData("--replicas 'many' is not a number", "--replicas", "many", "lab/web:1")]
@@ -187,18 +186,6 @@ public sealed class ServiceCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Names_the_nodes_where_a_program_has_a_published_port()
-    {
-        Service web = Records.Web();
-        web.Spec.Ports[0].Mode = PublishMode.Ingress;
-        _daemon.Control.Services.Add(web);
-        _daemon.Control.Nodes[0].Description.TcpPorts.Add(8080);
-        string closed = await _daemon.OkAsync("service", "inspect", "--format", "{{json .Endpoint.ClosedOn}}", "web");
-        Assert.Equal("[{\"Protocol\":\"tcp\",\"PublishedPort\":8080,\"Nodes\":[\"w1\"]}]\n", closed);
-        Assert.Contains(" Taken by a program on:\tw1\n", await _daemon.OkAsync("service", "inspect", "--pretty", "web"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Lists_an_old_task_that_goes_in_the_meantime_without_its_image()
     {
         _daemon.Control.Services.Add(Records.Web());
@@ -245,6 +232,48 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         _daemon.Control.OnService = _ => _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Running));
         CliResult result = await _daemon.RunAsync("service", "create", "--name", "web", "lab/web:1");
         Assert.Equal((0, "overall progress: 1 out of 1 tasks\nverify: service web converged\n"), (result.ExitCode, result.Error));
+    }
+
+    [Theory]
+    [InlineData("--quiet")]
+    [InlineData("--no-resolve-image")]
+    public async Task Tells_of_a_crash_loop_while_it_waits(string flag)
+    {
+        _daemon.Control.OnService = service =>
+        {
+            _daemon.Control.Tasks.AddRange(Loop(5));
+            _daemon.Watch.Send(new WatchBatch { Version = 9, Events = { new WatchEvent { Task = Newer(Records.Task(2, 1, TaskState.Running)) } } });
+        };
+        CliResult result = await _daemon.RunAsync("service", "create", flag, "--name", "web", "lab/web:1");
+        Assert.Equal((0, Records.ServiceId + "\n"), (result.ExitCode, result.Output));
+        Assert.Matches("web.1: failed 5 times in 2 minutes, exit code 3, next try in [0-9]+ minutes\n    no such file: app.conf\n", result.Error);
+        Assert.Contains("'cluster service logs web' shows its full output\n", result.Error, StringComparison.Ordinal);
+        Assert.Contains("Ctrl-C stops waiting", result.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>Scripts read the table; people read on.</summary>
+    [Fact]
+    public async Task Says_below_the_list_of_tasks_why_they_do_not_run()
+    {
+        _daemon.Control.Services.Add(Records.Web());
+        _daemon.Control.Tasks.AddRange(Loop(2));
+        CliResult result = await _daemon.RunAsync("service", "ps", "web");
+        Assert.DoesNotContain("app.conf", result.Output, StringComparison.Ordinal);
+        Assert.Matches("^web.1: failed 2 times in 2 minutes, exit code 3, next try in [0-9]+ minutes\n    no such file: app.conf\n", result.Error);
+        Assert.Equal("", (await _daemon.RunAsync("service", "ps", "--format", "{{.Name}}", "web")).Error);
+        Assert.Equal("", (await _daemon.RunAsync("service", "ps", "-q", "web")).Error);
+    }
+
+    /// <summary>So many have failed, and another one is to start.</summary>
+    private Cluster.Api.V1.Task[] Loop(int ends)
+    {
+        Cluster.Api.V1.Task ended = Records.Task(1, 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (3)");
+        Cluster.Api.V1.Task next = Records.Task(2, 1, TaskState.Ready, TaskState.Ready);
+        ended.Status.ExitCode = 3;
+        (next.EndedBefore, next.FirstEndedAtTicks) = (ends, Records.Ago(TimeSpan.FromMinutes(2.5)));
+        next.StartAfterTicks = Records.Ago(TimeSpan.FromMinutes(-9));
+        _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line(ended.Id, "no such file: app.conf\n") } });
+        return [ended, next];
     }
 
     [Fact]

@@ -122,7 +122,7 @@ public sealed class ServiceProgressTests
     public void Keeps_lines_within_the_terminal()
     {
         StringWriter screen = new();
-        TaskRecord broken = Records.Task(1, 1, TaskState.Failed, error: "it broke\nin a way that takes long to tell").ToModel();
+        TaskRecord broken = Records.Task(1, 1, TaskState.Pending, error: "it broke\nin a way that takes long to tell").ToModel();
         new ProgressDisplay(Terminal(screen, 40), isQuiet: false).Show(Progress(1, broken));
         new StackDisplay(Terminal(screen, 40), isQuiet: false).AddService().Show(Progress(1, broken));
         Assert.Equal(
@@ -133,7 +133,7 @@ public sealed class ServiceProgressTests
     [Fact]
     public void Shows_no_command_to_the_terminal_that_an_error_holds()
     {
-        TaskRecord broken = Records.Task(1, 1, TaskState.Failed, error: "no\e[3A").ToModel();
+        TaskRecord broken = Records.Task(1, 1, TaskState.Pending, error: "no\e[3A").ToModel();
         foreach (bool isTerminal in new[] { true, false })
         {
             StringWriter screen = new();

@@ -1,3 +1,4 @@
+using System.Text;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.UnitTests.Cli.Fakes;
@@ -40,6 +41,25 @@ public sealed class ServiceSettingTests : IAsyncLifetime
             (2 * TimeSpan.TicksPerSecond, 3 * TimeSpan.TicksPerSecond, 0.5, UpdateOrder.StartFirst),
             (spec.Rollback.DelayTicks, spec.Rollback.MonitorTicks, spec.Rollback.MaxFailureRatio, spec.Rollback.Order));
         Assert.Equal(4 * TimeSpan.TicksPerSecond, spec.Rollback.ProgressDeadlineTicks);
+    }
+
+    /// <summary>As editors of Windows save it.</summary>
+    [Theory]
+    [InlineData("utf-16", true)]
+    [InlineData("latin1", false)]
+    public async Task Reads_a_file_of_variables_in_its_encoding_or_says_which_line_is_none(string encoding, bool isRead)
+    {
+        string variables = Path.Combine(Path.GetDirectoryName(_daemon.Socket)!, "variables");
+        await File.WriteAllTextAsync(variables, "# of the test\nPASSWORD=grün\n", Encoding.GetEncoding(encoding));
+        string[] create = ["service", "create", "-d", "--env-file", variables, "lab/web:1"];
+        if (!isRead)
+        {
+            Assert.Contains($"{variables}, line 2: this is not UTF-8 text", await _daemon.FailAsync(create), StringComparison.Ordinal);
+            return;
+        }
+
+        await _daemon.OkAsync(create);
+        Assert.Equal(["PASSWORD=grün"], Assert.IsType<CreateServiceRequest>(Assert.Single(_daemon.Control.Changes)).Spec.Container.Env);
     }
 
     [Fact]

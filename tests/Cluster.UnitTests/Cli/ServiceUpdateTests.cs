@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Explanations;
 using Cluster.UnitTests.Cli.Fakes;
 using Grpc.Core;
 using Xunit;
@@ -43,6 +44,37 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
         Assert.Equal(
             (TimeSpan.FromSeconds(10).Ticks, TimeSpan.FromSeconds(30).Ticks, 0),
             (spec.Update.DelayTicks, spec.Update.MonitorTicks, spec.Rollback.Parallelism));
+    }
+
+    [Theory]
+    [InlineData("--release-volumes", true)]
+    [InlineData("--force", false)]
+    public async Task Gives_up_the_data_of_a_service_only_when_it_is_told_to(string flag, bool isGivenUp)
+    {
+        await _daemon.OkAsync("service", "update", "-d", flag, "web");
+        Assert.Equal(isGivenUp, Assert.IsType<UpdateServiceRequest>(_daemon.Control.Changes[^1]).ReleaseVolumes);
+    }
+
+    [Theory]
+    [InlineData("--pause", UpdateAction.Pause)]
+    [InlineData("--continue", UpdateAction.Continue)]
+    [InlineData("--abort", UpdateAction.Abort)]
+    public async Task Steers_an_update(string flag, UpdateAction action)
+    {
+        await _daemon.OkAsync("service", "update", "-d", flag, "web");
+        Assert.Equal(action, Assert.IsType<SteerUpdateRequest>(_daemon.Control.Changes[^1]).Action);
+    }
+
+    [Fact]
+    public async Task Keeps_a_strategy_and_drops_the_settings_of_a_former_one()
+    {
+        await UpdateAsync("--publish-rm", "80");
+        await UpdateAsync("--update-strategy", "canary", "--update-steps", "10%, 50%", "--update-pause", "1m");
+        UpdatePolicy policy = (await UpdateAsync("--update-delay", "1s")).Update;
+        Assert.Equal((UpdateStrategy.Canary, TimeSpan.TicksPerMinute), (policy.Strategy, policy.PauseTicks));
+        Assert.Equal([10, 50], policy.Steps);
+        policy = (await UpdateAsync("--update-strategy", "rolling")).Update;
+        Assert.Equal((0, false), (policy.Steps.Count, policy.HasPauseTicks));
     }
 
     [Fact]
@@ -92,7 +124,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
     [InlineData("--env-rm C: the service has no such environment variable", "--env-rm", "C")]
     [InlineData("--network-rm front: the service has no such network", "--network-rm", "front")]
     [InlineData("--network-rm host: the service has no such network", "--network-rm", "host")]
-    [InlineData("--rollback goes back to what the service was and changes nothing else: give --replicas", "--rollback", "--replicas", "3")]
+    [InlineData("--rollback cannot be combined with other changes: give --replicas", "--rollback", "--replicas", "3")]
     [InlineData("--generic-resource-rm gpu: the service has no such generic resource", "--generic-resource-rm", "gpu")]
     [InlineData("replicas", "--replicas", "-1")]
     public async Task Refuses_in_one_line_before_anything_is_changed(string error, params string[] flags)
@@ -139,7 +171,8 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(UpdateState.Paused, "paused: it broke", "the update of service web has paused: it broke")]
+    [InlineData(UpdateState.Paused, "paused: it broke", "the update of service web has paused: it broke. "
+        + "'cluster service update web' resumes it, 'cluster service rollback web' rolls it back to revision 1, which ran last")]
     [InlineData(UpdateState.RollbackPaused, "paused: it broke", "the rollback of service web has paused: it broke")]
     [InlineData(UpdateState.RollbackCompleted, "rolled back: it broke", "the update of service web was rolled back: it broke")]
     public async Task Fails_when_the_update_does(UpdateState state, string message, string error)
@@ -147,12 +180,30 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
         _daemon.Watch.IsMissing = true;
         _daemon.Control.OnService = service =>
         {
-            service.Update = Status(UpdateState.Updating, "");
+            (service.Update, service.PreviousSpec) = (Status(UpdateState.Updating, ""), Records.Web(1).Spec);
             Service later = service.Clone();
             later.Update = Status(state, message);
             _daemon.Control.Services[0] = later;
         };
         Assert.Contains(error, await _daemon.FailAsync("service", "update", "--force", "web"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Shows_what_the_task_printed_that_an_update_failed_with()
+    {
+        _daemon.Watch.IsMissing = true;
+        _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line(Records.Task(4, 1, TaskState.Failed).Id, "cannot open /etc/app.conf\n") } });
+        _daemon.Control.OnService = service =>
+        {
+            Cluster.Api.V1.Task failed = Records.Task(4, 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (3)");
+            (failed.Status.ExitCode, failed.Status.SinceTicks) = (3, Records.Ago(TimeSpan.Zero));
+            _daemon.Control.Tasks.Add(failed);
+            service.Update = Status(UpdateState.Paused, "paused: task web.1 failed before it was ready: task: non-zero exit (3)");
+        };
+        string error = await _daemon.FailAsync("service", "update", "--force", "web");
+        Assert.Contains("web.1 printed last:\n    cannot open /etc/app.conf\n", error, StringComparison.Ordinal);
+        Assert.Equal(1, error.Split("non-zero").Length - 1);
+        Assert.Equal(LastLines.Count, _daemon.Logs.Asked!.Tail);
     }
 
     [Fact]
@@ -178,7 +229,8 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
     public async Task Shows_what_the_last_change_has_changed()
     {
         Service web = _daemon.Control.Services[0];
-        Assert.Contains("service web is as it was created", await _daemon.FailAsync("service", "diff", "web"), StringComparison.Ordinal);
+        Assert.Contains(
+            "service web has not changed since it was created", await _daemon.FailAsync("service", "diff", "web"), StringComparison.Ordinal);
         web.PreviousSpec = web.Spec.Clone();
         web.Spec.Container.Image = "lab/web:9";
         web.PreviousSpec.Container.Env.Add(["A=1", "B=1"]);
@@ -233,7 +285,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
 
             await File.WriteAllTextAsync(file, """{"defaultAction": "SCMP_ACT_ALLOW", "syscall": []}""");
             Assert.Contains(
-                "seccomp profile: syscall: this is not known here; allowed are ",
+                "seccomp profile: syscall: this is not known here; you can use ",
                 await _daemon.FailAsync("service", "update", "--security-opt", "seccomp=" + file, "web"), StringComparison.Ordinal);
         }
         finally

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.UnitTests.Cli.Fakes;
+using Cluster.UnitTests.Containers;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 
@@ -36,7 +37,24 @@ public sealed class StackCommandTests : IAsyncLifetime
             (request.Prune, request.RequestId.Length, request.Spec.Name, request.Spec.Services[0].Name, request.Spec.Services[0].Container.User));
         Assert.Equal("content", request.Spec.Files[0].Content.ToStringUtf8());
         _daemon.Control.StackChanges.Clear();
-        Assert.Equal("stack app is as the file has it\n", await _daemon.OkAsync("stack", "up", "-d", "-c", ComposeFile, "app"));
+        Assert.Equal("stack app is up to date\n", await _daemon.OkAsync("stack", "up", "-d", "-c", ComposeFile, "app"));
+    }
+
+    [Theory]
+    [InlineData("one\none\n")]
+    [InlineData("one\none\n", "--follow")]
+    [InlineData("one\n", "db")]
+    public async Task Prints_the_logs_of_the_services_of_a_stack(string expected, params string[] arguments)
+    {
+        Service database = Member();
+        (database.Id, database.Spec.Name) = ("00000000000000000000000s2", "app_db");
+        _daemon.Control.Stacks.Add(new Stack { Id = StackId, Name = "app" });
+        _daemon.Control.Services.AddRange([Member(), database]);
+        _daemon.Control.Counts.AddRange([new ServiceCounts(), new ServiceCounts()]);
+        _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line("t1", "one\n") } });
+        Assert.Equal(expected, await _daemon.OkAsync(["stack", "logs", "--raw", "app", .. arguments]));
+        Assert.Contains(
+            "has no service x", await _daemon.FailAsync("stack", "logs", "app", "x"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -100,8 +118,30 @@ public sealed class StackCommandTests : IAsyncLifetime
         }
 
         _daemon.Control.Tasks.AddRange([Records.Task(1, 1, TaskState.Running), Records.Task(2, 2, TaskState.Running)]);
+        _daemon.Control.StackChanges.Add(new StackChange { Action = StackAction.Updated, Name = "app_web" });
         CliResult result = await _daemon.RunAsync(["stack", command, .. WithFile(arguments)]);
         Assert.Equal((0, "app_web: 2 out of 2 tasks\nverify: service app_web converged\n"), (result.ExitCode, result.Error));
+    }
+
+    [Fact]
+    public async Task Warns_when_another_program_answers_on_a_port_of_the_stack()
+    {
+        _daemon.Time = new FastTime();
+        await File.WriteAllTextAsync(ComposeFile, "services: {web: {image: lab/web:1}}");
+        Service web = Member(), old = Member();
+        web.Spec.Ports[0].Mode = PublishMode.Ingress;
+        old.Spec.Name = "app_old";
+        old.Spec.Ports[0] = new PortSpec { Mode = PublishMode.Ingress, TargetPort = 80, PublishedPort = 22 };
+        _daemon.Control.Services.AddRange([web, old]);
+        _daemon.Control.Counts.AddRange([new ServiceCounts { Desired = 2, Running = 2 }, new ServiceCounts()]);
+        _daemon.Control.Tasks.AddRange([Records.Task(1, 1, TaskState.Running), Records.Task(2, 2, TaskState.Running)]);
+        Cluster.Api.V1.Node w1 = Records.Node(Records.W1, "w1");
+        w1.Description.TcpPorts.AddRange([22, 8080]);
+        _daemon.Control.Nodes.Add(w1);
+        CliResult result = await _daemon.RunAsync("stack", "deploy", "-c", ComposeFile, "app");
+        Assert.EndsWith(
+            "converged\nwarning: port 8080 on w1 answers with another program: stop that program, or publish another port\n", result.Error,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -136,6 +176,31 @@ public sealed class StackCommandTests : IAsyncLifetime
             result.Error, StringComparison.Ordinal);
     }
 
+    /// <summary>Before the second deployment there is nothing to go back to.</summary>
+    [Theory]
+    [InlineData(1, "'cluster service logs app_web' may tell more\n")]
+    [InlineData(2, "'cluster service logs app_web' may tell more; 'cluster stack rollback app' rolls back the whole deployment\n")]
+    public async Task Names_the_way_back_when_a_deployment_fails(int revision, string end)
+    {
+        await File.WriteAllTextAsync(ComposeFile, "services: {web: {image: lab/web:1}}");
+        _daemon.Control.StackRevision = new RevisionStamp { Number = revision };
+        _daemon.Control.Services.Add(Member());
+        _daemon.Control.Counts.Add(new ServiceCounts { Desired = 1 });
+        _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (1)"));
+        Assert.EndsWith(end, await _daemon.FailAsync("stack", "deploy", "-c", ComposeFile, "app"), StringComparison.Ordinal);
+    }
+
+    /// <summary>Services may have been changed since: a stack is never said to be as it was.</summary>
+    [Fact]
+    public async Task Says_when_there_is_no_deployment_to_compare_with()
+    {
+        _daemon.Control.Stacks.Add(new Stack { Id = StackId, Name = "app" });
+        _daemon.Control.StackRevisions.Add(new Revision { OwnerId = StackId, Number = 1, Services = { Member().Spec } });
+        Assert.StartsWith(
+            "cluster: stack app was deployed once: there is no earlier deployment to compare with; 'cluster service diff",
+            await _daemon.FailAsync("stack", "diff", "app"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Tells_what_deployments_have_changed_and_goes_back()
     {
@@ -168,6 +233,24 @@ public sealed class StackCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Says_that_a_deployment_was_rolled_back_and_nothing_is_left_to_take_back()
+    {
+        _daemon.Control.Stacks.Add(new Stack { Id = StackId, Name = "app" });
+        _daemon.Control.Services.Add(Member());
+        _daemon.Control.Counts.Add(new ServiceCounts { Desired = 2, Running = 2 });
+        _daemon.Control.Tasks.AddRange([Records.Task(1, 1, TaskState.Running), Records.Task(2, 2, TaskState.Running)]);
+        foreach (int number in (int[])[1, 2])
+            _daemon.Control.StackRevisions.Add(new Revision { OwnerId = StackId, Number = number, Services = { Member().Spec } });
+        Assert.Equal(
+            "none: its changes were rolled back\ncreated\n",
+            await _daemon.OkAsync("stack", "history", "--format", "{{.Changes}}", "app"));
+        CliResult result = await _daemon.RunAsync("stack", "rollback", "app");
+        Assert.Equal(0, result.ExitCode);
+        Assert.StartsWith("nothing to take back", result.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("converged", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Says_what_would_change_field_by_field()
     {
         await File.WriteAllTextAsync(ComposeFile, "services: {web: {image: lab/web:1}}");
@@ -178,6 +261,7 @@ public sealed class StackCommandTests : IAsyncLifetime
                 new StackChange { Action = StackAction.Created, Member = StackMember.Network, Name = "app_back" },
                 new StackChange { Action = StackAction.Updated, Member = StackMember.Secret, Name = "app_key" },
                 new StackChange { Action = StackAction.Updated, Member = StackMember.Service, Name = "app_web" },
+                new StackChange { Action = StackAction.Removed, Member = StackMember.Service, Name = "app_db" },
             ]);
         NetworkSpec back = new() { Name = "app_back", Subnet = "10.9.0.0/24", Internal = true, Labels = { [StackLabel] = "app" } };
         _daemon.Control.StackFiles.AddRange([Secret(1), Secret(2)]);
@@ -188,16 +272,26 @@ public sealed class StackCommandTests : IAsyncLifetime
             ]);
         Assert.Equal(
             [
-                "would be created network app_back",
+                "would create network app_back",
                 "  IPAM.Config: + {\"Subnet\":\"10.9.0.0/24\"}",
                 "  Internal: true",
-                "would be updated secret app_key",
+                "would update secret app_key",
                 "  Data: *** (revision 1) -> *** (revision 2)",
-                "would be updated service app_web",
+                "would update service app_web",
                 $"  Mode.Replicated.Replicas: {before.Replicas} -> {after.Replicas}",
+                "would remove service app_db",
             ],
             (await _daemon.OkAsync("stack", "deploy", "--dry-run", "-c", ComposeFile, "app")).Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Assert.True(Assert.IsType<DeployStackRequest>(Assert.Single(_daemon.Control.Changes)).DryRun);
+    }
+
+    [Fact]
+    public async Task Warns_in_a_dry_run_of_services_that_no_node_could_take()
+    {
+        await File.WriteAllTextAsync(ComposeFile, "services: {web: {image: lab/web:1}}");
+        _daemon.Control.StackWarnings.Add("service app_web: no node meets node.role == worker");
+        CliResult result = await _daemon.RunAsync("stack", "deploy", "--dry-run", "-c", ComposeFile, "app");
+        Assert.Equal((0, "warning: service app_web: no node meets node.role == worker\n"), (result.ExitCode, result.Error));
     }
 
     [Fact]
@@ -213,7 +307,6 @@ public sealed class StackCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("no Compose file is given", "app")]
     [InlineData("there is no file 'nope.yml'", "-c", "nope.yml", "app")]
-    [InlineData("--with-registry-auth is not needed", "--with-registry-auth", "-c", "a", "app")]
     public async Task Refuses_in_one_line_before_anything_is_asked(string error, params string[] flags)
     {
         string line = await _daemon.FailAsync(["stack", "deploy", .. flags]);
@@ -230,7 +323,7 @@ public sealed class StackCommandTests : IAsyncLifetime
         Assert.StartsWith($"warning: {ComposeFile}:6:5: services.web.container_name: ", lines[0], StringComparison.Ordinal);
         Assert.StartsWith($"{ComposeFile}:4:5: services.web.prots: ", lines[1], StringComparison.Ordinal);
         Assert.StartsWith($"{ComposeFile}:5:5: services.web.tty: ", lines[2], StringComparison.Ordinal);
-        Assert.Equal($"cluster: {ComposeFile} has 2 errors: nothing was asked of the cluster", lines[3]);
+        Assert.Equal($"cluster: {ComposeFile} has 2 errors: nothing was sent to the cluster", lines[3]);
     }
 
     [Fact]

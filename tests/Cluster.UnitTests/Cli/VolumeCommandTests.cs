@@ -1,3 +1,4 @@
+using Cluster.Model.Specs;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 
@@ -26,6 +27,8 @@ public sealed class VolumeCommandTests : IAsyncLifetime
         Assert.Equal("data\n", await _daemon.OkAsync("volume", "ls", "-q", "--filter", "name=at"));
         Assert.Equal("data\n", await _daemon.OkAsync("volume", "ls", "-q", "--filter", "name=^d.*a$"));
         Assert.Equal("/v/data 5\n", await _daemon.OkAsync("volume", "inspect", "data", "-f", "{{.Mountpoint}} {{.SizeBytes}}"));
+        await _daemon.OkAsync("volume", "create", "--label", AnonymousVolume.Label, "unnamed");
+        Assert.Equal("Deleted Volumes:\nunnamed\n", await _daemon.OkAsync("volume", "prune", "--force"));
         Assert.Equal("Deleted Volumes:\nmore\n", await _daemon.OkAsync("volume", "prune", "--all", "--force"));
         await _daemon.OkAsync("volume", "rm", "data");
         Assert.Equal("data\n", await _daemon.OkAsync("volume", "rm", "--force", "data"));
@@ -54,9 +57,8 @@ public sealed class VolumeCommandTests : IAsyncLifetime
     [InlineData("volume option device is missing", "create", "--opt", "type=nfs", "x")]
     [InlineData("No such volume on this node: nope", "rm", "nope")]
     [InlineData("No such volume on this node: nope", "inspect", "nope")]
-    [InlineData("--all removes these", "prune", "--force")]
-    [InlineData("--driver nfs is not known: allowed is local", "create", "--driver", "nfs", "x")]
-    [InlineData("--filter dangling=perhaps: allowed are true", "ls", "--filter", "dangling=perhaps")]
+    [InlineData("no node runs a controller of the CSI driver nfs", "create", "--driver", "nfs", "x")]
+    [InlineData("--filter dangling=perhaps: you can use true", "ls", "--filter", "dangling=perhaps")]
     public async Task Says_why_not(string reason, params string[] arguments) =>
         Assert.Contains(reason, await _daemon.FailAsync(["volume", .. arguments]), StringComparison.Ordinal);
 }

@@ -11,6 +11,9 @@ internal sealed class ComposeDirectory
 
     public Dictionary<string, string> Files { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Files that are no text in UTF-8.</summary>
+    public Dictionary<string, byte[]> Bytes { get; } = new(StringComparer.Ordinal);
+
     public Dictionary<string, string> Environment { get; } = new(StringComparer.Ordinal) { ["HOME"] = "/home/me" };
 
     public string? StackName { get; init; } = "app";
@@ -27,7 +30,7 @@ internal sealed class ComposeDirectory
         Document = Document,
         Environment = Environment.GetValueOrDefault,
         HasFile = Files.ContainsKey,
-        ReadFile = path => Files.TryGetValue(path, out string? content) ? Encoding.UTF8.GetBytes(content) : null,
+        ReadFile = path => Files.TryGetValue(path, out string? content) ? Encoding.UTF8.GetBytes(content) : Bytes.GetValueOrDefault(path),
     });
 
     public StackSpec Stack(string text, params string[] further)

@@ -125,7 +125,7 @@ internal sealed partial class ComposeFile
     [GeneratedRegex(@"^# (gives|warns|refuses) ", RegexOptions.Multiline)]
     private static partial Regex Outcomes();
 
-    [GeneratedRegex("(allowed are ([a-z_]+, ){3}).+")]
+    [GeneratedRegex("(you can use ([a-z_]+, ){3}).+")]
     private static partial Regex ManyAllowed();
 
     private string Of(ComposeProblem problem) =>

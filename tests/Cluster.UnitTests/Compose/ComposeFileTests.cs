@@ -39,6 +39,7 @@ public sealed class ComposeFileTests
     [Fact]
     public void Every_file_is_read() => Assert.Empty(ComposeFile.AllNames().Except(ComposeFile.All.Values.SelectMany(file => file.Used)));
 
+    /// <summary>Secrets and cluster volumes are written as external ones.</summary>
     private static StackSpec WithoutSecrets(StackSpec stack) =>
-        stack with { Files = stack.Files.Where(file => file.Kind == FileKind.Config).ToValueList() };
+        stack with { Secrets = stack.Secrets.Where(file => file.Kind == SecretKind.Config).ToValueList(), CsiVolumes = [] };
 }

@@ -45,9 +45,9 @@ public sealed class ComposeReaderTests
         _directory.Environment["DB_IMAGE"] = "";
         StackSpec stack = _directory.Stack(Example("blog"));
         Assert.Equal(["app_back 10.20.0.0/24"], stack.Networks.Select(network => $"{network.Name} {network.Subnet}"));
-        Assert.Equal(["Secret app_db_password ***", "Config app_php ***"], stack.Files.Select(file => file.ToString()));
-        Assert.Equal("hush\n", Encoding.UTF8.GetString(stack.Files[0].Content.AsSpan()));
-        Assert.Equal("upload_max_filesize = 64M\nmemory_limit = 128M\n", Encoding.UTF8.GetString(stack.Files[1].Content.AsSpan()));
+        Assert.Equal(["Secret app_db_password ***", "Config app_php ***"], stack.Secrets.Select(file => file.ToString()));
+        Assert.Equal("hush\n", Encoding.UTF8.GetString(stack.Secrets[0].Content.AsSpan()));
+        Assert.Equal("upload_max_filesize = 64M\nmemory_limit = 128M\n", Encoding.UTF8.GetString(stack.Secrets[1].Content.AsSpan()));
 
         ServiceSpec blog = stack.Services[0], db = stack.Services[1];
         Assert.Equal("mariadb:11", db.Container.Image);
@@ -61,16 +61,16 @@ public sealed class ComposeReaderTests
                 StartPeriod = TimeSpan.FromMinutes(1),
             },
             db.Container.HealthCheck);
-        Assert.Equal([new FileReference(FileKind.Secret, "app_db_password", default, "db_password", 0, 0, 0b100_100_100)], db.Container.Files);
+        Assert.Equal([new SecretReference(SecretKind.Secret, "app_db_password", default, "db_password", 0, 0, 0b100_100_100)], db.Container.Secrets);
 
         Assert.Equal(
             [new NetworkAttachment("app_back", default, ["blog", "site"]), new NetworkAttachment("shared-front", default, ["blog"])], blog.Networks);
         Assert.Equal(
             [
-                new FileReference(FileKind.Secret, "app_db_password", default, "password", 33, 33, 0b100_100_000),
-                new FileReference(FileKind.Config, "app_php", default, "/etc/php/conf.d/limits.ini", 0, 0, 0b100_100_100),
+                new SecretReference(SecretKind.Secret, "app_db_password", default, "password", 33, 33, 0b100_100_000),
+                new SecretReference(SecretKind.Config, "app_php", default, "/etc/php/conf.d/limits.ini", 0, 0, 0b100_100_100),
             ],
-            blog.Container.Files);
+            blog.Container.Secrets);
         Assert.Equal(
             [
                 new Mount { Type = MountType.Bind, Source = "/srv/app/theme", Target = "/var/www/theme", ReadOnly = true, CreatesSource = true },
@@ -124,7 +124,37 @@ public sealed class ComposeReaderTests
         _directory.Files["/etc/b.env"] = "C=3=3\r\n";
         _directory.Environment["SHELL_HAS"] = "yes";
         ServiceSpec service = _directory.Service("env_file: [a.env, /etc/b.env]\nenvironment: {A: , B: 2.0, D: true, E: \"\"}");
-        Assert.Equal(["A=1", "B=2.0", "C=3=3", "D=true", "E=", "SHELL_HAS=yes"], service.Container.Env);
+        Assert.Equal(["B=2.0", "C=3=3", "D=true", "E=", "SHELL_HAS=yes"], service.Container.Env); // A is said to have no value
+    }
+
+    /// <summary>The caller's count first, then those of <c>environment</c>, and those of the same file before earlier ones.</summary>
+    [Fact]
+    public void A_file_of_variables_knows_those_of_earlier_files_and_of_the_service()
+    {
+        _directory.Files["/srv/app/one.env"] = "BASE=/srv\nLEVEL=low\nHOST=one\n";
+        _directory.Files["/srv/app/two.env"] = "DATA=${BASE}/data\nLEVEL=high\nSHOWN=${LEVEL} ${HOST} ${USER}\n";
+        _directory.Environment["USER"] = "me";
+        ComposeResult result = _directory.Read(ComposeDirectory.Around("env_file: [one.env, two.env]\nenvironment: {HOST: own}"));
+        Assert.Equal(["BASE=/srv", "DATA=/srv/data", "HOST=own", "LEVEL=high", "SHOWN=high own me"], result.Stack!.Services[0].Container.Env);
+        Assert.Empty(result.Warnings);
+    }
+
+    /// <summary>As editors of Windows save it; PowerShell takes the second for what it prints into files.</summary>
+    [Theory]
+    [InlineData(".env", "latin1", "/srv/app/.env:2:1: this is not UTF-8 text")]
+    [InlineData("a.env", "latin1", "/srv/app/a.env:2:1: this is not UTF-8 text")]
+    [InlineData(".env", "utf-16", "")]
+    [InlineData("a.env", "utf-16", "")]
+    [InlineData(".env", "utf-16BE", "")]
+    [InlineData(".env", "utf-8", "")]
+    public void Reads_texts_in_their_encoding_or_says_which_line_is_none(string file, string name, string error)
+    {
+        Encoding encoding = Encoding.GetEncoding(name);
+        _directory.Bytes["/srv/app/" + file] = [.. encoding.GetPreamble(), .. encoding.GetBytes("\r\nPASSWORD=grün\r\n")];
+        ComposeResult result = _directory.Read(ComposeDirectory.Around(file == ".env" ? "environment: {PASSWORD: $PASSWORD}" : "env_file: a.env"));
+        Assert.Equal(error.Length == 0, result.Stack is not null);
+        if (result.Stack is { } stack) Assert.Equal(["PASSWORD=grün"], stack.Services[0].Container.Env);
+        else Assert.StartsWith(error, Assert.Single(result.Errors).ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -162,7 +192,7 @@ public sealed class ComposeReaderTests
             """);
         ServiceSpec web = stack.Services[0];
         Assert.Equal([new NetworkAttachment("proxy", default, ["front", "web", "www"])], web.Networks);
-        Assert.Equal(["token one", "token two"], web.Container.Files.Select(file => $"{file.Name} {file.Target}"));
+        Assert.Equal(["token one", "token two"], web.Container.Secrets.Select(file => $"{file.Name} {file.Target}"));
         Assert.Equal(
             [("data", "/a", true), ("data", "/b", true)], web.Container.Mounts.Select(mount => (mount.Source, mount.Target, mount.IsExternal)));
         Assert.Empty(stack.Networks);
@@ -319,7 +349,7 @@ public sealed class ComposeReaderTests
         _directory.Files["/srv/app/nginx.conf"] = "worker_processes 1;";
         ComposeResult result = _directory.Read(ComposeDirectory.Around("volumes: ['./nginx.conf:/etc/nginx/nginx.conf']"));
         Assert.False(result.Stack!.Services[0].Container.Mounts[0].CreatesSource);
-        Assert.Contains("/srv/app/nginx.conf must be there on the nodes", Assert.Single(result.Warnings).Message, StringComparison.Ordinal);
+        Assert.Contains("/srv/app/nginx.conf must exist on the nodes", Assert.Single(result.Warnings).Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -37,6 +37,9 @@ public sealed class ComposeWriterTests
             stop_signal: SIGINT
             stop_grace_period: 1m30s
             x-cluster-drain: 5s
+            x-cluster-routes:
+              - shop.example.org,sticky
+              - { route: example.org/api, port: 8080, strip: true, allow: [10.0.0.0/8, "::1"], auth: "a:$$apr1$$s$$0123456789012345678901" }
             cap_add: [NET_ADMIN]
             cap_drop: [ALL]
             privileged: true
@@ -115,14 +118,15 @@ public sealed class ComposeWriterTests
     [InlineData("\uFEFF\u0001 \u0085\u2028\uFFFD \"quoted\" \\ \0")]
     public void Has_the_text_of_configs_as_it_is(string text)
     {
-        StackSpec stack = _directory.Stack(Plain) with { Files = [Config(Encoding.UTF8.GetBytes(text))] };
+        StackSpec stack = _directory.Stack(Plain) with { Secrets = [Config(Encoding.UTF8.GetBytes(text))] };
         Assert.Equal(stack, _directory.Stack(ComposeWriter.Write(stack)));
     }
 
     [Fact]
     public void Leaves_configs_that_are_no_text_to_the_cluster()
     {
-        StackSpec stack = _directory.Stack("services: {web: {image: a, configs: [c]}}\nconfigs: {c: {content: x}}") with { Files = [Config([0xFF])] };
+        StackSpec stack =
+            _directory.Stack("services: {web: {image: a, configs: [c]}}\nconfigs: {c: {content: x}}") with { Secrets = [Config([0xFF])] };
         Assert.Contains("  c:\n    external: true\n    name: app_c\n", ComposeWriter.Write(stack), StringComparison.Ordinal);
     }
 
@@ -151,10 +155,10 @@ public sealed class ComposeWriterTests
         "networks:\n  default: {}\nservices:\n  web:\n    image: a\n    networks:\n      default: {}\n",
         ComposeWriter.Write(_directory.Stack(Plain)));
 
-    private static FileSpec Config(byte[] content) =>
-        new() { Kind = FileKind.Config, Name = "app_c", Labels = Labels.From([new(StackRecord.Label, "app")]), Content = [.. content] };
+    private static SecretSpec Config(byte[] content) =>
+        new() { Kind = SecretKind.Config, Name = "app_c", Labels = Labels.From([new(StackRecord.Label, "app")]), Content = [.. content] };
 
     /// <summary>They are external in what is written.</summary>
     private static StackSpec WithoutSecrets(StackSpec stack) =>
-        stack with { Files = stack.Files.Where(file => file.Kind == FileKind.Config).ToValueList() };
+        stack with { Secrets = stack.Secrets.Where(file => file.Kind == SecretKind.Config).ToValueList() };
 }

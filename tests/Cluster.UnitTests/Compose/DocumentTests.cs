@@ -61,7 +61,7 @@ public sealed class DocumentTests
     public void Joins_labels_in_different_forms(string lower, string upper)
     {
         StackSpec stack = _directory.Stack(Base, With(lower), With(upper));
-        Labels[] all = [stack.Networks[0].Labels, stack.Services[0].Container.Mounts[0].VolumeLabels, .. stack.Files.Select(file => file.Labels)];
+        Labels[] all = [stack.Networks[0].Labels, stack.Services[0].Container.Mounts[0].VolumeLabels, .. stack.Secrets.Select(file => file.Labels)];
         Assert.Equal(4, all.Length);
         Assert.All(all, labels => Assert.Equal(("1", "2", "3"), (labels.Get("a"), labels.Get("b"), labels.Get("c"))));
 
@@ -174,7 +174,7 @@ public sealed class DocumentTests
     [InlineData("include: bad.yml\nservices: {a: {image: i}}", "/srv/app/bad.yml:1:26: services.b.imag: the key 'imag' is not known here")]
     [InlineData("include: same.yml\nservices: {a: {image: i}}", "stack.yml:1:1: include: services.a is declared in /srv/app/same.yml, and here too")]
     [InlineData("include: [{path: same.yml, env_file: x}]", "stack.yml:1:28: include[0].env_file: there is no file /srv/app/x")]
-    [InlineData("include: text.yml\nservices: {a: {image: i}}", "/srv/app/text.yml:1:1: this is no Compose file")]
+    [InlineData("include: text.yml\nservices: {a: {image: i}}", "/srv/app/text.yml:1:1: this is not a Compose file")]
     public void Names_the_file_that_is_wrong(string text, string error)
     {
         _directory.Files["/srv/app/bad.yml"] = "services: {b: {image: i, imag: i}}";
@@ -184,9 +184,9 @@ public sealed class DocumentTests
     }
 
     [Theory]
-    [InlineData("services: {a: {extends: b}, b: {extends: a}}", "it extends itself, by way of others")]
-    [InlineData("include: [stack.yml]\nservices: {a: {image: i}}", "/srv/app/stack.yml leads back to itself")]
-    [InlineData("include: [other.yml]\nservices: {a: {image: i}}", "/srv/app/stack.yml leads back to itself")]
+    [InlineData("services: {a: {extends: b}, b: {extends: a}}", "it extends itself, through other services")]
+    [InlineData("include: [stack.yml]\nservices: {a: {image: i}}", "/srv/app/stack.yml refers back to itself")]
+    [InlineData("include: [other.yml]\nservices: {a: {image: i}}", "/srv/app/stack.yml refers back to itself")]
     public void Refuses_files_and_services_that_go_in_a_circle(string text, string error)
     {
         _directory.Files["/srv/app/stack.yml"] = text;

@@ -1,5 +1,5 @@
 using Cluster.Compose.Export;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
@@ -28,7 +28,7 @@ public sealed class ExportedStackTests
         {
             Name = stack.Name,
             Networks = [.. _scene.State.Networks.Select(network => network.Spec).Where(network => network.Labels.Get(StackRecord.Label) is not null)],
-            Files = [.. _scene.State.Files.Select(file => file.ToSpec())],
+            Secrets = [.. _scene.State.Secrets.Select(file => file.ToSpec())],
             Services = [.. _scene.State.Services.Select(service => service.Spec)],
         };
         Assert.Empty(Deploy(_directory.Stack(ComposeWriter.Write(running))).Changes.Select(change => $"{change.Action} {change.Name}"));

@@ -5,6 +5,8 @@ using System.Reflection;
 using System.Text;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
+using Cluster.Model.Routes;
+using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
@@ -24,9 +26,13 @@ internal static class StackText
                 $"network {network.Name}",
                 Differences(network with { Labels = Unmarked(network.Labels) }, new NetworkSpec { Name = network.Name }))))
             .Where(line => line != $"network {stack.Name}_{DefaultNetwork}")
-            .Concat(stack.Files.Select(file => Line(
+            .Concat(stack.CsiVolumes.Select(volume => Line(
+                $"volume {volume.Name}",
+                Differences(
+                    volume with { Labels = Unmarked(volume.Labels) }, new Cluster.Model.Csi.CsiVolumeSpec { Name = volume.Name, Driver = "" }))))
+            .Concat(stack.Secrets.Select(file => Line(
                 $"{Text(file.Kind)} {file.Name}",
-                Differences(file with { Labels = Unmarked(file.Labels) }, new FileSpec { Kind = file.Kind, Name = file.Name, Content = [] }))));
+                Differences(file with { Labels = Unmarked(file.Labels) }, new SecretSpec { Kind = file.Kind, Name = file.Name, Content = [] }))));
 
     private static string Line(string name, IEnumerable<string> properties) => $"{name}: {string.Join("; ", properties)}".TrimEnd(' ', ':');
 
@@ -90,9 +96,14 @@ internal static class StackText
             mount,
             new Mount { Type = mount.Type, Source = mount.Source, Target = mount.Target }),
         NetworkAttachment network => With(network.Name, network, new NetworkAttachment(network.Name, default, [])),
-        FileReference file => With(
-            $"{file.Name}:{file.Target}", file, new FileReference(file.Kind, file.Name, default, file.Target, 0, 0, FileReference.DefaultMode)),
+        SecretReference file => With(
+            $"{file.Name}:{file.Target}", file, new SecretReference(file.Kind, file.Name, default, file.Target, 0, 0, SecretReference.DefaultMode)),
         ServiceDependency other => $"{other.Service}:{Text(other.Condition)}",
+        RouteSpec route => RouteSyntax.Format(route),
+        ScalingPolicy range =>
+            With(ScalingSyntax.FormatRange(range), range, new ScalingPolicy { Min = range.Min, Max = range.Max }),
+        ScalingTargets targets => ScalingSyntax.Format(targets),
+        ScheduledReplicas entry => Text(ScalingSyntax.Format(entry)),
         Ulimit limit => $"{limit.Name}={limit.Soft}:{limit.Hard}",
         LogDriver log => $"{log.Name} {Text(log.Options)}".TrimEnd(),
         AuxiliaryAddress other => $"{other.Name}={other.Address}",

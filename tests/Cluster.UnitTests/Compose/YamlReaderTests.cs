@@ -44,7 +44,7 @@ public sealed class YamlReaderTests
     }
 
     [Theory]
-    [InlineData("a: &a [*a]", "*a repeats what has not been named")]
+    [InlineData("a: &a [*a]", "*a refers to an unknown anchor")]
     [InlineData("a: !other x", "the tag !other is not supported")]
     [InlineData("{[a]: b}", "a key must be a single value")]
     [InlineData("a: 1\n---\nb: 2", "a second document begins here")]

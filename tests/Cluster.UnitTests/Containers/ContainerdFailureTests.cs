@@ -16,7 +16,7 @@ public sealed class ContainerdFailureTests
         "exec: \"/x\": no such file")]
     [InlineData(
         "failed to create shim task: OCI runtime create failed: runc create failed: cannot allocate memory: unknown", true, "cannot allocate memory")]
-    [InlineData("runc create failed: openat2 /sys/fs/cgroup/blkio/a/blkio.weight: no such file or directory", false, "shares no disk by weight")]
+    [InlineData("runc create failed: openat2 /sys/fs/cgroup/blkio/a/blkio.weight: no such file or directory", false, "does not support I/O weights")]
     [InlineData("connection refused", true, "connection refused")]
     public void Says_whose_fault_it_is(string detail, bool isTemporary, string message)
     {

@@ -1,4 +1,4 @@
-using Cluster.Control.Dispatch;
+using Cluster.Control.Dispatcher;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -68,15 +68,15 @@ public sealed class AgentSessionsTests
     }
 
     [Theory]
-    [InlineData(2, 1, SessionVerdict.Behind)]
-    [InlineData(3, -1, SessionVerdict.Behind)]
-    [InlineData(2, 0, SessionVerdict.Granted)]
-    [InlineData(1, 99, SessionVerdict.Granted)]
-    public void Serves_no_agent_that_has_seen_more(ulong incarnation, int ahead, SessionVerdict verdict)
+    [InlineData(2, 1, SessionDecision.Behind)]
+    [InlineData(3, -1, SessionDecision.Behind)]
+    [InlineData(2, 0, SessionDecision.Granted)]
+    [InlineData(1, 99, SessionDecision.Granted)]
+    public void Serves_no_agent_that_has_seen_more(ulong incarnation, int ahead, SessionDecision result)
     {
         StoreSnapshot here = _scene.State.BeginIncarnation(2);
         AgentPosition agent = new(incarnation, (ulong)((long)here.Version + ahead));
-        Assert.Equal(verdict, _sessions.Open(_node, agent, new RecordedStream(), here, hasLeader: true, ControlScene.Start, _now).Verdict);
+        Assert.Equal(result, _sessions.Open(_node, agent, new RecordedStream(), here, hasLeader: true, ControlScene.Start, _now).Decision);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class AgentSessionsTests
     public void Limits_how_often_a_node_may_come()
     {
         for (int i = 0; i < 3; i++) Open();
-        Assert.Equal(SessionVerdict.Busy, Try(default).Verdict);
+        Assert.Equal(SessionDecision.Busy, Try(default).Decision);
         _now += TimeSpan.FromSeconds(8);
         Open();
     }
@@ -110,7 +110,7 @@ public sealed class AgentSessionsTests
         _now += TimeSpan.FromSeconds(0.1);
         Assert.Equal((0, 1), Tick(hasLeader: false));
         Assert.Equal(["welcome", "end"], SaidTo(session));
-        Assert.Equal(SessionVerdict.Busy, Try(default, hasLeader: false).Verdict);
+        Assert.Equal(SessionDecision.Busy, Try(default, hasLeader: false).Decision);
     }
 
     [Fact]
@@ -177,13 +177,13 @@ public sealed class AgentSessionsTests
     {
         public List<string> Said { get; } = [];
 
-        public void Welcome(AgentSession session, IEnumerable<string> managers, WantedIdentity identity) => Said.Add("welcome");
+        public void Welcome(AgentSession session, IEnumerable<string> managers, DesiredIdentity identity) => Said.Add("welcome");
 
         public void ChangePeriod(TimeSpan heartbeatPeriod) => Said.Add($"period {heartbeatPeriod}");
 
         public void ChangeManagers(IEnumerable<string> addresses) => Said.Add($"managers {string.Join(' ', addresses)}");
 
-        public void ChangeIdentity(WantedIdentity identity) => Said.Add($"identity {identity.Role} {identity.RaftMemberId}");
+        public void ChangeIdentity(DesiredIdentity identity) => Said.Add($"identity {identity.Role} {identity.RaftMemberId}");
 
         public void ChangeAssignments() => Said.Add("assignments");
 

@@ -1,4 +1,4 @@
-using Cluster.Control.Supervision;
+using Cluster.Control.Dispatcher;
 using Cluster.Model.Ids;
 using Xunit;
 

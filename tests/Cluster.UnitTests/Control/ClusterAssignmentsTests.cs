@@ -1,6 +1,6 @@
-using Cluster.Control.Assignments;
-using Cluster.Control.Commands;
-using Cluster.Control.Supervision;
+using Cluster.Control.Api;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -16,7 +16,7 @@ namespace Cluster.UnitTests.Control;
 
 public sealed class ClusterAssignmentsTests
 {
-    private static readonly FileRecord Password = StoreRows.File(900, name: "password");
+    private static readonly SecretRecord Password = StoreRows.File(900, name: "password");
     private static readonly NetworkRecord Back = StoreRows.Network(800);
     private static readonly NetworkRecord Ingress =
         StoreRows.Network(801, NetworkRecord.IngressName) with { Id = NetworkRecord.IngressId, IsIngress = true };
@@ -29,7 +29,7 @@ public sealed class ClusterAssignmentsTests
         (NodeId node, TaskRecord task) = Assigned();
         Assert.Equal(task.Id, Of(node).Tasks.Single().TaskId);
         Assert.Equal([AssignmentKey.Of(task.Template), AssignmentKey.Of(task.Id)], Of(node).Items.Select(item => item.Key));
-        _scene.Scale(task.ServiceId, 0);
+        _scene.Do(t => ServiceCommands.Remove(t, task.ServiceId));
         _scene.Pass();
         Assert.Equal(TaskState.Remove, Of(node).Tasks.Single().DesiredState);
         _scene.Report(task, TaskState.Shutdown);
@@ -67,7 +67,7 @@ public sealed class ClusterAssignmentsTests
     {
         (NodeId node, TaskRecord task) = Assigned();
         _scene.AddNode();
-        Assert.Empty(Concerned(t => StatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = TaskState.Running })])));
+        Assert.Empty(Concerned(t => TaskStatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = TaskState.Running })])));
         Assert.Empty(Concerned(t => Label(t, "unused")));
         Assert.Equal([node], Concerned(t => Label(t, "used")));
 
@@ -83,7 +83,7 @@ public sealed class ClusterAssignmentsTests
     public void Of_a_services_labels_only_those_are_sent_that_a_container_is_made_of()
     {
         NodeId node = _scene.AddNode();
-        FileRecord template = Password with { IsTemplate = true, Content = [.. "a {{.Service.Labels.in-file}}"u8] };
+        SecretRecord template = Password with { IsTemplate = true, Content = [.. "a {{.Service.Labels.in-file}}"u8] };
         _scene.Change(t => t.Put(template));
         Labels all = Labels.From(
         [
@@ -105,7 +105,7 @@ public sealed class ClusterAssignmentsTests
                 [
                     new Mount { Type = MountType.Bind, Source = "/srv/{{.Service.Labels.in-mount}}", Target = "/{{.Service.Labels.in-target}}" },
                 ],
-                Files = [new FileReference(FileKind.Secret, template.Name, template.Id, "password", 0, 0, 0)],
+                Secrets = [new SecretReference(SecretKind.Secret, template.Name, template.Id, "password", 0, 0, 0)],
             },
         });
         _scene.Settle();
@@ -117,13 +117,13 @@ public sealed class ClusterAssignmentsTests
     {
         _scene.Change(t => t.Put(Password));
         (NodeId node, TaskRecord task) = Assigned(
-            c => c with { Files = [new FileReference(FileKind.Secret, "password", Password.Id, "password", 0, 0, 0)] });
-        Assert.Equal([Password.Id.Value], Ids(node, AssignmentKind.File));
+            c => c with { Secrets = [new SecretReference(SecretKind.Secret, "password", Password.Id, "password", 0, 0, 0)] });
+        Assert.Equal([Password.Id.Value], Ids(node, AssignmentKind.Secret));
         Assert.Empty(Of(_scene.AddNode()).Items);
         IReadOnlyCollection<NodeId> concerned = Concerned(
-            t => StatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = TaskState.Failed })]));
+            t => TaskStatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = TaskState.Failed })]));
         Assert.Equal([node], concerned);
-        Assert.Empty(Ids(node, AssignmentKind.File));
+        Assert.Empty(Ids(node, AssignmentKind.Secret));
     }
 
     [Fact]
@@ -148,6 +148,30 @@ public sealed class ClusterAssignmentsTests
         Assert.Empty(Ids(second, AssignmentKind.Network));
     }
 
+    [Theory]
+    [InlineData("rabbit1", "rabbit1")]
+    [InlineData("{{.Service.Name}}-{{.Task.Slot}}.{{.Node.Hostname}}", "es-2.w7")]
+    [InlineData("{{.Service.Labels.missing}}", "")]
+    [InlineData("{{.Nothing}}", "")]
+    public void Other_nodes_are_told_the_host_name_of_a_task(string hostname, string expected)
+    {
+        NodeId node = PutHost(hostname).NodeId;
+        Assert.Equal(expected, EndpointAt(node).Hostname);
+    }
+
+    [Fact]
+    public void A_host_name_follows_the_values_of_its_placeholders()
+    {
+        TaskRecord task = PutHost("{{.Node.Hostname}}{{.Service.Labels.zone}}");
+        NodeId other = PutTask("web", AddNode("192.0.2.2"), Back, isPublished: false).NodeId;
+        ServiceRecord service = _scene.State.GetService(task.ServiceId)!;
+        ServiceSpec labelled = service.Spec with { Labels = Labels.Empty.With("zone", "a") };
+        Assert.Contains(other, Concerned(t => t.Put(service with { Spec = labelled })));
+        NodeRecord node = _scene.State.GetNode(task.NodeId)!;
+        Assert.Contains(other, Concerned(t => t.Put(node with { Spec = node.Spec with { Name = "w8" } })));
+        Assert.Contains(Of(other).Items, item => item.Content is TaskEndpoint { Hostname: "w8a" });
+    }
+
     [Fact]
     public void Published_ports_are_known_on_every_node()
     {
@@ -170,7 +194,7 @@ public sealed class ClusterAssignmentsTests
         _scene.Change(t => Report(t, web, TaskState.Running));
         Assert.True(EndpointAt(second).TakesConnections);
         TaskStatus unhealthy = new() { State = TaskState.Running, Message = TaskStatus.Unhealthy };
-        Assert.Equal([first, second], Concerned(t => StatusUpdates.Apply(t, first, [new(web.Id, unhealthy)])));
+        Assert.Equal([first, second], Concerned(t => TaskStatusUpdates.Apply(t, first, [new(web.Id, unhealthy)])));
         Assert.False(EndpointAt(second).TakesConnections);
     }
 
@@ -234,14 +258,25 @@ public sealed class ClusterAssignmentsTests
         return (node, _scene.TasksOf(web).Single());
     }
 
-    /// <summary>A service with one task on a network, as allocation leaves them.</summary>
-    private TaskRecord PutTask(string name, NodeId node, NetworkRecord network, bool isPublished)
+    private TaskRecord PutHost(string hostname)
     {
-        ServiceId id = _scene.AddService(name, 0);
+        NodeId node = AddNode("192.0.2.1");
+        _scene.SetNode(node, row => row with { Spec = row.Spec with { Name = "w7" } });
+        _scene.Change(t => t.Put(Back));
+        return PutTask("es", node, Back, isPublished: false, hostname, slot: 2);
+    }
+
+    /// <summary>A service with one task on a network, as allocation leaves them.</summary>
+    private TaskRecord PutTask(
+        string name, NodeId node, NetworkRecord network, bool isPublished, string? hostname = null, int slot = 0)
+    {
+        ServiceId id =
+            _scene.AddService(name, 0, spec => spec with { Container = spec.Container with { Hostname = hostname } });
         TaskRecord task = new()
         {
             Id = new TaskId(_scene.Ids.Next()),
             ServiceId = id,
+            Slot = slot,
             Template = _scene.State.GetService(id)!.Template,
             NodeId = node,
             Status = new TaskStatus { State = TaskState.Assigned },
@@ -264,5 +299,5 @@ public sealed class ClusterAssignmentsTests
     private TaskEndpoint EndpointAt(NodeId node) => Of(node).Items.Select(item => item.Content).OfType<TaskEndpoint>().Single();
 
     private static void Report(WorkingTransaction transaction, TaskRecord task, TaskState state) =>
-        StatusUpdates.Apply(transaction, task.NodeId, [new(task.Id, new TaskStatus { State = state })]);
+        TaskStatusUpdates.Apply(transaction, task.NodeId, [new(task.Id, new TaskStatus { State = state })]);
 }

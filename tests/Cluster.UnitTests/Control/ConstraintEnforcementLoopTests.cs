@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -36,9 +36,9 @@ public sealed class ConstraintEnforcementLoopTests
         scene.AgentsObey();
         scene.SetNode(node, n => n with { Spec = n.Spec with { Labels = Labels.Empty } });
         scene.AgentsObey();
-        scene.Advance(TimeSpan.FromMinutes(30));
-        Assert.Equal("no suitable node (scheduling constraints not satisfied on 1 node)", scene.CurrentOf(web).Single().Status.Error);
-        Assert.Equal(2, scene.TasksOf(web).Count);
+        Assert.Equal(
+            "no suitable node (scheduling constraints not satisfied on 1 node: node.labels.disk==ssd)", scene.CurrentOf(web)[^1].Status.Error);
+        Assert.Equal([TaskState.Running, TaskState.Pending], scene.CurrentOf(web).Select(task => task.Status.State));
     }
 
     [Fact]

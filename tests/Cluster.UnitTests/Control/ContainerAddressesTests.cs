@@ -1,6 +1,6 @@
-using Cluster.Control.Assignments;
-using Cluster.Control.Commands;
-using Cluster.Control.Supervision;
+using Cluster.Control.Api;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -79,15 +79,15 @@ public sealed class ContainerAddressesTests
             (Wanted("closed"), "network closed not manually attachable"),
             (Wanted("nowhere"), "network nowhere not found"),
             (Wanted("back", _back.Id.ToString()), "network back is given twice"),
-            (Wanted("back") with { Id = new TaskId(service.Value) }, "is known from elsewhere in the cluster"),
+            (Wanted("back") with { Id = new TaskId(service.Value) }, "is registered on another node"),
         ];
         foreach ((ContainerAttachment wanted, string reason) in refused)
             Assert.Contains(reason, Say(_node, wanted).Obstacle, StringComparison.Ordinal);
         Say(_node, Wanted("back"));
-        Assert.Contains("is known from elsewhere", Say(_other, Wanted("back")).Obstacle, StringComparison.Ordinal);
+        Assert.Contains("is registered on another node", Say(_other, Wanted("back")).Obstacle, StringComparison.Ordinal);
         Assert.Single(_scene.State.AddressClaims);
         ContainerAttachment endless = Wanted([.. Enumerable.Range(0, 300).Select(static i => $"network-{i}")]);
-        _scene.Change(t => Assert.Contains("too many containers", Tell(t, _node, endless).Refusal!.Message, StringComparison.Ordinal));
+        _scene.Change(t => Assert.Contains("too many containers", Tell(t, _node, endless).Error!.Message, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -13,15 +13,14 @@ internal static class ControlInvariants
 {
     public static void Check(StoreView view)
     {
-        HashSet<(ServiceId, int, TemplateId)> current = [];
+        List<TaskRecord> current = [];
         Dictionary<(ServiceId, NodeId), int> slotOfNode = [];
         SortedDictionary<NodeId, Resources> reserved = [];
         HashSet<(NodeId, string, string)> things = [];
         Dictionary<(NodeId Node, string Kind), long> amounts = [];
         foreach (TaskRecord task in view.Tasks)
         {
-            if (task.DesiredState <= TaskState.Running)
-                Assert.True(current.Add((task.ServiceId, task.Slot, task.Template)), $"slot {task.Slot} has two current tasks of one template");
+            if (task.DesiredState <= TaskState.Running) current.Add(task);
             (ServiceId, NodeId) place = (task.ServiceId, task.SlotNode);
             if (!task.SlotNode.IsNone && task.DesiredState <= TaskState.Running && !slotOfNode.TryAdd(place, task.Slot))
                 Assert.Equal(slotOfNode[place], task.Slot);
@@ -45,11 +44,11 @@ internal static class ControlInvariants
             if (holds) reserved[task.NodeId] = reserved.GetValueOrDefault(task.NodeId) + view.GetTemplate(task.Template)!.Resources.Reservations;
         }
 
-        foreach (var slot in current.GroupBy(task => (task.Item1, task.Item2)).Where(slot => slot.Count() > 1))
+        foreach (var slot in current.GroupBy(task => (task.ServiceId, task.Slot)).Where(slot => slot.Count() > 1))
         {
-            Assert.True(
-                slot.Count() == 2 && view.GetService(slot.Key.Item1)!.Update is { IsGoingOn: true } or { IsPaused: true },
-                $"slot {slot.Key.Item2} has {slot.Count()} current tasks");
+            bool isUpdated = view.GetService(slot.Key.ServiceId)!.Update is { IsGoingOn: true } or { IsPaused: true };
+            bool isMoved = slot.Any(task => view.GetNode(task.NodeId) is { Spec.Availability: NodeAvailability.Drain });
+            Assert.True(slot.Count() == 2 && (isUpdated || isMoved), $"slot {slot.Key.Slot} has {slot.Count()} current tasks");
         }
 
         foreach (PortClaim claim in view.PortClaims)
@@ -84,12 +83,12 @@ internal static class ControlInvariants
         }
     }
 
-    public static void CheckCaches(Kernel kernel, StoreView view)
+    public static void CheckCaches(ControlLoops loops, StoreView view)
     {
-        if (!kernel.IsBuilt) return;
-        Assert.Equal(view.Version, kernel.Version);
-        Kernel fresh = new();
+        if (!loops.IsBuilt) return;
+        Assert.Equal(view.Version, loops.Version);
+        ControlLoops fresh = new();
         fresh.Rebuild(view);
-        Assert.Equal(fresh.CacheFingerprint(), kernel.CacheFingerprint());
+        Assert.Equal(fresh.CacheFingerprint(), loops.CacheFingerprint());
     }
 }

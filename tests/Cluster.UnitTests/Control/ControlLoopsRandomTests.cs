@@ -1,5 +1,5 @@
 using Cluster.Control;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
@@ -13,10 +13,10 @@ using Placement = Cluster.Model.Specs.Placement;
 namespace Cluster.UnitTests.Control;
 
 /// <summary>
-/// The kernel under random commands, node faults and reports, on plain snapshots; after the faults a calm in which everything must
+/// The control loops under random commands, node faults and reports, on plain snapshots; after the faults a calm in which everything must
 /// come to what was asked for.
 /// </summary>
-public sealed class KernelRandomTests
+public sealed class ControlLoopsRandomTests
 {
     private const int Steps = 250;
 
@@ -26,7 +26,7 @@ public sealed class KernelRandomTests
     {
         Random random = new(seed);
         ControlScene scene = new(
-            seed, random.Next(2) == 0 ? null : new KernelOptions { MaxRows = 30, FullPassTasks = 7, FullPassPeriod = TimeSpan.FromSeconds(20) });
+            seed, random.Next(2) == 0 ? null : new ControlLoopOptions { MaxRows = 30, FullPassTasks = 7, FullPassPeriod = TimeSpan.FromSeconds(20) });
         int names = 0;
         for (int i = 0; i < 4; i++) scene.AddNode($"w{i}");
         GenericResource[] gpus = [new("gpu", 3), new("gpu", 0, ["a", "b", "c"])];
@@ -40,13 +40,13 @@ public sealed class KernelRandomTests
             before = scene.State;
             if (random.Next(4) != 0) scene.Pass();
             ControlInvariants.CheckStep(before, scene.State);
-            if (step % 10 == 0) ControlInvariants.CheckCaches(scene.Kernel, scene.State);
-            if (random.Next(40) == 0) scene.Kernel.Rebuild(scene.State);
+            if (step % 10 == 0) ControlInvariants.CheckCaches(scene.Loops, scene.State);
+            if (random.Next(40) == 0) scene.Loops.Rebuild(scene.State);
         }
 
         Calm(scene);
         ControlInvariants.Check(scene.State);
-        ControlInvariants.CheckCaches(scene.Kernel, scene.State);
+        ControlInvariants.CheckCaches(scene.Loops, scene.State);
         foreach (ServiceRecord service in scene.State.Services)
         {
             Assert.False(service.Removing);
@@ -61,7 +61,7 @@ public sealed class KernelRandomTests
         }
 
         Assert.False(scene.Pass());
-        scene.Kernel.Rebuild(scene.State);
+        scene.Loops.Rebuild(scene.State);
         Assert.False(scene.Pass());
     }
 
@@ -69,9 +69,13 @@ public sealed class KernelRandomTests
     private static void CheckNodes(ControlScene scene, ServiceRecord service)
     {
         ConstraintExpression[] constraints = [.. service.Spec.Placement.Constraints.Select(text => ConstraintExpression.Parse(text).Value)];
-        Assert.Equal(
-            scene.State.Nodes.Where(node => constraints.All(constraint => constraint.Matches(node))).Select(node => node.Id).Order(),
-            scene.TasksOf(service.Id).Where(t => t.DesiredState < TaskState.Remove).Select(t => t.SlotNode).Distinct().Order());
+        NodeId[] fitting =
+            [.. scene.State.Nodes.Where(node => constraints.All(constraint => constraint.Matches(node))).Select(node => node.Id).Order()];
+        NodeId[] taken = [.. scene.TasksOf(service.Id).Where(t => t.DesiredState < TaskState.Remove).Select(t => t.SlotNode).Distinct().Order()];
+
+        // An update that has paused takes nothing away.
+        if (service.Update is { IsPaused: true }) Assert.Subset(taken.ToHashSet(), fitting.ToHashSet());
+        else Assert.Equal(fitting, taken);
     }
 
     public static TheoryData<int> Seeds() => [.. Enumerable.Range(1, 30)];

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -137,9 +137,7 @@ public sealed class DependencyTests
         Deploy("2", new UpdatePolicy { FailureAction = action });
         _scene.Settle();
         Assert.Equal(TaskState.Running, _scene.TasksOf(db).Single().DesiredState);
-        _scene.Report(_scene.CurrentOf(web).Single(), TaskState.Rejected);
-        TaskRecord old = _scene.TasksOf(web).Single(task => task is { DesiredState: TaskState.Shutdown, Status.State: TaskState.Running });
-        _scene.Report(old, TaskState.Shutdown);
+        _scene.Report(_scene.CurrentOf(web).Single(task => task.DesiredState == TaskState.Ready), TaskState.Rejected);
         _scene.Settle();
         Assert.Equal(TaskState.Running, Only(db).DesiredState);
         if (action == UpdateFailureAction.Rollback)

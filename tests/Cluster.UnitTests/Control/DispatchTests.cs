@@ -1,4 +1,4 @@
-using Cluster.Control.Supervision;
+using Cluster.Control.Dispatcher;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -19,14 +19,14 @@ public sealed class DispatchTests
         NodeId other = _scene.AddNode();
         _scene.Change(t =>
         {
-            Assert.Equal(1, StatusUpdates.Apply(t, other, [Says(task, TaskState.Running)]).Refused);
+            Assert.Equal(1, TaskStatusUpdates.Apply(t, other, [Says(task, TaskState.Running)]).Refused);
             foreach (TaskState state
                 in new[] { TaskState.New, TaskState.Pending, TaskState.Assigned, TaskState.Remove, TaskState.Orphaned, (TaskState)300 })
             {
-                Assert.Equal(1, StatusUpdates.Apply(t, node, [Says(task, state)]).Refused);
+                Assert.Equal(1, TaskStatusUpdates.Apply(t, node, [Says(task, state)]).Refused);
             }
 
-            Assert.Equal(1, StatusUpdates.Apply(t, node, [new(new TaskId(999), new TaskStatus { State = TaskState.Running })]).Ignored);
+            Assert.Equal(1, TaskStatusUpdates.Apply(t, node, [new(new TaskId(999), new TaskStatus { State = TaskState.Running })]).Ignored);
             Assert.True(t.IsEmpty);
         });
     }
@@ -35,14 +35,14 @@ public sealed class DispatchTests
     public void Never_goes_backwards_and_writes_a_repeated_report_once()
     {
         (NodeId node, TaskRecord task) = Assigned();
-        _scene.Change(t => Assert.Equal(1, StatusUpdates.Apply(t, node, [Says(task, TaskState.Running)]).Applied));
+        _scene.Change(t => Assert.Equal(1, TaskStatusUpdates.Apply(t, node, [Says(task, TaskState.Running)]).Applied));
         _scene.Change(t =>
         {
-            Assert.Equal(2, StatusUpdates.Apply(t, node, [Says(task, TaskState.Running), Says(task, TaskState.Preparing)]).Ignored);
+            Assert.Equal(2, TaskStatusUpdates.Apply(t, node, [Says(task, TaskState.Running), Says(task, TaskState.Preparing)]).Ignored);
             Assert.True(t.IsEmpty);
         });
-        _scene.Change(t => Assert.Equal(1, StatusUpdates.Apply(t, node, [Says(task, TaskState.Complete)]).Applied));
-        _scene.Change(t => Assert.Equal(1, StatusUpdates.Apply(t, node, [Says(task, TaskState.Failed)]).Ignored));
+        _scene.Change(t => Assert.Equal(1, TaskStatusUpdates.Apply(t, node, [Says(task, TaskState.Complete)]).Applied));
+        _scene.Change(t => Assert.Equal(1, TaskStatusUpdates.Apply(t, node, [Says(task, TaskState.Failed)]).Ignored));
         Assert.Equal(TaskState.Complete, _scene.Task(task.Id).Status.State);
     }
 
@@ -57,7 +57,7 @@ public sealed class DispatchTests
         Assert.Equal(0, _scene.Task(task.Id).Status.Pid);
 
         void Report(TaskState state, int pid) =>
-            _scene.Change(t => StatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = state, Pid = pid })]));
+            _scene.Change(t => TaskStatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = state, Pid = pid })]));
     }
 
     [Fact]
@@ -65,16 +65,17 @@ public sealed class DispatchTests
     {
         (NodeId node, TaskRecord task) = Assigned();
         Assert.Single(_scene.State.PortClaims);
-        _scene.Change(t => StatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = TaskState.Failed, Error = new string('x', 5_000) })]));
+        _scene.Change(
+            t => TaskStatusUpdates.Apply(t, node, [new(task.Id, new TaskStatus { State = TaskState.Failed, Error = new string('x', 5_000) })]));
         Assert.Empty(_scene.State.PortClaims);
-        Assert.Equal(StatusUpdates.MaxText, _scene.Task(task.Id).Status.Error.Length);
+        Assert.Equal(TaskStatusUpdates.MaxText, _scene.Task(task.Id).Status.Error.Length);
     }
 
     [Fact]
     public void Keeps_no_characters_of_a_report_that_terminals_obey()
     {
         (NodeId node, TaskRecord task) = Assigned();
-        _scene.Change(t => StatusUpdates.Apply(
+        _scene.Change(t => TaskStatusUpdates.Apply(
             t, node, [new(task.Id, new TaskStatus { State = TaskState.Failed, Message = "no\r", Error = "\u001b]0;x\a\u009b2Jé\n\tat a" })]));
         Assert.Equal(("no\uFFFD", "\uFFFD]0;x\uFFFD\uFFFD2Jé\n\tat a"), (_scene.Task(task.Id).Status.Message, _scene.Task(task.Id).Status.Error));
     }
@@ -87,5 +88,5 @@ public sealed class DispatchTests
         return (node, _scene.TasksOf(web).Single());
     }
 
-    private static TaskStatusUpdate Says(TaskRecord task, TaskState state) => new(task.Id, new TaskStatus { State = state });
+    private static ReportedTaskStatus Says(TaskRecord task, TaskState state) => new(task.Id, new TaskStatus { State = state });
 }

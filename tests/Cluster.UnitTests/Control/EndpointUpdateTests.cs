@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -59,7 +59,7 @@ public sealed class EndpointUpdateTests
         _scene.Do(t => ServiceCommands.Remove(t, api));
         _scene.Do(t => NetworkCommands.Remove(t, back.Id));
         Assert.Contains(
-            "cannot go back to its previous spec: service web: no such network: back",
+            "cannot roll back to its previous spec: service web: no such network: back",
             _scene.Refuses(t => ServiceCommands.Rollback(t, web, Web(web).Meta.Version)).Message,
             StringComparison.Ordinal);
 
@@ -80,7 +80,8 @@ public sealed class EndpointUpdateTests
         _scene.Report(_scene.CurrentOf(web).Single(), TaskState.Failed, "no");
         _scene.Settle();
         Assert.Equal(UpdateState.Paused, Web(web).Update!.State);
-        Assert.Contains("it cannot go back: service web: port 8080/tcp is taken by service api", Web(web).Update!.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "it cannot be rolled back: service web: port 8080/tcp is taken by service api", Web(web).Update!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 using Cluster.Control;
-using Cluster.Control.Turns;
+using Cluster.Control.EventLoop;
 using Cluster.Model;
 using Cluster.Model.Time;
 using Cluster.Raft;
@@ -13,14 +13,14 @@ using Xunit;
 namespace Cluster.UnitTests.Control;
 
 /// <summary>What a turn hands to consensus, and who hears of it when that does not take it.</summary>
-public sealed class ControlCoreTests : IControlHost
+public sealed class EventLoopCoreTests : IEventLoopHost
 {
     private readonly List<Action> _dropped = [];
-    private readonly ControlCore _core;
+    private readonly EventLoopCore _core;
 
-    public ControlCoreTests()
+    public EventLoopCoreTests()
     {
-        _core = new ControlCore(StoreSnapshot.Empty, 0, new SequencerOptions(), new KernelOptions(), new CountingIds(), new Random(1), this);
+        _core = new EventLoopCore(StoreSnapshot.Empty, 0, new SequencerOptions(), new ControlLoopOptions(), new CountingIds(), new Random(1), this);
         Turn(() => _core.Take(Leading(), null));
     }
 
@@ -62,25 +62,25 @@ public sealed class ControlCoreTests : IControlHost
         Assert.Equal(ClusterTime.FromUtc(DateTimeOffset.UnixEpoch.AddSeconds(90)), _core.Now);
     }
 
-    void IControlHost.Propose(ulong term, IReadOnlyList<ReadOnlyMemory<byte>> entries, Action dropped) => _dropped.Add(dropped);
+    void IEventLoopHost.Propose(ulong term, IReadOnlyList<ReadOnlyMemory<byte>> entries, Action dropped) => _dropped.Add(dropped);
 
-    void IControlHost.ReadIndex(ulong token)
+    void IEventLoopHost.ReadIndex(ulong token)
     {
     }
 
-    void IControlHost.Publish(StoreSnapshot committed)
+    void IEventLoopHost.Publish(StoreSnapshot committed)
     {
     }
 
-    void IControlHost.Publish(Leadership leadership)
+    void IEventLoopHost.Publish(Leadership leadership)
     {
     }
 
-    void IControlHost.Explain(Report report)
+    void IEventLoopHost.Explain(Report report)
     {
     }
 
-    void IControlHost.Fail(string actor, SubmitOutcome outcome) => Assert.Fail($"{actor}: {outcome}");
+    void IEventLoopHost.Fail(string actor, SubmitOutcome outcome) => Assert.Fail($"{actor}: {outcome}");
 
     private void Turn(params Action[] work) => _core.Run(work, TimeSpan.FromSeconds(1), DateTimeOffset.UnixEpoch);
 

@@ -1,5 +1,5 @@
 using Cluster.Api.Codec;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -11,7 +11,7 @@ namespace Cluster.UnitTests.Control;
 
 public sealed class FeatureLevelTests
 {
-    private readonly ControlScene _scene = new();
+    private readonly ControlScene _scene = new(featureLevel: FeatureLevels.First);
 
     [Fact]
     public void Rises_when_the_last_manager_can_read_it()
@@ -62,18 +62,18 @@ public sealed class FeatureLevelTests
         _scene.Settle();
         Result<NodeRecord> result = default;
         _scene.Change(t => result = ManagerCommands.Announce(t, first, t.Incarnation, new ManagerInfo(1, "10.0.0.1:2377", 2)));
-        Assert.Equal(RefusalKind.FailedPrecondition, result.Refusal?.Kind);
-        Assert.Contains("up to level 2", result.Refusal!.Message, StringComparison.Ordinal);
-        Assert.Contains("at level 3", result.Refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorKind.FailedPrecondition, result.Error?.Kind);
+        Assert.Contains("up to level 2", result.Error!.Message, StringComparison.Ordinal);
+        Assert.Contains("at level 3", result.Error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void An_older_build_does_not_read_newer_state()
     {
         ClusterRecord newer = _scene.State.Cluster! with { FeatureLevel = FeatureLevels.Supported + 1 };
-        FeatureLevelException refusal = Assert.Throws<FeatureLevelException>(() => newer.ToStorageProto().ToModel());
-        Assert.Contains($"at feature level {FeatureLevels.Supported + 1}", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"up to level {FeatureLevels.Supported}", refusal.Message, StringComparison.Ordinal);
+        FeatureLevelException error = Assert.Throws<FeatureLevelException>(() => newer.ToStorageProto().ToModel());
+        Assert.Contains($"at feature level {FeatureLevels.Supported + 1}", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"up to level {FeatureLevels.Supported}", error.Message, StringComparison.Ordinal);
     }
 
     private int Level => _scene.State.Cluster!.FeatureLevel;

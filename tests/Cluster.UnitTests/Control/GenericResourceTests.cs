@@ -1,5 +1,5 @@
-using Cluster.Control.Scheduling;
-using Cluster.Control.Supervision;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -26,7 +26,7 @@ public sealed class GenericResourceTests
             "no suitable node (insufficient gpu on 3 nodes)", _scene.TasksOf(web).First(task => task.Status.State == TaskState.Pending).Status.Error);
 
         // A new leader knows it from the rows.
-        _scene.Kernel.Rebuild(_scene.State);
+        _scene.Loops.Rebuild(_scene.State);
         ServiceId small = _scene.AddService("small", 2, Wanting(1));
         _scene.AgentsObey();
         Assert.Equal(["gpu=1", "gpu=c"], _scene.CurrentOf(small).Select(task => task.Generic.Single().ToString()).Order());
@@ -40,7 +40,7 @@ public sealed class GenericResourceTests
             ["gpu=a", "gpu=b", "gpu=c"],
             _scene.CurrentOf(small).Where(task => task.NodeId == named).Select(task => task.Generic.Single().ToString()).Order());
         Assert.Equal(3, _scene.CurrentOf(small).Count(task => task.NodeId == counted));
-        ControlInvariants.CheckCaches(_scene.Kernel, _scene.State);
+        ControlInvariants.CheckCaches(_scene.Loops, _scene.State);
     }
 
     [Fact]
@@ -49,14 +49,14 @@ public sealed class GenericResourceTests
         NodeId node = _scene.AddNode("w");
         ServiceId web = _scene.AddService("web", 1, Wanting(2));
         _scene.Settle();
-        Obstacle obstacle = Assert.Single(Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)).Obstacles);
+        FilterReason reason = Assert.Single(Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)).Reasons);
         Assert.Equal(
             ("gpu", "its clusterd declares none", "start clusterd there with --generic-resource gpu=NUMBER, if it has any"),
-            (obstacle.Filter, obstacle.Detail, obstacle.Remedy));
+            (reason.Filter, reason.Detail, reason.Remedy));
         Declare(node, new GenericResource("gpu", 1));
         _scene.Settle();
-        obstacle = Assert.Single(Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)).Obstacles);
-        Assert.Equal("each task needs 2, free are 1 of 1", obstacle.Detail);
+        reason = Assert.Single(Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)).Reasons);
+        Assert.Equal("each task needs 2, but 1 of 1 are free", reason.Detail);
         Declare(node, new GenericResource("gpu", 0, ["x", "y"]));
         _scene.Settle();
         Assert.Equal("gpu=x,gpu=y", _scene.CurrentOf(web).Single().Generic.Single().ToString());

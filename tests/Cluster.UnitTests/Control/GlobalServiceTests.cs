@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
@@ -43,7 +43,6 @@ public sealed class GlobalServiceTests
         _scene.Drain(_nodes[0]);
         _scene.AgentsObey();
         Assert.Equal([_nodes[1], _nodes[2], joined], Places());
-        Assert.Equal(3, _scene.TasksOf(_agent).Count);
 
         SetAvailability(_nodes[0], NodeAvailability.Active);
         _scene.Do(t => NodeCommands.Remove(t, joined, force: true));
@@ -56,15 +55,29 @@ public sealed class GlobalServiceTests
     {
         _scene.Update(_agent, spec => spec with { Placement = new() { Constraints = ["node.labels.disk==ssd"] } });
         _scene.AgentsObey();
-        Assert.Empty(Places());
+        Assert.Equal(_nodes, Places());
 
         _scene.SetNode(_nodes[1], n => n with { Spec = n.Spec with { Labels = Labels.Empty.With("disk", "ssd") } });
+        Finish();
         _scene.AgentsObey();
         Assert.Equal([_nodes[1]], Places());
 
         _scene.SetNode(_nodes[1], n => n with { Spec = n.Spec with { Labels = Labels.Empty } });
         _scene.AgentsObey();
         Assert.Empty(Places());
+    }
+
+    [Fact]
+    public void Runs_on_where_no_node_meets_a_new_constraint()
+    {
+        _scene.Update(_agent, spec => spec with { Placement = new() { Constraints = ["node.labels.disk==sdd"] } });
+        _scene.Advance(TimeSpan.FromMinutes(11));
+        _scene.AgentsObey();
+        Assert.Equal(_nodes, Places());
+        Assert.Equal((UpdateState.Paused, "paused: no node meets the placement constraints"), (Service.Update!.State, Service.Update.Message));
+        _scene.Rollback(_agent);
+        Finish();
+        Assert.Equal((UpdateState.RollbackCompleted, 3), (Service.Update!.State, _scene.TasksOf(_agent).Count));
     }
 
     [Fact]
@@ -176,11 +189,13 @@ public sealed class GlobalServiceTests
         TemplateId updated = Service.Template;
         _scene.SetState(_nodes[0], NodeState.Ready);
         _scene.Settle();
-        _scene.Report(_scene.CurrentOf(_agent).Single(task => task.SlotNode == _nodes[0]), TaskState.Rejected, "no space left on device");
+        TaskRecord late = _scene.CurrentOf(_agent).Single(task => task.SlotNode == _nodes[0] && task.Template == updated);
+        _scene.Report(late, TaskState.Rejected, "no space left on device");
         _scene.Settle();
         Assert.Equal(1, Service.Update!.Failures);
         Finish();
-        Assert.Equal((UpdateState.Completed, updated), (Service.Update!.State, Service.Template));
+        Assert.Equal((UpdateState.Paused, updated), (Service.Update!.State, Service.Template));
+        Assert.Equal(_nodes, Places());
     }
 
     [Fact]

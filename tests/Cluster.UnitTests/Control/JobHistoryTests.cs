@@ -51,7 +51,7 @@ public sealed class JobHistoryTests
         Assert.True(_scene.Pass());
         Assert.Contains(_scene.LastPass, change => change.After is TaskRecord { DesiredState: TaskState.Shutdown });
         Assert.Contains(_scene.LastPass, change => change.After is ServiceRecord { Job.Present: { State: JobRunState.Completed, Succeeded: 2 } });
-        _scene.Kernel.Rebuild(_scene.State);
+        _scene.Loops.Rebuild(_scene.State);
         Assert.False(_scene.Pass());
     }
 
@@ -66,7 +66,7 @@ public sealed class JobHistoryTests
         Assert.Equal((JobRunState.Running, At(1.0 / 60)), (Job(job).Runs[0].State, Job(job).Runs[0].StartedAt));
         JobRun last = Job(job).Runs[^1];
         Assert.Equal((JobRunState.Skipped, At(61.0 / 60), true), (last.State, last.DueAt, last.StartedAt.IsNone));
-        Assert.Contains("still went on", last.Message, StringComparison.Ordinal);
+        Assert.Contains("was still active", last.Message, StringComparison.Ordinal);
 
         End(job, TaskState.Complete);
         Assert.Equal(JobRunState.Completed, Job(job).Runs[0].State);
@@ -79,7 +79,7 @@ public sealed class JobHistoryTests
         _scene.Sleep(TimeSpan.FromHours(1.5));
         _scene.Settle();
         Assert.Equal(
-            new JobRun { DueAt = At(1), EndedAt = At(1.5), State = JobRunState.Skipped, Message = "no manager began it in time" },
+            new JobRun { DueAt = At(1), EndedAt = At(1.5), State = JobRunState.Skipped, Message = "no manager started it in time" },
             Job(job).Runs.Single());
     }
 

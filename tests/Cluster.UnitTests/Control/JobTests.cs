@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -197,9 +197,9 @@ public sealed class JobTests
         HashSet<TaskId> ran = [];
         for (int i = 0; i < 20; i++)
         {
-            _scene.Kernel.Rebuild(_scene.State);
+            _scene.Loops.Rebuild(_scene.State);
             _scene.Pass();
-            _scene.Kernel.Rebuild(_scene.State);
+            _scene.Loops.Rebuild(_scene.State);
             _scene.AgentsObey();
             ran.UnionWith(_scene.TasksOf(job).Select(task => task.Id));
             if (i % 5 == 4 && _scene.CurrentOf(job) is [var next, ..]) _scene.Report(next, TaskState.Complete);

@@ -1,5 +1,6 @@
-using Cluster.Control.Commands;
-using Cluster.Control.Members;
+using Cluster.Control.Api;
+using Cluster.Control.Membership;
+using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -9,9 +10,9 @@ using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class QuorumPlanTests
+public sealed class MembershipPlanTests
 {
-    private readonly ControlScene _scene = new();
+    private readonly ControlScene _scene = new(featureLevel: FeatureLevels.First);
 
     [Fact]
     public void Does_nothing_when_the_group_is_what_the_rows_say()
@@ -26,10 +27,10 @@ public sealed class QuorumPlanTests
     {
         Manager("m1", 1);
         Manager("m2", 2);
-        Assert.Equal(new QuorumStep.Change(MembershipChange.AddLearner(new(2))), Next(Voter(1)));
+        Assert.Equal(new MembershipStep.Change(MembershipChange.AddLearner(new(2))), Next(Voter(1)));
         Assert.Null(Next(Voter(1), Voter(2) with { IsVoter = false, IsCaughtUp = false }));
         Assert.Null(Next(Voter(1), Voter(2) with { IsVoter = false, IsActive = false }));
-        Assert.Equal(new QuorumStep.Change(MembershipChange.AddVoter(new(2))), Next(Voter(1), Voter(2) with { IsVoter = false }));
+        Assert.Equal(new MembershipStep.Change(MembershipChange.AddVoter(new(2))), Next(Voter(1), Voter(2) with { IsVoter = false }));
     }
 
     [Fact]
@@ -39,8 +40,8 @@ public sealed class QuorumPlanTests
         NodeId second = Manager("m2", 2);
         Manager("m3", 3);
         Demote(second);
-        Assert.Equal(new QuorumStep.Change(MembershipChange.Remove(new(2))), Next(Voter(1), Voter(2), Voter(3)));
-        Assert.Equal(new QuorumStep.Release(second, 2), Next(Voter(1), Voter(3)));
+        Assert.Equal(new MembershipStep.Change(MembershipChange.Remove(new(2))), Next(Voter(1), Voter(2), Voter(3)));
+        Assert.Equal(new MembershipStep.Release(second, 2), Next(Voter(1), Voter(3)));
     }
 
     [Fact]
@@ -48,17 +49,26 @@ public sealed class QuorumPlanTests
     {
         Manager("m1", 1);
         NodeId second = Manager("m2", 2);
-        Assert.Equal(new QuorumStep.Release(second, 2), QuorumPlan.Next(_scene.State, self: 1, [Voter(1)], isRemoved: member => member == 2));
+        Assert.Equal(new MembershipStep.Release(second, 2), MembershipPlan.Next(_scene.State, self: 1, [Voter(1)], isRemoved: member => member == 2));
         _scene.Change(t => ManagerCommands.Release(t, second, 2));
         Assert.Null(_scene.State.GetNode(second)!.Manager);
         Assert.Null(Next(Voter(1)));
     }
 
     [Fact]
+    public void Is_logged_in_words()
+    {
+        Assert.Equal("manager 0000000000000002 gets a vote", $"{new MembershipStep.Change(MembershipChange.AddVoter(new(2)))}");
+        Assert.Equal("manager 0000000000000003 becomes the leader", $"{new MembershipStep.TransferLeadership(new(3))}");
+        NodeId node = Manager("m2", 2);
+        Assert.Equal($"node {node} is no longer manager 0000000000000002", $"{new MembershipStep.Release(node, 2)}");
+    }
+
+    [Fact]
     public void Removes_a_member_that_no_row_names()
     {
         Manager("m1", 1);
-        Assert.Equal(new QuorumStep.Change(MembershipChange.Remove(new(9))), Next(Voter(1), Voter(9) with { IsVoter = false }));
+        Assert.Equal(new MembershipStep.Change(MembershipChange.Remove(new(9))), Next(Voter(1), Voter(9) with { IsVoter = false }));
     }
 
     [Fact]
@@ -68,7 +78,7 @@ public sealed class QuorumPlanTests
         Manager("m2", 2);
         Manager("m3", 3);
         Demote(first);
-        Assert.Equal(new QuorumStep.TransferLeadership(new(3)), Next(Voter(1), Voter(2) with { IsCaughtUp = false }, Voter(3)));
+        Assert.Equal(new MembershipStep.TransferLeadership(new(3)), Next(Voter(1), Voter(2) with { IsCaughtUp = false }, Voter(3)));
     }
 
     [Fact]
@@ -87,11 +97,11 @@ public sealed class QuorumPlanTests
         Manager("m1", 1);
         NodeId second = Manager("m2", 2);
         _scene.Do(t => ManagerCommands.Announce(t, second, t.Incarnation, new ManagerInfo(22, "10.0.0.2:2377")));
-        Assert.Equal(new QuorumStep.Change(MembershipChange.AddLearner(new(22))), Next(Voter(1), Voter(2)));
-        Assert.Equal(new QuorumStep.Change(MembershipChange.Remove(new(2))), Next(Voter(1), Voter(2), Voter(22)));
+        Assert.Equal(new MembershipStep.Change(MembershipChange.AddLearner(new(22))), Next(Voter(1), Voter(2)));
+        Assert.Equal(new MembershipStep.Change(MembershipChange.Remove(new(2))), Next(Voter(1), Voter(2), Voter(22)));
     }
 
-    private QuorumStep? Next(params QuorumMember[] members) => QuorumPlan.Next(_scene.State, self: 1, members, isRemoved: _ => false);
+    private MembershipStep? Next(params MembershipEntry[] members) => MembershipPlan.Next(_scene.State, self: 1, members, isRemoved: _ => false);
 
     private NodeId Manager(string name, ulong member)
     {
@@ -106,5 +116,5 @@ public sealed class QuorumPlanTests
         _scene.Do(t => NodeCommands.Update(t, id, node.Meta.Version, node.Spec with { Role = NodeRole.Worker }));
     }
 
-    private static QuorumMember Voter(ulong id) => new(id, IsVoter: true, IsCaughtUp: true, IsActive: true);
+    private static MembershipEntry Voter(ulong id) => new(id, IsVoter: true, IsCaughtUp: true, IsActive: true);
 }

@@ -1,5 +1,5 @@
 using Cluster.Control;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -10,11 +10,11 @@ using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class AllocatorLoopTests
+public sealed class NetworkAllocatorTests
 {
     private readonly ControlScene _scene = new();
 
-    public AllocatorLoopTests() => _scene.AddNode();
+    public NetworkAllocatorTests() => _scene.AddNode();
 
     [Fact]
     public void Gives_each_task_an_address_on_each_network_and_on_the_ingress_network()
@@ -128,7 +128,7 @@ public sealed class AllocatorLoopTests
     [Fact]
     public void Keeps_to_the_budget_of_a_pass()
     {
-        ControlScene scene = new(options: new KernelOptions { MaxRows = 40 });
+        ControlScene scene = new(options: new ControlLoopOptions { MaxRows = 40 });
         scene.AddNode();
         scene.Do(t => NetworkCommands.Create(t, new NetworkSpec { Name = "back" }, scene.Ids));
         ServiceId web = scene.AddService("web", 100, s => On(s, "back"));

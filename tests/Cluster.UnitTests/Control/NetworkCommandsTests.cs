@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -38,7 +38,7 @@ public sealed class NetworkCommandsTests
         NodeId node = _scene.AddNode("w1");
         _scene.SetNode(node, n => n with { Status = n.Status with { Address = "10.0.1.7" } });
         Assert.Equal("10.0.2.0/24", Create("a").Subnet.ToString());
-        Assert.Contains("has the address of node w1 (10.0.1.7) in it", Refused("b", "10.0.0.0/23").Message, StringComparison.Ordinal);
+        Assert.Contains("contains the address of node w1 (10.0.1.7)", Refused("b", "10.0.0.0/23").Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,6 +49,19 @@ public sealed class NetworkCommandsTests
         Assert.Equal("10.0.2.0/24", Create("a").Subnet.ToString());
         Assert.Contains("overlaps 172.31.240.0/20, which node ", Refused("b", "172.31.0.0/16").Message, StringComparison.Ordinal);
         Assert.Equal("172.30.0.0/16", Create("b", "172.30.0.0/16").Subnet.ToString());
+    }
+
+    [Theory]
+    [InlineData("10.0.1.0/24 10.0.2.0/23", "10.0.4.0/24")]
+    [InlineData("10.0.0.0/12", "10.16.0.0/24")]
+    [InlineData("10.0.0.0/8 10.0.1.0/24", "10.0.2.0/24")] // a VPN's route to the whole pool gives way
+    public void Keeps_away_from_subnets_that_nodes_have_routes_to(string routes, string expected)
+    {
+        _scene.RaiseTo(FeatureLevels.Second);
+        foreach (Subnet subnet in routes.Split(' ').Select(Subnet.Parse))
+            _scene.SetNode(_scene.AddNode(), node =>
+                node with { Description = node.Description with { RoutedSubnets = [subnet] } });
+        Assert.Equal(expected, Create("a").Subnet.ToString());
     }
 
     [Fact]
@@ -96,8 +109,8 @@ public sealed class NetworkCommandsTests
         Create("back");
         Assert.Contains("overlaps 10.0.1.0/24 of network back", Refused("front", "10.0.0.0/16").Message, StringComparison.Ordinal);
         Assert.Contains("kept for published ports", Refused("front", "10.255.3.0/24").Message, StringComparison.Ordinal);
-        Assert.Equal(RefusalKind.AlreadyExists, Refused("back").Kind);
-        Assert.Equal(RefusalKind.Invalid, Refused("-").Kind);
+        Assert.Equal(ErrorKind.AlreadyExists, Refused("back").Kind);
+        Assert.Equal(ErrorKind.Invalid, Refused("-").Kind);
     }
 
     [Fact]
@@ -119,7 +132,7 @@ public sealed class NetworkCommandsTests
         Assert.Equal(back, Lookup.Network(_scene.State, back.Id.ToString()).Value);
         Assert.Equal(back, Lookup.Network(_scene.State, "back").Value);
         Assert.Equal(back, Lookup.Network(_scene.State, "0000").Value);
-        Assert.Equal("no such network: none", Lookup.Network(_scene.State, "none").Refusal!.Message);
+        Assert.Equal("no such network: none", Lookup.Network(_scene.State, "none").Error!.Message);
     }
 
     [Fact]
@@ -129,17 +142,17 @@ public sealed class NetworkCommandsTests
         UInt128 kept = NetworkCommands.CreateRequest.ObjectOf(back);
         Assert.Equal(back, NetworkCommands.CreateRequest.Again(_scene.State, kept).Value);
         _scene.Do(t => NetworkCommands.Remove(t, back.Id));
-        Assert.Equal(RefusalKind.NotFound, NetworkCommands.CreateRequest.Again(_scene.State, kept).Refusal?.Kind);
-        Assert.Equal(RefusalKind.NotFound, _scene.Refuses(t => NetworkCommands.Remove(t, back.Id)).Kind);
+        Assert.Equal(ErrorKind.NotFound, NetworkCommands.CreateRequest.Again(_scene.State, kept).Error?.Kind);
+        Assert.Equal(ErrorKind.NotFound, _scene.Refuses(t => NetworkCommands.Remove(t, back.Id)).Kind);
     }
 
     private NetworkRecord Create(string name, string subnet = "") => Create(SpecOf(name, subnet));
 
     private NetworkRecord Create(NetworkSpec spec) => _scene.Do(t => NetworkCommands.Create(t, spec, _scene.Ids));
 
-    private Refusal Refused(string name, string subnet = "") => Refused(SpecOf(name, subnet));
+    private ClusterError Refused(string name, string subnet = "") => Refused(SpecOf(name, subnet));
 
-    private Refusal Refused(NetworkSpec spec) => _scene.Refuses(t => NetworkCommands.Create(t, spec, _scene.Ids));
+    private ClusterError Refused(NetworkSpec spec) => _scene.Refuses(t => NetworkCommands.Create(t, spec, _scene.Ids));
 
     private static NetworkSpec DualStack(string name, string subnet = "") =>
         new() { Name = name, IsDualStack = true, Ipv6Subnet = Subnet.Parse(subnet) };

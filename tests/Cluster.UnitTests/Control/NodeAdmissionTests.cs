@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Cluster.Control.Certificates;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
+using Cluster.Control.CertificateAuthority;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -33,7 +33,7 @@ public sealed class NodeAdmissionTests
     [InlineData(12)]
     public void Wrong_token_is_refused_and_leaves_nothing(int secret) => _scene.Change(t =>
     {
-        Assert.Equal(RefusalKind.PermissionDenied, Admit(t, secret).Refusal?.Kind);
+        Assert.Equal(ErrorKind.PermissionDenied, Admit(t, secret).Error?.Kind);
         Assert.True(t.IsEmpty);
     });
 
@@ -44,7 +44,7 @@ public sealed class NodeAdmissionTests
         NodeRecord second = _scene.Do(t => Admit(t, 11));
         Assert.Equal(first.Id, second.Id);
         Assert.Equal(1, _scene.State.NodeCount);
-        _scene.Change(t => Assert.Equal(RefusalKind.FailedPrecondition, Admit(t, 22).Refusal?.Kind));
+        _scene.Change(t => Assert.Equal(ErrorKind.FailedPrecondition, Admit(t, 22).Error?.Kind));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class NodeAdmissionTests
         Assert.Equal((node.Id, NodeRole.Worker), (renewed.Id, renewed.Certificate.Role));
         Assert.Equal(node.Id, _scene.State.FindNodeByPublicKey(PublicKeyDigest.Of([9, 9]).AsSpan())?.Id);
         _scene.Change(t => Assert.True(NodeCommands.Remove(t, node.Id, force: true).IsOk));
-        _scene.Change(t => Assert.Equal(RefusalKind.PermissionDenied, NodeAdmission.Renew(t, node.Id, [9, 9], new PlainIssuer()).Refusal?.Kind));
+        _scene.Change(t => Assert.Equal(ErrorKind.PermissionDenied, NodeAdmission.Renew(t, node.Id, [9, 9], new PlainIssuer()).Error?.Kind));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class NodeAdmissionTests
     {
         NodeRecord node = _scene.Do(t => Admit(t, 11));
         NodeId other = _scene.AddNode();
-        _scene.Change(t => Assert.Equal(RefusalKind.PermissionDenied, NodeAdmission.Renew(t, other, Key, new PlainIssuer()).Refusal?.Kind));
+        _scene.Change(t => Assert.Equal(ErrorKind.PermissionDenied, NodeAdmission.Renew(t, other, Key, new PlainIssuer()).Error?.Kind));
         Assert.NotEqual(node.Id, other);
     }
 
@@ -76,7 +76,7 @@ public sealed class NodeAdmissionTests
         _scene.AgentsObey();
         Assert.Equal(["10.255.0.3", "10.255.0.5", "10.255.0.6"], _scene.State.AddressClaims.Select(claim => claim.Key.Address.ToString()).Order());
         _scene.Change(t => Assert.Contains(
-            "address 10.255.0.5 is that of a task of service web", Admit(t, 11, "10.255.0.5").Refusal!.Message, StringComparison.Ordinal));
+            "address 10.255.0.5 is used by a task of service web", Admit(t, 11, "10.255.0.5").Error!.Message, StringComparison.Ordinal));
         _scene.Do(t => Admit(t, 11, "10.255.0.7"));
     }
 

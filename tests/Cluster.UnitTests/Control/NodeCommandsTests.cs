@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -10,17 +10,17 @@ namespace Cluster.UnitTests.Control;
 
 public sealed class NodeCommandsTests
 {
-    private readonly ControlScene _scene = new();
+    private readonly ControlScene _scene = new(featureLevel: FeatureLevels.First);
 
     [Fact]
     public void Removes_only_workers_that_are_down_unless_forced()
     {
         NodeId manager = _scene.AddNode("m", role: NodeRole.Manager);
         NodeId worker = _scene.AddNode("w");
-        Assert.Equal(RefusalKind.FailedPrecondition, Remove(worker, false)?.Kind);
-        Assert.Equal(RefusalKind.FailedPrecondition, Remove(manager, true)?.Kind);
+        Assert.Equal(ErrorKind.FailedPrecondition, Remove(worker, false)?.Kind);
+        Assert.Equal(ErrorKind.FailedPrecondition, Remove(manager, true)?.Kind);
         Assert.Null(Remove(worker, true));
-        Assert.Equal(RefusalKind.NotFound, Remove(worker, true)?.Kind);
+        Assert.Equal(ErrorKind.NotFound, Remove(worker, true)?.Kind);
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class NodeCommandsTests
         NodeRecord node = _scene.State.GetNode(id)!;
         _scene.Change(t =>
         {
-            Assert.Equal(RefusalKind.OutOfSequence, NodeCommands.Update(t, id, node.Meta.Version - 1, node.Spec).Refusal?.Kind);
+            Assert.Equal(ErrorKind.OutOfSequence, NodeCommands.Update(t, id, node.Meta.Version - 1, node.Spec).Error?.Kind);
             Assert.True(t.IsEmpty);
         });
         NodeRecord drained = _scene.Do(t => NodeCommands.Update(t, id, node.Meta.Version, node.Spec with { Availability = NodeAvailability.Drain }));
@@ -43,31 +43,31 @@ public sealed class NodeCommandsTests
         NodeId first = _scene.AddNode("m1", role: NodeRole.Manager);
         NodeId second = _scene.AddNode("m2");
         _scene.Do(t => ManagerCommands.Announce(t, first, t.Incarnation, new ManagerInfo(1, "10.0.0.1:2377")));
-        Assert.Equal(RefusalKind.FailedPrecondition, SetRole(first, NodeRole.Worker).Refusal?.Kind);
+        Assert.Equal(ErrorKind.FailedPrecondition, SetRole(first, NodeRole.Worker).Error?.Kind);
 
         Assert.True(SetRole(second, NodeRole.Manager).IsOk);
-        Assert.Equal(RefusalKind.FailedPrecondition, SetRole(first, NodeRole.Worker).Refusal?.Kind);
+        Assert.Equal(ErrorKind.FailedPrecondition, SetRole(first, NodeRole.Worker).Error?.Kind);
         _scene.Do(t => ManagerCommands.Announce(t, second, t.Incarnation, new ManagerInfo(2, "10.0.0.2:2377")));
 
         Assert.True(SetRole(first, NodeRole.Worker).IsOk);
         Assert.Equal(NodeRole.Manager, ManagerCommands.RoleOf(_scene.State.GetNode(first)!));
-        Assert.Equal(RefusalKind.FailedPrecondition, SetRole(first, NodeRole.Manager).Refusal?.Kind);
+        Assert.Equal(ErrorKind.FailedPrecondition, SetRole(first, NodeRole.Manager).Error?.Kind);
         _scene.Change(t => ManagerCommands.Release(t, first, 1));
         Assert.Equal(NodeRole.Worker, ManagerCommands.RoleOf(_scene.State.GetNode(first)!));
     }
 
     [Theory]
-    [InlineData(0, "10.0.0.1:2377", RefusalKind.Invalid)]
-    [InlineData(5, "nowhere", RefusalKind.Invalid)]
-    [InlineData(1, "10.0.0.2:2377", RefusalKind.FailedPrecondition)]
-    public void Refuses_an_announcement_that_cannot_be(ulong member, string address, RefusalKind kind)
+    [InlineData(0, "10.0.0.1:2377", ErrorKind.Invalid)]
+    [InlineData(5, "nowhere", ErrorKind.Invalid)]
+    [InlineData(1, "10.0.0.2:2377", ErrorKind.FailedPrecondition)]
+    public void Refuses_an_announcement_that_cannot_be(ulong member, string address, ErrorKind kind)
     {
         NodeId first = _scene.AddNode("m1", role: NodeRole.Manager);
         NodeId second = _scene.AddNode("m2", role: NodeRole.Manager);
         _scene.Do(t => ManagerCommands.Announce(t, first, t.Incarnation, new ManagerInfo(1, "10.0.0.1:2377")));
         Result<NodeRecord> result = default!;
         _scene.Change(t => result = ManagerCommands.Announce(t, second, t.Incarnation, new ManagerInfo(member, address)));
-        Assert.Equal(kind, result.Refusal?.Kind);
+        Assert.Equal(kind, result.Error?.Kind);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class NodeCommandsTests
         NodeId worker = _scene.AddNode("w");
         Result<NodeRecord> result = default!;
         _scene.Change(t => result = ManagerCommands.Announce(t, worker, t.Incarnation, new ManagerInfo(1, "10.0.0.1:2377")));
-        Assert.Contains("promote", result.Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("promote", result.Error!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,14 +86,14 @@ public sealed class NodeCommandsTests
         _scene.AddNode("two");
         Assert.Equal(first, Lookup.Node(_scene.State, "One", default).Value.Id);
         Assert.Equal(first, Lookup.Node(_scene.State, "self", first).Value.Id);
-        Assert.Contains("ambiguous", Lookup.Node(_scene.State, "0", default).Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("ambiguous", Lookup.Node(_scene.State, "0", default).Error!.Message, StringComparison.Ordinal);
     }
 
-    private Refusal? Remove(NodeId id, bool force)
+    private ClusterError? Remove(NodeId id, bool force)
     {
-        Refusal? refusal = null;
-        _scene.Change(t => refusal = NodeCommands.Remove(t, id, force).Refusal);
-        return refusal;
+        ClusterError? error = null;
+        _scene.Change(t => error = NodeCommands.Remove(t, id, force).Error);
+        return error;
     }
 
     private Result<NodeRecord> SetRole(NodeId id, NodeRole role)

@@ -1,4 +1,4 @@
-using Cluster.Control.Supervision;
+using Cluster.Control.Dispatcher;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class NodeLivenessTests
+public sealed class NodeHeartbeatsTests
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
@@ -24,7 +24,7 @@ public sealed class NodeLivenessTests
         NodeId silent = scene.AddNode();
         NodeId alive = scene.AddNode();
         scene.SetState(scene.AddNode(), NodeState.Down);
-        NodeLiveness liveness = new(Period);
+        NodeHeartbeats liveness = new(Period);
         liveness.Begin(scene.State, _now);
         Assert.Empty(liveness.Expired(_now + Period * 2));
         Assert.False(liveness.Heard(alive, 1, Period, _now + Period));
@@ -38,7 +38,7 @@ public sealed class NodeLivenessTests
         ControlScene scene = new();
         NodeId node = scene.AddNode();
         scene.SetState(node, NodeState.Down);
-        NodeLiveness liveness = new(Period);
+        NodeHeartbeats liveness = new(Period);
         liveness.Begin(scene.State, _now);
         Assert.True(liveness.Heard(node, 7, Period, _now));
         Assert.True(liveness.Heard(node, 6, Period, _now));
@@ -53,7 +53,7 @@ public sealed class NodeLivenessTests
     {
         ControlScene scene = new();
         NodeId node = scene.AddNode();
-        NodeLiveness liveness = new(Period);
+        NodeHeartbeats liveness = new(Period);
         liveness.Begin(scene.State, _now);
         liveness.Heard(node, 1, Period * 12, _now + Period);
         Assert.Equal(_now + Period * 37, liveness.NextExpiry);
@@ -70,7 +70,7 @@ public sealed class NodeLivenessTests
     {
         ControlScene scene = new();
         NodeId node = scene.AddNode();
-        NodeLiveness liveness = new(Period);
+        NodeHeartbeats liveness = new(Period);
         liveness.Begin(scene.State, _now);
         Assert.False(liveness.Heard(node, 6, Period, _now));
         Assert.False(liveness.Heard(node, 7, Period, _now));
@@ -85,7 +85,7 @@ public sealed class NodeLivenessTests
     {
         ControlScene scene = new();
         NodeId node = scene.AddNode();
-        NodeLiveness liveness = new(Period);
+        NodeHeartbeats liveness = new(Period);
         liveness.Begin(scene.State, _now);
         ClusterTime late = _now + Period * 3;
         Assert.Equal([node], liveness.Expired(late));
@@ -108,7 +108,7 @@ public sealed class NodeLivenessTests
             Assert.True(t.IsEmpty);
             Assert.True(NodeStatusUpdates.MarkDown(t, node, "heartbeat failure"));
             Assert.False(NodeStatusUpdates.MarkDown(t, node, "heartbeat failure"));
-            Assert.Contains("removed", NodeStatusUpdates.MarkReady(t, new NodeId(9_999), description, "").Refusal!.Message, StringComparison.Ordinal);
+            Assert.Contains("removed", NodeStatusUpdates.MarkReady(t, new NodeId(9_999), description, "").Error!.Message, StringComparison.Ordinal);
         });
     }
 
@@ -124,7 +124,7 @@ public sealed class NodeLivenessTests
         scene.Do(t => NodeStatusUpdates.MarkReady(t, one, new NodeDescription(), "10.0.0.1"));
         NodeDescription description = new() { DataPathAddress = NetworkAddress.Parse(address) };
         scene.Change(t => Assert.Contains(
-            "data path address", NodeStatusUpdates.MarkReady(t, other, description, "10.0.0.2").Refusal!.Message, StringComparison.Ordinal));
+            "data path address", NodeStatusUpdates.MarkReady(t, other, description, "10.0.0.2").Error!.Message, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class NodeLivenessTests
         ];
         foreach (NodeDescription description in descriptions)
             scene.Change(t => Assert.Contains(
-                "control characters", NodeStatusUpdates.MarkReady(t, node, description, "10.0.0.2").Refusal!.Message, StringComparison.Ordinal));
+                "control characters", NodeStatusUpdates.MarkReady(t, node, description, "10.0.0.2").Error!.Message, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -151,7 +151,19 @@ public sealed class NodeLivenessTests
         NodeId node = scene.AddNode();
         NodeDescription description = new() { BridgeSubnet = Subnet.Parse(subnet) };
         scene.Change(t => Assert.Contains(
-            $"bridge subnet {subnet}", NodeStatusUpdates.MarkReady(t, node, description, "10.0.0.2").Refusal!.Message, StringComparison.Ordinal));
+            $"bridge subnet {subnet}", NodeStatusUpdates.MarkReady(t, node, description, "10.0.0.2").Error!.Message, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    public void The_routes_of_a_node_are_stored_from_the_second_level_on(int level, int stored)
+    {
+        ControlScene scene = new(featureLevel: level);
+        NodeId node = scene.AddNode();
+        NodeDescription description = new() { RoutedSubnets = [Subnet.Parse("10.0.2.0/23")] };
+        Assert.Equal(stored, scene.Do(t => NodeStatusUpdates.MarkReady(t, node, description, "10.0.0.2"))
+            .Description.RoutedSubnets.Count);
     }
 
     [Fact]
@@ -163,7 +175,7 @@ public sealed class NodeLivenessTests
         scene.Do(t => NodeStatusUpdates.MarkReady(t, one, new NodeDescription { TunnelKeys = [key] }, "10.0.0.1"));
         scene.Change(t =>
         {
-            Assert.Contains(one.ToString(), Refused(t, key with { Port = 4791 }), StringComparison.Ordinal);
+            Assert.Contains("that belongs to node w", Refused(t, key with { Port = 4791 }), StringComparison.Ordinal);
             Assert.Contains("port", Refused(t, new TunnelKey(3, 4, 70_000)), StringComparison.Ordinal);
             TunnelKey[] many = [.. Enumerable.Range(5, 4).Select(i => new TunnelKey(0, (UInt128)i, 1))];
             Assert.Contains("more than", Refused(t, many), StringComparison.Ordinal);
@@ -171,6 +183,6 @@ public sealed class NodeLivenessTests
         });
 
         string Refused(WorkingTransaction transaction, params TunnelKey[] keys) =>
-            NodeStatusUpdates.MarkReady(transaction, other, new NodeDescription { TunnelKeys = [.. keys] }, "10.0.0.2").Refusal!.Message;
+            NodeStatusUpdates.MarkReady(transaction, other, new NodeDescription { TunnelKeys = [.. keys] }, "10.0.0.2").Error!.Message;
     }
 }

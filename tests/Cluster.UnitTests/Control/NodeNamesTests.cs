@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Cluster.Control.Assignments;
-using Cluster.Control.Certificates;
-using Cluster.Control.Commands;
-using Cluster.Control.Supervision;
+using Cluster.Control.Api;
+using Cluster.Control.CertificateAuthority;
+using Cluster.Control.Dispatcher;
+using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -24,11 +24,11 @@ public sealed class NodeNamesTests
     [InlineData("M2")]
     public void Join_with_the_name_of_another_node_is_refused_and_told_what_to_do(string name)
     {
-        NodeId known = Join("m2", key: 1).Id;
-        Refusal refusal = _scene.Refuses(t => Admit(t, name, key: 2));
-        Assert.Equal(RefusalKind.AlreadyExists, refusal.Kind);
-        Assert.Contains("cluster node join --name OTHER", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"cluster node rm --force {known}", refusal.Message, StringComparison.Ordinal);
+        Join("m2", key: 1);
+        ClusterError error = _scene.Refuses(t => Admit(t, name, key: 2));
+        Assert.Equal(ErrorKind.AlreadyExists, error.Kind);
+        Assert.Contains("cluster node join --name OTHER", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith("'cluster node rm --force m2' on a manager first", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -64,6 +64,22 @@ public sealed class NodeNamesTests
         Assert.Equal("m2", Join("m2", key: 2).Spec.Name);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Node_that_joins_again_under_its_name_has_its_data_again(bool isRemoved)
+    {
+        NodeId before = Join("w1", key: 1).Id;
+        _scene.AddService("db", 1);
+        _scene.Change(t => t.Put(new VolumeClaim(new VolumeClaimKey("db", 1, "data"), before, t.Now)));
+        _scene.Do(t => NodeStatusUpdates.MarkLeft(t, before));
+        if (isRemoved) _scene.Do(t => NodeCommands.Remove(t, before, force: false));
+        Join("w2", key: 2);
+        Assert.Equal(before, Assert.Single(_scene.State.VolumeClaims).NodeId);
+        NodeId again = Join("W1", key: 3).Id;
+        Assert.Equal(again, Assert.Single(_scene.State.VolumeClaims).NodeId);
+    }
+
     /// <summary>A machine that left and joins again has another key, and is to find its name free without a word to the managers.</summary>
     [Fact]
     public void Node_that_has_left_keeps_its_name_until_somebody_joins_with_it()
@@ -96,8 +112,8 @@ public sealed class NodeNamesTests
         ServiceId service = _scene.AddService("vault", 1, spec => spec with { Placement = new Placement { Constraints = ["node.hostname==w1"] } });
         _scene.AgentsObey();
         Assert.Equal(first, _scene.CurrentOf(service).Single().NodeId);
-        Assert.Equal(RefusalKind.AlreadyExists, _scene.Refuses(t => Rename(t, second, "W1")).Kind);
-        Assert.Equal(RefusalKind.Invalid, _scene.Refuses(t => Rename(t, second, "no name")).Kind);
+        Assert.Equal(ErrorKind.AlreadyExists, _scene.Refuses(t => Rename(t, second, "W1")).Kind);
+        Assert.Equal(ErrorKind.Invalid, _scene.Refuses(t => Rename(t, second, "no name")).Kind);
         Assert.Equal("w2", _scene.Do(t => Rename(t, second, "")).Spec.Name);
 
         _scene.Do(t => Rename(t, first, "W1"));
@@ -149,7 +165,9 @@ public sealed class NodeNamesTests
             Certificate = new NodeCertificate([9], [], NodeRole.Manager),
             Manager = new ManagerInfo(7, "10.0.0.1:2377"),
         };
+        _scene.SetNode(before, node => node with { Spec = node.Spec with { Labels = node.Spec.Labels.With("db", "true") } });
         _scene.Change(t => RecoveryCommands.KeepOneManager(t, survivor));
+        Assert.Equal("true", _scene.State.GetNode(survivor.Id)!.Spec.Labels.Get("db"));
         _scene.Settle();
         Assert.Equal(("m1", "m1-2"), (NameOf(survivor.Id), NameOf(before)));
         _scene.Change(t => RecoveryCommands.KeepOneManager(t, t.GetNode(survivor.Id)!));

@@ -1,4 +1,4 @@
-using Cluster.Control.Scheduling;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -15,6 +15,30 @@ public sealed class PlacementReportTests
     private readonly ControlScene _scene = new();
 
     [Fact]
+    public void Advises_a_missing_label_only_for_the_node_with_the_data_while_it_is_up()
+    {
+        _scene.RaiseTo(Cluster.Model.FeatureLevels.Second);
+        NodeId home = _scene.AddNode("a");
+        Mount data = new() { Type = MountType.Volume, Source = "data", Target = "/data" };
+        ServiceId db = _scene.AddService("db", 1, spec => spec with { Container = spec.Container with { Mounts = [data] } });
+        _scene.AgentsObey();
+        _scene.AddNode("b");
+        _scene.Scale(db, 0);
+        _scene.AgentsObey();
+        _scene.Update(db, spec => spec with { Replicas = 1, Placement = new() { Constraints = ["node.labels.db==true"] } });
+        _scene.AgentsObey();
+        Assert.StartsWith(
+            "no suitable node (its data in volume data are on a, which does not meet node.labels.db==true); ",
+            _scene.CurrentOf(db)[0].Status.Error, StringComparison.Ordinal);
+        Assert.Equal(["cluster node update --label-add db=true a"], Advice());
+        _scene.SetState(home, NodeState.Down);
+        Assert.Empty(Advice());
+
+        IEnumerable<string> Advice() => Of(db).SelectMany(fit => fit.Reasons).Select(reason => reason.Remedy)
+            .Where(remedy => remedy.Contains("--label-add", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Names_all_that_keeps_a_node_away_with_what_would_change_it()
     {
         _scene.AddNode("fits", labels: Labels.Empty.With("disk", "ssd"));
@@ -26,10 +50,10 @@ public sealed class PlacementReportTests
         });
         IReadOnlyList<NodeFit> fits = Of(web);
         Assert.Equal(["fits", "small"], fits.Select(fit => fit.Node.Spec.Name));
-        Assert.Empty(fits[0].Obstacles);
-        Assert.Equal(["active nodes", "CPUs", "constraint node.labels.disk==ssd"], fits[1].Obstacles.Select(obstacle => obstacle.Filter));
-        Assert.Equal("each task needs 2, free are 1 of 1", fits[1].Obstacles[1].Detail);
-        Assert.Equal("cluster node update --label-add disk=ssd small", fits[1].Obstacles[2].Remedy);
+        Assert.Empty(fits[0].Reasons);
+        Assert.Equal(["active nodes", "CPUs", "constraint node.labels.disk==ssd"], fits[1].Reasons.Select(reason => reason.Filter));
+        Assert.Equal("each task needs 2, but 1 of 1 are free", fits[1].Reasons[1].Detail);
+        Assert.Equal("cluster node update --label-add disk=ssd small", fits[1].Reasons[2].Remedy);
     }
 
     [Fact]
@@ -40,9 +64,9 @@ public sealed class PlacementReportTests
         _scene.AddService("first", 1, spec => spec with { Ports = port });
         ServiceId second = _scene.AddService("second", 1, spec => spec with { Ports = port });
         _scene.Settle();
-        Obstacle obstacle = Assert.Single(Assert.Single(Of(second)).Obstacles);
-        Assert.Equal("host port 8080/tcp", obstacle.Filter);
-        Assert.Contains("of first has it", obstacle.Detail, StringComparison.Ordinal);
+        FilterReason reason = Assert.Single(Assert.Single(Of(second)).Reasons);
+        Assert.Equal("host port 8080/tcp", reason.Filter);
+        Assert.Contains("of first has it", reason.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -60,7 +84,7 @@ public sealed class PlacementReportTests
         _scene.AgentsObey();
         Assert.All(_scene.CurrentOf(away), task => Assert.Equal(nodes.Single(node => node != place), task.NodeId));
         Assert.Single(_scene.CurrentOf(far));
-        Assert.Contains("is about the service itself", _scene.Refuses(t => Cluster.Control.Commands.ServiceCommands.Create(
+        Assert.Contains("is about the service itself", _scene.Refuses(t => Cluster.Control.Api.ServiceCommands.Create(
             t, Where("node.service!=x")(new ServiceSpec { Name = "x", Container = new ContainerSpec { Image = "a" } }), _scene.Ids)).Message,
             StringComparison.Ordinal);
     }
@@ -179,10 +203,47 @@ public sealed class PlacementReportTests
         });
         _scene.Settle();
         Assert.StartsWith("no suitable node (no volume dat on 2 nodes", _scene.TasksOf(db)[0].Status.Error, StringComparison.Ordinal);
-        Assert.Equal("it has none of this name, but data", Assert.Single(Of(db)[0].Obstacles).Detail);
+        Assert.Equal("it has no volume of this name, but data", Assert.Single(Of(db)[0].Reasons).Detail);
         SetVolumes(nodes[1], "dat");
         _scene.Settle();
         Assert.All(_scene.CurrentOf(db), task => Assert.Equal(nodes[1], task.NodeId));
+    }
+
+    [Fact]
+    public void Foresees_which_services_of_a_stack_no_node_could_take()
+    {
+        _scene.AddNode("m1", new Resources(2_000_000_000, 1 << 30), role: NodeRole.Manager);
+        _scene.AddNode("m2", new Resources(2_000_000_000, 1 << 30), role: NodeRole.Manager);
+        Add("all", spec => spec with { Mode = ServiceMode.Global });
+        Add("away", Where("node.role == worker"));
+        Add("big", spec => spec with { Resources = new ResourceRequirements { Reservations = new Resources(8_000_000_000, 0) } });
+        Add("idle", spec => Where("node.role == worker")(spec) with { Replicas = 0 });
+        Add("near", Where("node.service == all"));
+        Add("only", spec => spec with { Ports = [new(PortProtocol.Tcp, 80, 8080, PublishMode.Host)], Replicas = 2 });
+        _scene.AddService("other", 1, Where("node.role == worker"));
+        string[] expected =
+        [
+            "service away: no node meets node.role == worker",
+            "service big: no node can take a task: CPUs (m1: each task needs 8, but 2 of 2 are free)",
+        ];
+        Assert.Equal(expected, Foresee());
+
+        // What runs is no obstacle to itself, even where it is a program on the node's own network.
+        _scene.AgentsObey();
+        foreach (NodeRecord node in _scene.State.Nodes)
+            _scene.SetNode(node.Id, row => row with { Description = row.Description with { TcpPorts = [22, 8080] } });
+        Assert.Equal(2, _scene.State.PortClaims.Count());
+        Assert.Equal(expected, Foresee());
+        _scene.Drain(_scene.AddNode("w1"));
+        Assert.Equal(
+            "service away: no node can take a task: constraint node.role == worker (m1: its node.role is manager); "
+                + "active nodes (w1: its availability is drain)",
+            Foresee()[0]);
+
+        void Add(string name, Func<ServiceSpec, ServiceSpec> change) =>
+            _scene.AddService(name, 1, spec => change(spec) with { Labels = Labels.Empty.With(StackRecord.Label, "app") });
+
+        IReadOnlyList<string> Foresee() => PlacementForecast.Of(new Cluster.Store.WorkingTransaction(_scene.State, _scene.Now), "app");
     }
 
     private IReadOnlyList<NodeFit> Of(ServiceId service) => PlacementReport.Of(_scene.State, _scene.State.GetService(service)!);

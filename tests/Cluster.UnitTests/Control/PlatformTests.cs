@@ -1,4 +1,4 @@
-using Cluster.Control.Scheduling;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -27,8 +27,8 @@ public sealed class PlatformTests
         ServiceId web = _scene.AddService("web", 3, For("arm64"));
         _scene.AgentsObey();
         Assert.All(_scene.CurrentOf(web), task => Assert.Equal(_arm, task.NodeId));
-        Obstacle obstacle = Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)[0].Obstacles);
-        Assert.Equal("the image is for linux/arm64, and the node is linux/amd64", obstacle.Detail);
+        FilterReason reason = Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)[0].Reasons);
+        Assert.Equal("the image is for linux/arm64, and the node is linux/amd64", reason.Detail);
 
         ServiceId none = _scene.AddService("none", 1, For("s390x"));
         _scene.Settle();
@@ -69,7 +69,7 @@ public sealed class PlatformTests
     [Theory]
     [InlineData(ServiceMode.Replicated)]
     [InlineData(ServiceMode.Global)]
-    public void An_image_for_no_node_costs_one_task(ServiceMode mode)
+    public void An_image_for_no_node_costs_nothing(ServiceMode mode)
     {
         ServiceId web = _scene.AddService("web", mode == ServiceMode.Global ? 1 : 2, spec => spec with { Mode = mode });
         _scene.AgentsObey();
@@ -77,7 +77,7 @@ public sealed class PlatformTests
         _scene.AgentsObey();
         _scene.Advance(TimeSpan.FromMinutes(30));
         _scene.AgentsObey();
-        Assert.Equal("lab/web:1", ImageOf(Assert.Single(_scene.CurrentOf(web), task => task.Status.State == TaskState.Running)));
+        Assert.Equal(["lab/web:1", "lab/web:1"], _scene.CurrentOf(web).Where(task => task.Status.State == TaskState.Running).Select(ImageOf));
         Assert.Contains("unsupported platform on", _scene.State.GetService(web)!.Update!.Message, StringComparison.Ordinal);
     }
 

@@ -1,14 +1,17 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
+using Cluster.Control.Orchestrator;
+using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Time;
 using Cluster.Testing.Control;
 using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class RestartLoopTests
+public sealed class RestartSupervisorTests
 {
     [Fact]
     public void Replaces_an_ended_task_in_one_transaction_and_starts_the_new_one_after_the_delay()
@@ -42,8 +45,34 @@ public sealed class RestartLoopTests
         Assert.Equal(restarted ? 1 : 0, scene.CurrentOf(web).Count);
 
         // What ended for good stays in its slot: nothing fills it again, not after a rebuild either.
-        scene.Kernel.Rebuild(scene.State);
+        scene.Loops.Rebuild(scene.State);
         Assert.False(scene.Pass());
+    }
+
+    /// <summary>What people are told of a crash loop. Managers of before could not read it.</summary>
+    [Theory]
+    [InlineData(FeatureLevels.First, 0)]
+    [InlineData(FeatureLevels.Second, 3)]
+    public void Remembers_how_often_the_tasks_of_a_slot_have_ended_in_a_row(int level, int remembered)
+    {
+        (ControlScene scene, ServiceId web) = Running(new RestartPolicy());
+        scene.Change(t => t.Put(t.Cluster! with { FeatureLevel = level }));
+        ClusterTime first = scene.Now;
+        for (int i = 0; i < 3; i++)
+        {
+            scene.Report(scene.CurrentOf(web).Single(), TaskState.Failed);
+            scene.Advance(TimeSpan.FromMinutes(1));
+        }
+
+        TaskRecord task = scene.CurrentOf(web).Single();
+        Assert.Equal((remembered, remembered > 0 ? first : default), (task.EndedBefore, task.FirstEndedAt));
+
+        // After a long run, or in another version of the service, nobody asks for them any more.
+        scene.AgentsObey();
+        scene.Advance(RestartPolicyRules.LongRun);
+        scene.Report(scene.CurrentOf(web).Single(), TaskState.Failed);
+        scene.Settle();
+        Assert.Equal(Math.Min(remembered, 1), scene.CurrentOf(web).Single().EndedBefore);
     }
 
     [Fact]
@@ -108,7 +137,7 @@ public sealed class RestartLoopTests
         (ControlScene scene, ServiceId web) = Running(new RestartPolicy { MaxAttempts = 1, Delay = TimeSpan.Zero });
         scene.Report(scene.CurrentOf(web).Single(), TaskState.Failed);
         scene.AgentsObey();
-        scene.Kernel.Rebuild(scene.State);
+        scene.Loops.Rebuild(scene.State);
         scene.Report(scene.CurrentOf(web).Single(), TaskState.Failed);
         scene.Settle();
         Assert.Empty(scene.CurrentOf(web));
@@ -195,7 +224,7 @@ public sealed class RestartLoopTests
         scene.AgentsObey();
         scene.AddNode();
         scene.Change(t => Assert.True(NodeCommands.Remove(t, gone, force: true).IsOk));
-        scene.Kernel.Rebuild(scene.State);
+        scene.Loops.Rebuild(scene.State);
         scene.AgentsObey();
         Assert.Equal(2, scene.CurrentOf(web).Count);
         Assert.DoesNotContain(scene.State.Tasks, t => t.NodeId == gone);
@@ -212,8 +241,11 @@ public sealed class RestartLoopTests
         scene.AddNode();
         scene.Drain(drained);
         scene.Settle();
-        TaskRecord next = scene.CurrentOf(web).Single();
+        TaskRecord next = scene.CurrentOf(web).Single(task => task.Id != old.Id);
         Assert.Equal((TaskState.Ready, default), (next.DesiredState, next.StartAfter));
+        scene.Report(next, TaskState.Ready);
+        scene.Settle();
+        Assert.Equal(TaskState.Shutdown, scene.Task(old.Id).DesiredState);
         scene.Advance(TimeSpan.FromMinutes(10));
         Assert.Equal(TaskState.Ready, scene.Task(next.Id).DesiredState);
         scene.Report(old, TaskState.Shutdown);

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Cluster.Control.Certificates;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
+using Cluster.Control.CertificateAuthority;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -91,13 +91,13 @@ public sealed class RootRotationTests
     [Fact]
     public void Refuses_what_was_made_for_another_root_and_a_root_that_nobody_signs_for() => _scene.Change(t =>
     {
-        Assert.Equal(RefusalKind.OutOfSequence, RootRotationCommands.Begin(t, Root(9).CertificateDer, Rotation(1), spec => spec).Refusal?.Kind);
+        Assert.Equal(ErrorKind.OutOfSequence, RootRotationCommands.Begin(t, Root(9).CertificateDer, Rotation(1), spec => spec).Error?.Kind);
         RootRotation keyless = new(new RootAuthority([1, 1], []), Cross(1), new JoinSecrets(1, 2));
-        Assert.Equal(RefusalKind.Invalid, RootRotationCommands.Begin(t, Root(0).CertificateDer, keyless, spec => spec).Refusal?.Kind);
+        Assert.Equal(ErrorKind.Invalid, RootRotationCommands.Begin(t, Root(0).CertificateDer, keyless, spec => spec).Error?.Kind);
         Assert.True(t.IsEmpty);
         ExternalAuthority external = new("https://ca.example/sign", []);
         Assert.True(RootRotationCommands.Begin(t, Root(0).CertificateDer, keyless, spec => spec with { ExternalAuthorities = [external] }).IsOk);
-        Assert.Equal(RefusalKind.Invalid, ClusterCommands.Update(t, t.Cluster!.Meta.Version, new ClusterSpec(), []).Refusal?.Kind);
+        Assert.Equal(ErrorKind.Invalid, ClusterCommands.Update(t, t.Cluster!.Meta.Version, new ClusterSpec(), []).Error?.Kind);
     });
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class RootRotationTests
         NodeId node = _scene.AddNode("w1");
         _scene.Change(t =>
         {
-            Assert.Equal(RefusalKind.OutOfSequence, NodeAdmission.Renew(t, node, [9], new Nothing()).Refusal?.Kind);
+            Assert.Equal(ErrorKind.OutOfSequence, NodeAdmission.Renew(t, node, [9], new Nothing()).Error?.Kind);
             Assert.True(t.IsEmpty);
         });
     }
@@ -119,7 +119,7 @@ public sealed class RootRotationTests
         _scene.SetNode(node, n => n with { Certificate = n.Certificate with { PublicKeyDigest = PublicKeyDigest.Of(key) } });
         _scene.Change(t =>
         {
-            Assert.Equal(RefusalKind.PermissionDenied, NodeAdmission.Renew(t, node, [9], new Something(), isOutdated: true).Refusal?.Kind);
+            Assert.Equal(ErrorKind.PermissionDenied, NodeAdmission.Renew(t, node, [9], new Something(), isOutdated: true).Error?.Kind);
             Assert.True(t.IsEmpty);
             Assert.True(NodeAdmission.Renew(t, node, key, new Something(), isOutdated: true).IsOk);
         });

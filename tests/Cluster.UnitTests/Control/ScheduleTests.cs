@@ -40,7 +40,7 @@ public sealed class ScheduleTests
         _scene.AgentsObey();
         _scene.Advance(TimeSpan.FromHours(1));
         Assert.Equal(Hours(1), Job(job).StartedAt);
-        Assert.Contains("still went on", Job(job).Message, StringComparison.Ordinal);
+        Assert.Contains("was still active", Job(job).Message, StringComparison.Ordinal);
 
         Finish(job);
         _scene.Advance(TimeSpan.FromHours(1));
@@ -119,14 +119,48 @@ public sealed class ScheduleTests
     [Theory]
     [InlineData("every day", "", "has 2 fields, and needs 5")]
     [InlineData("x * * * *", "", "cannot be read")]
+    [InlineData("H(9-1) * * * *", "", "has no value to choose")]
+    [InlineData("H-5 * * * *", "", "cannot be read")]
     [InlineData("0 25 * * *", "", "Hours")]
-    [InlineData("0 3 30 2 *", "", "never comes")]
+    [InlineData("0 3 30 2 *", "", "never runs")]
     [InlineData("0 3 * * *", "Europe/Berln", "is not known")]
     public void Refuses_what_never_comes(string cron, string zone, string reason)
     {
         ServiceSpec spec = Spec(new JobSchedule { Cron = cron, TimeZone = zone });
         Assert.Contains(
-            reason, _scene.Refuses(t => Cluster.Control.Commands.ServiceCommands.Create(t, spec, _scene.Ids)).Message, StringComparison.Ordinal);
+            reason, _scene.Refuses(t => Cluster.Control.Api.ServiceCommands.Create(t, spec, _scene.Ids)).Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>
+    /// The 13th and each Friday, as crontab(5) says; a field that begins with a star restricts the other one.
+    /// </summary>
+    [Theory]
+    [InlineData("0 0 13 * 5", true)]
+    [InlineData("0 0 0 13 * FRI", true)]
+    [InlineData("0 0 */12 * 5", false)]
+    public void Runs_on_the_days_of_either_day_field(string cron, bool isEither)
+    {
+        ServiceId job = Create(new JobSchedule { Cron = cron });
+        IEnumerable<DateTime> days =
+            Enumerable.Range(1, 1000).Select(day => ControlScene.Start.ToUtc().Date.AddDays(day))
+            .Where(day => isEither
+                ? day.Day == 13 || day.DayOfWeek == DayOfWeek.Friday
+                : day.Day % 12 == 1 && day.DayOfWeek == DayOfWeek.Friday);
+        foreach (DateTime day in days.Take(4))
+        {
+            Assert.Equal(day.Ticks, Job(job).NextAt.ToUtc().Ticks);
+            _scene.Advance(Job(job).NextAt - _scene.Now);
+        }
+    }
+
+    /// <summary>The values are fixed, because another version of the managers must choose the same times.</summary>
+    [Theory]
+    [InlineData("H 3 * * THU", "50 3 * * THU")]
+    [InlineData("H/15 H(1-5) * * *", "5-59/15 5 * * *")]
+    public void Chooses_the_value_of_H_by_the_name_of_the_job(string cron, string expected)
+    {
+        Assert.Equal(expected, Cluster.Control.Orchestrator.CronFields.WithoutHashes(cron, "job"));
+        Assert.True(Job(Create(new JobSchedule { Cron = cron })).NextAt > _scene.Now);
     }
 
     private static ClusterTime Hours(double hours) => ControlScene.Start + TimeSpan.FromHours(hours);

@@ -1,5 +1,5 @@
 using Cluster.Control;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -117,7 +117,7 @@ public sealed class SchedulerLoopTests
     [Theory]
     [InlineData("resources", "insufficient resources on 1 node")]
     [InlineData("memory", "insufficient resources on 1 node")]
-    [InlineData("constraint", "scheduling constraints not satisfied on 1 node")]
+    [InlineData("constraint", "scheduling constraints not satisfied on 1 node: node.labels.disk==ssd")]
     [InlineData("replicas", "max replicas per node limit reached on 1 node")]
     [InlineData(
         "profile", "privileged not allowed for containers on 1 node, and the service's seccomp profile allows mount, which the default one forbids")]
@@ -188,10 +188,12 @@ public sealed class SchedulerLoopTests
         scene.Settle();
         scene.AddNode();
         scene.Settle();
-        Assert.Equal("no suitable node (scheduling constraints not satisfied on 1 node)", scene.TasksOf(web).Single().Status.Error);
+        Assert.Equal(
+            "no suitable node (scheduling constraints not satisfied on 1 node: node.role==manager)", scene.TasksOf(web).Single().Status.Error);
         scene.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal("no suitable node (scheduling constraints not satisfied on 2 nodes)", scene.TasksOf(web).Single().Status.Error);
-        scene.Kernel.Rebuild(scene.State);
+        Assert.Equal(
+            "no suitable node (scheduling constraints not satisfied on 2 nodes: node.role==manager)", scene.TasksOf(web).Single().Status.Error);
+        scene.Loops.Rebuild(scene.State);
         Assert.False(scene.Pass());
     }
 
@@ -298,7 +300,7 @@ public sealed class SchedulerLoopTests
     [Fact]
     public void Stops_at_the_budget_and_goes_on_in_the_next_pass()
     {
-        ControlScene scene = new(options: new KernelOptions { MaxRows = 20 });
+        ControlScene scene = new(options: new ControlLoopOptions { MaxRows = 20 });
         scene.AddNode();
         ServiceId web = scene.AddService("web", 100, s => s with { Ports = [new(PortProtocol.Tcp, 80, 0, PublishMode.Host)] });
         scene.Pass();

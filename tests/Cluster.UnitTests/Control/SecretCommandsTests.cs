@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -9,51 +9,51 @@ using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class FileCommandsTests
+public sealed class SecretCommandsTests
 {
     private readonly ControlScene _scene = new();
 
     [Fact]
     public void Names_are_unique_within_a_kind()
     {
-        FileRecord secret = Create(FileKind.Secret, "key"), config = Create(FileKind.Config, "key");
-        Assert.Equal(secret, Lookup.File(_scene.State, FileKind.Secret, "key").Value);
-        Assert.Equal(config, Lookup.File(_scene.State, FileKind.Config, config.Id.ToString()).Value);
-        Assert.Equal("no such secret: " + config.Id, Lookup.File(_scene.State, FileKind.Secret, config.Id.ToString()).Refusal!.Message);
-        Assert.Equal("no such config: " + secret.Id, _scene.Refuses(t => FileCommands.Remove(t, FileKind.Config, secret.Id)).Message);
-        Assert.Equal(RefusalKind.AlreadyExists, _scene.Refuses(t => FileCommands.Create(t, SpecOf(FileKind.Secret, "key", 1), _scene.Ids)).Kind);
+        SecretRecord secret = Create(SecretKind.Secret, "key"), config = Create(SecretKind.Config, "key");
+        Assert.Equal(secret, Lookup.Secret(_scene.State, SecretKind.Secret, "key").Value);
+        Assert.Equal(config, Lookup.Secret(_scene.State, SecretKind.Config, config.Id.ToString()).Value);
+        Assert.Equal("no such secret: " + config.Id, Lookup.Secret(_scene.State, SecretKind.Secret, config.Id.ToString()).Error!.Message);
+        Assert.Equal("no such config: " + secret.Id, _scene.Refuses(t => SecretCommands.Remove(t, SecretKind.Config, secret.Id)).Message);
+        Assert.Equal(ErrorKind.AlreadyExists, _scene.Refuses(t => SecretCommands.Create(t, SpecOf(SecretKind.Secret, "key", 1), _scene.Ids)).Kind);
     }
 
     [Theory]
-    [InlineData(FileKind.Secret, 0, "secret key is empty")]
-    [InlineData(FileKind.Secret, 512_001, "at most 512000 are allowed")]
-    [InlineData(FileKind.Config, 1_024_001, "at most 1024000 are allowed")]
-    public void Refuses_contents_that_are_too_large_or_missing(FileKind kind, int bytes, string reason) =>
+    [InlineData(SecretKind.Secret, 0, "secret key is empty")]
+    [InlineData(SecretKind.Secret, 512_001, "at most 512000 are allowed")]
+    [InlineData(SecretKind.Config, 1_024_001, "at most 1024000 are allowed")]
+    public void Refuses_contents_that_are_too_large_or_missing(SecretKind kind, int bytes, string reason) =>
         Assert.Contains(
-            reason, _scene.Refuses(t => FileCommands.Create(t, SpecOf(kind, "key", bytes), _scene.Ids)).Message, StringComparison.Ordinal);
+            reason, _scene.Refuses(t => SecretCommands.Create(t, SpecOf(kind, "key", bytes), _scene.Ids)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Tells_a_retry_what_became_of_the_first_answer()
     {
-        FileRecord secret = Create(FileKind.Secret, "key");
-        RequestKind<FileRecord> request = FileCommands.CreateRequest(FileKind.Secret);
+        SecretRecord secret = Create(SecretKind.Secret, "key");
+        RequestKind<SecretRecord> request = SecretCommands.CreateRequest(SecretKind.Secret);
         Assert.Equal(("secret.create", secret), (request.Operation, request.Again(_scene.State, secret.Id.Value).Value));
-        _scene.Do(t => FileCommands.Remove(t, FileKind.Secret, secret.Id));
-        Assert.Equal(RefusalKind.NotFound, request.Again(_scene.State, secret.Id.Value).Refusal?.Kind);
+        _scene.Do(t => SecretCommands.Remove(t, SecretKind.Secret, secret.Id));
+        Assert.Equal(ErrorKind.NotFound, request.Again(_scene.State, secret.Id.Value).Error?.Kind);
     }
 
     [Fact]
     public void Gives_services_another_content_by_an_update_and_keeps_the_old_one_for_the_way_back()
     {
-        FileRecord first = Create(FileKind.Secret, "key");
+        SecretRecord first = Create(SecretKind.Secret, "key");
         _scene.AddNode();
         ServiceId service = _scene.AddService("web", 2, spec => With(spec, "key"));
         _scene.AgentsObey();
-        FileRecord second = Change(first, 9);
+        SecretRecord second = Change(first, 9);
         Assert.Equal((2, 9, false), (second.Revision, second.Content[0], first.Id == second.Id));
-        Assert.Equal(second, _scene.State.FindFileByName(FileKind.Secret, "key"));
+        Assert.Equal(second, _scene.State.FindSecretByName(SecretKind.Secret, "key"));
         Assert.Equal(UpdateState.Updating, _scene.State.GetService(service)!.Update!.State);
-        Assert.Equal(second.Id, _scene.State.GetService(service)!.Spec.Container.Files[0].Id);
+        Assert.Equal(second.Id, _scene.State.GetService(service)!.Spec.Container.Secrets[0].Id);
         for (int i = 0; i < 10; i++)
         {
             _scene.AgentsObey();
@@ -63,28 +63,28 @@ public sealed class FileCommandsTests
         Assert.Equal(UpdateState.Completed, _scene.State.GetService(service)!.Update!.State);
 
         _scene.Rollback(service);
-        Assert.Equal(first.Id, _scene.State.GetService(service)!.Spec.Container.Files[0].Id);
+        Assert.Equal(first.Id, _scene.State.GetService(service)!.Spec.Container.Secrets[0].Id);
         Assert.Contains(
-            "in use by service web", _scene.Refuses(t => FileCommands.Remove(t, FileKind.Secret, second.Id)).Message, StringComparison.Ordinal);
+            "in use by service web", _scene.Refuses(t => SecretCommands.Remove(t, SecretKind.Secret, second.Id)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Forgets_an_old_content_when_nothing_uses_it_and_nobody_would_go_back_to_it()
     {
-        FileRecord first = Create(FileKind.Config, "site");
-        FileRecord second = Change(first, 9);
-        Assert.NotNull(_scene.State.GetFile(first.Id));
+        SecretRecord first = Create(SecretKind.Config, "site");
+        SecretRecord second = Change(first, 9);
+        Assert.NotNull(_scene.State.GetSecret(first.Id));
         _scene.Settle();
-        Assert.Equal([second.Id], _scene.State.Files.Select(file => file.Id));
+        Assert.Equal([second.Id], _scene.State.Secrets.Select(file => file.Id));
     }
 
     [Fact]
     public void Changes_a_content_in_its_place_for_containers_that_run()
     {
-        FileRecord first = Create(FileKind.Config, "site");
-        ServiceId service = _scene.AddService("web", 1, spec => With(spec, "site", FileKind.Config));
-        FileRecord second = _scene.Do(t => FileCommands.Update(
-            t, first.Kind, first.Id, first.Meta.Version, first.Labels, [9], new LiveRefresh("HUP"), _scene.Ids));
+        SecretRecord first = Create(SecretKind.Config, "site");
+        ServiceId service = _scene.AddService("web", 1, spec => With(spec, "site", SecretKind.Config));
+        SecretRecord second = _scene.Do(t => SecretCommands.Update(
+            t, first.Kind, first.Id, first.Meta.Version, first.Labels, [9], new HotReload("HUP"), _scene.Ids));
         Assert.Equal((first.Id, 2, "HUP"), (second.Id, second.Revision, second.Refresh!.Signal));
         Assert.Null(_scene.State.GetService(service)!.Update);
     }
@@ -92,18 +92,19 @@ public sealed class FileCommandsTests
     [Fact]
     public void Refuses_a_change_of_what_has_changed_and_writes_nothing_for_the_same()
     {
-        FileRecord first = Create(FileKind.Secret, "key");
-        FileRecord same = _scene.Do(t => FileCommands.Update(t, first.Kind, first.Id, first.Meta.Version, first.Labels, null, null, _scene.Ids));
+        SecretRecord first = Create(SecretKind.Secret, "key");
+        SecretRecord same = _scene.Do(t => SecretCommands.Update(t, first.Kind, first.Id, first.Meta.Version, first.Labels, null, null, _scene.Ids));
         Assert.Equal(first, same);
         Change(first, 9);
-        Refusal refusal = _scene.Refuses(t => FileCommands.Update(t, first.Kind, first.Id, first.Meta.Version, first.Labels, [7], null, _scene.Ids));
-        Assert.Equal(RefusalKind.OutOfSequence, refusal.Kind);
+        ClusterError error =
+            _scene.Refuses(t => SecretCommands.Update(t, first.Kind, first.Id, first.Meta.Version, first.Labels, [7], null, _scene.Ids));
+        Assert.Equal(ErrorKind.OutOfSequence, error.Kind);
     }
 
     [Fact]
     public void Does_not_run_a_job_again_for_another_content()
     {
-        FileRecord first = Create(FileKind.Secret, "key");
+        SecretRecord first = Create(SecretKind.Secret, "key");
         ServiceId id = _scene.AddService("job", 1, spec => With(spec, "key") with { Mode = ServiceMode.ReplicatedJob });
         ServiceRecord before = _scene.State.GetService(id)!;
         Change(first, 9);
@@ -112,15 +113,15 @@ public sealed class FileCommandsTests
         Assert.NotEqual(before.Template, after.Template);
     }
 
-    private FileRecord Change(FileRecord file, byte content) => _scene.Do(t => FileCommands.Update(
+    private SecretRecord Change(SecretRecord file, byte content) => _scene.Do(t => SecretCommands.Update(
         t, file.Kind, file.Id, file.Meta.Version, file.Labels, [content], refresh: null, _scene.Ids));
 
-    private static ServiceSpec With(ServiceSpec spec, string file, FileKind kind = FileKind.Secret) => spec with
+    private static ServiceSpec With(ServiceSpec spec, string file, SecretKind kind = SecretKind.Secret) => spec with
     {
-        Container = spec.Container with { Files = [new FileReference(kind, file, default, file, 0, 0, FileReference.DefaultMode)] },
+        Container = spec.Container with { Secrets = [new SecretReference(kind, file, default, file, 0, 0, SecretReference.DefaultMode)] },
     };
 
-    private FileRecord Create(FileKind kind, string name) => _scene.Do(t => FileCommands.Create(t, SpecOf(kind, name, 3), _scene.Ids));
+    private SecretRecord Create(SecretKind kind, string name) => _scene.Do(t => SecretCommands.Create(t, SpecOf(kind, name, 3), _scene.Ids));
 
-    private static FileSpec SpecOf(FileKind kind, string name, int bytes) => new() { Kind = kind, Name = name, Content = [.. new byte[bytes]] };
+    private static SecretSpec SpecOf(SecretKind kind, string name, int bytes) => new() { Kind = kind, Name = name, Content = [.. new byte[bytes]] };
 }

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -24,7 +24,7 @@ public sealed class ServiceCommandsTests
         Assert.Equal(web, ServiceCommands.CreateRequest.Again(_scene.State, kept).Value);
         _scene.Do(t => ServiceCommands.Remove(t, web.Id));
         _scene.Settle();
-        Assert.Equal(RefusalKind.NotFound, ServiceCommands.CreateRequest.Again(_scene.State, kept).Refusal?.Kind);
+        Assert.Equal(ErrorKind.NotFound, ServiceCommands.CreateRequest.Again(_scene.State, kept).Error?.Kind);
         Assert.Equal(web.Id, ServiceCommands.RemoveRequest.Again(_scene.State, kept).Value);
     }
 
@@ -32,7 +32,7 @@ public sealed class ServiceCommandsTests
     public void Name_in_use_is_refused()
     {
         Create();
-        Refuses(RefusalKind.AlreadyExists, t => ServiceCommands.Create(t, Spec, _scene.Ids));
+        Refuses(ErrorKind.AlreadyExists, t => ServiceCommands.Create(t, Spec, _scene.Ids));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class ServiceCommandsTests
         VolumeStorage storage = new() { FileSystem = "nfs", Device = ":/a", Options = "addr=10.1.1.1" };
         Mount share = new() { Type = MountType.Volume, Source = "data", Target = "/a", Storage = storage };
         ServiceSpec spec = Spec with { Container = Spec.Container with { Mounts = [share] }, Networks = [new("back", default, [])] };
-        Refuses(RefusalKind.Invalid, t => ServiceCommands.Create(t, spec, _scene.Ids));
+        Refuses(ErrorKind.Invalid, t => ServiceCommands.Create(t, spec, _scene.Ids));
         spec = spec with { Networks = [.. spec.Networks, new("front", default, [])] };
         _scene.Do(t => ServiceCommands.Create(t, spec, _scene.Ids));
     }
@@ -83,19 +83,19 @@ public sealed class ServiceCommandsTests
     public void Refuses_updates_from_an_old_version_with_swarms_words()
     {
         ServiceId web = Create();
-        Refusal refusal = Refuses(RefusalKind.OutOfSequence, t => ServiceCommands.Update(t, web, 1, Spec));
-        Assert.Contains("update out of sequence", refusal.Message, StringComparison.Ordinal);
+        ClusterError error = Refuses(ErrorKind.OutOfSequence, t => ServiceCommands.Update(t, web, 1, Spec));
+        Assert.Contains("update out of sequence", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Refuses_another_name_and_another_mode()
     {
         ServiceId web = Create();
-        Refusal refusal = Refuses(
-            RefusalKind.Unsupported, t => ServiceCommands.Update(t, web, t.GetService(web)!.Meta.Version, Spec with { Name = "other" }));
-        Assert.Contains("create", refusal.Message, StringComparison.Ordinal);
+        ClusterError error = Refuses(
+            ErrorKind.Unsupported, t => ServiceCommands.Update(t, web, t.GetService(web)!.Meta.Version, Spec with { Name = "other" }));
+        Assert.Contains("create", error.Message, StringComparison.Ordinal);
         Refuses(
-            RefusalKind.Unsupported, t => ServiceCommands.Update(t, web, t.GetService(web)!.Meta.Version, Spec with { Mode = ServiceMode.Global }));
+            ErrorKind.Unsupported, t => ServiceCommands.Update(t, web, t.GetService(web)!.Meta.Version, Spec with { Mode = ServiceMode.Global }));
     }
 
     [Fact]
@@ -125,13 +125,13 @@ public sealed class ServiceCommandsTests
     public void Goes_back_and_forward_again()
     {
         ServiceId web = Create();
-        Refusal refusal = Refuses(RefusalKind.FailedPrecondition, t => ServiceCommands.Rollback(t, web, t.GetService(web)!.Meta.Version));
-        Assert.Contains("has not been changed", refusal.Message, StringComparison.Ordinal);
+        ClusterError error = Refuses(ErrorKind.FailedPrecondition, t => ServiceCommands.Rollback(t, web, t.GetService(web)!.Meta.Version));
+        Assert.Contains("has not been changed", error.Message, StringComparison.Ordinal);
         ServiceSpec second = _scene.UpdateImage(web, "lab/web:2").Spec;
         ServiceRecord back = _scene.Rollback(web);
         Assert.Equal((Spec, second, UpdateState.RollbackStarted), (back.Spec, back.PreviousSpec, back.Update!.State));
         Assert.Equal(second, _scene.Rollback(web).Spec);
-        Refuses(RefusalKind.OutOfSequence, t => ServiceCommands.Rollback(t, web, 1));
+        Refuses(ErrorKind.OutOfSequence, t => ServiceCommands.Rollback(t, web, 1));
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class ServiceCommandsTests
     {
         ServiceId web = Create();
         _scene.Do(t => ServiceCommands.Remove(t, web));
-        Refuses(RefusalKind.FailedPrecondition, t => ServiceCommands.Update(t, web, t.GetService(web)!.Meta.Version, Spec with { Replicas = 3 }));
+        Refuses(ErrorKind.FailedPrecondition, t => ServiceCommands.Update(t, web, t.GetService(web)!.Meta.Version, Spec with { Replicas = 3 }));
     }
 
     [Fact]
@@ -156,10 +156,10 @@ public sealed class ServiceCommandsTests
     {
         NodeId node = _scene.AddNode("m1", role: NodeRole.Manager);
         _scene.SetNode(node, n => n with { Manager = new ManagerInfo(1, "192.0.2.1:7000") });
-        Refusal refusal = Refuses(
-            RefusalKind.Invalid,
+        ClusterError error = Refuses(
+            ErrorKind.Invalid,
             t => ServiceCommands.Create(t, Spec with { Ports = [new(PortProtocol.Tcp, 80, 7000, PublishMode.Host)] }, _scene.Ids));
-        Assert.Contains("192.0.2.1:7000", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("192.0.2.1:7000", error.Message, StringComparison.Ordinal);
         Assert.True(_scene.Do(
             t => ServiceCommands.Create(t, Spec with { Ports = [new(PortProtocol.Tcp, 80, 7001, PublishMode.Ingress)] }, _scene.Ids)).Spec.Ports.Count
             == 1);
@@ -168,9 +168,9 @@ public sealed class ServiceCommandsTests
     [Fact]
     public void Refuses_networks_and_secrets_that_are_not_there()
     {
-        Refuses(RefusalKind.NotFound, t => ServiceCommands.Create(t, Spec with { Networks = [new("back", default, [])] }, _scene.Ids));
-        FileReference secret = new(FileKind.Secret, "password", default, "password", 0, 0, FileReference.DefaultMode);
-        Refuses(RefusalKind.NotFound, t => ServiceCommands.Create(t, Spec with { Container = Spec.Container with { Files = [secret] } }, _scene.Ids));
+        Refuses(ErrorKind.NotFound, t => ServiceCommands.Create(t, Spec with { Networks = [new("back", default, [])] }, _scene.Ids));
+        SecretReference secret = new(SecretKind.Secret, "password", default, "password", 0, 0, SecretReference.DefaultMode);
+        Refuses(ErrorKind.NotFound, t => ServiceCommands.Create(t, Spec with { Container = Spec.Container with { Secrets = [secret] } }, _scene.Ids));
     }
 
     [Fact]
@@ -180,8 +180,8 @@ public sealed class ServiceCommandsTests
         ServiceId other = _scene.AddService("other", 1);
         Assert.Equal(web, Lookup.Service(_scene.State, web.ToString()).Value.Id);
         Assert.Equal(other, Lookup.Service(_scene.State, "other").Value.Id);
-        Assert.Equal(RefusalKind.NotFound, Lookup.Service(_scene.State, "none").Refusal!.Kind);
-        Assert.Contains("ambiguous", Lookup.Service(_scene.State, "0000").Refusal!.Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorKind.NotFound, Lookup.Service(_scene.State, "none").Error!.Kind);
+        Assert.Contains("ambiguous", Lookup.Service(_scene.State, "0000").Error!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -194,23 +194,23 @@ public sealed class ServiceCommandsTests
         Assert.Equal(task.Id, Lookup.Task(_scene.State, task.Id.ToString()).Value.Id);
         string name = _scene.State.GetService(task.ServiceId)!.Spec.Name;
         Assert.Equal(task.Id, Lookup.Task(_scene.State, $"{name}.{task.Slot}").Value.Id);
-        Assert.Equal(RefusalKind.NotFound, Lookup.Task(_scene.State, $"{name}.99").Refusal!.Kind);
-        Assert.Contains("ambiguous", Lookup.Task(_scene.State, "00").Refusal!.Message, StringComparison.Ordinal);
-        Assert.Equal(RefusalKind.NotFound, Lookup.Task(_scene.State, "zz").Refusal!.Kind);
-        Assert.Equal(RefusalKind.NotFound, Lookup.Task(_scene.State, "").Refusal!.Kind);
+        Assert.Equal(ErrorKind.NotFound, Lookup.Task(_scene.State, $"{name}.99").Error!.Kind);
+        Assert.Contains("ambiguous", Lookup.Task(_scene.State, "00").Error!.Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorKind.NotFound, Lookup.Task(_scene.State, "zz").Error!.Kind);
+        Assert.Equal(ErrorKind.NotFound, Lookup.Task(_scene.State, "").Error!.Kind);
     }
 
     private ServiceId Create() => _scene.Do(t => ServiceCommands.Create(t, Spec, _scene.Ids)).Id;
 
-    private Refusal Refuses<T>(RefusalKind kind, Func<WorkingTransaction, Result<T>> command)
+    private ClusterError Refuses<T>(ErrorKind kind, Func<WorkingTransaction, Result<T>> command)
     {
-        Refusal? refusal = null;
+        ClusterError? error = null;
         _scene.Change(t =>
         {
-            refusal = command(t).Refusal;
+            error = command(t).Error;
             Assert.True(t.IsEmpty);
         });
-        Assert.Equal(kind, refusal?.Kind);
-        return refusal!;
+        Assert.Equal(kind, error?.Kind);
+        return error!;
     }
 }

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -19,44 +19,58 @@ public sealed class ServiceEndpointsTests
     public void Stores_the_real_names_and_ids_of_what_a_service_refers_to()
     {
         NetworkRecord back = AddNetwork("back");
-        FileRecord key = AddFile(FileKind.Secret, "key");
+        SecretRecord key = AddFile(SecretKind.Secret, "key");
         ServiceRecord web = Create(s => s with
         {
             Networks = [new NetworkAttachment(back.Id.ToString(), default, ["www"])],
-            Container = s.Container with { Files = [new FileReference(FileKind.Secret, "key", default, "key", 0, 0, FileReference.DefaultMode)] },
+            Container =
+                s.Container with { Secrets = [new SecretReference(SecretKind.Secret, "key", default, "key", 0, 0, SecretReference.DefaultMode)] },
         });
         Assert.Equal([new NetworkAttachment("back", back.Id, ["www"])], web.Spec.Networks);
-        Assert.Equal(("key", key.Id, "key"), (web.Spec.Container.Files[0].Name, web.Spec.Container.Files[0].Id, web.Spec.Container.Files[0].Target));
+        Assert.Equal(
+            ("key", key.Id, "key"), (web.Spec.Container.Secrets[0].Name, web.Spec.Container.Secrets[0].Id, web.Spec.Container.Secrets[0].Target));
     }
 
     [Fact]
     public void Refuses_what_is_not_there_by_name()
     {
         AddNetwork("back");
-        AddFile(FileKind.Config, "key");
-        Assert.Equal("service web: no such network: front; 'cluster network ls' shows those that there are", Refused(s => On(s, "front")));
+        AddFile(SecretKind.Config, "key");
+        Assert.Equal("service web: no such network: front; 'cluster network ls' lists the existing ones", Refused(s => On(s, "front")));
         Assert.Equal(
-            "service web: no such secret: key; 'cluster secret ls' shows those that there are", Refused(s => With(s, FileKind.Secret, "key")));
+            "service web: no such secret: key; 'cluster secret ls' lists the existing ones", Refused(s => With(s, SecretKind.Secret, "key")));
         Assert.Contains("network back is given twice", Refused(s => On(s, "back", IdOf("back"))), StringComparison.Ordinal);
         Create(s => s with { Name = "other", Ports = [new(PortProtocol.Tcp, 80, 80, PublishMode.Ingress)] });
         Assert.Contains("network ingress is for published ports only", Refused(s => On(s, "ingress")), StringComparison.Ordinal);
     }
 
     [Fact]
+    public void Takes_syslog_over_tls_from_the_second_level_on()
+    {
+        LogDriver driver = new(LogDriver.Syslog, Labels.Empty.With("syslog-address", "tcp+tls://logs.example.org"));
+        _scene.RaiseTo(FeatureLevels.Second);
+        ServiceSpec spec = Create(s => s with { LogDriver = driver }).Spec;
+        Assert.Equal(driver, spec.LogDriver);
+        ClusterError error = new ControlScene(featureLevel: FeatureLevels.First)
+            .Refuses(t => ServiceChecks.Accept(t, spec));
+        Assert.Contains("before all managers run this version", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Keeps_what_a_service_uses_until_its_last_task_has_ended()
     {
         NetworkRecord back = AddNetwork("back");
-        FileRecord key = AddFile(FileKind.Secret, "key");
+        SecretRecord key = AddFile(SecretKind.Secret, "key");
         _scene.AddNode();
-        ServiceRecord web = Create(s => With(On(s, "back"), FileKind.Secret, "key"));
+        ServiceRecord web = Create(s => With(On(s, "back"), SecretKind.Secret, "key"));
         _scene.AgentsObey();
         Assert.Equal("network back is in use by service web", _scene.Refuses(t => NetworkCommands.Remove(t, back.Id)).Message);
-        Assert.Equal("secret key is in use by service web", _scene.Refuses(t => FileCommands.Remove(t, FileKind.Secret, key.Id)).Message);
+        Assert.Equal("secret key is in use by service web", _scene.Refuses(t => SecretCommands.Remove(t, SecretKind.Secret, key.Id)).Message);
         _scene.Do(t => ServiceCommands.Remove(t, web.Id));
         Assert.Equal("network back is in use by service web (being removed)", _scene.Refuses(t => NetworkCommands.Remove(t, back.Id)).Message);
         _scene.AgentsObey();
         _scene.Do(t => NetworkCommands.Remove(t, back.Id));
-        _scene.Do(t => FileCommands.Remove(t, FileKind.Secret, key.Id));
+        _scene.Do(t => SecretCommands.Remove(t, SecretKind.Secret, key.Id));
         Assert.Empty(_scene.State.AddressClaims);
     }
 
@@ -176,14 +190,15 @@ public sealed class ServiceEndpointsTests
 
     private string IdOf(string name) => _scene.State.FindNetworkByName(name)!.Id.ToString();
 
-    private FileRecord AddFile(FileKind kind, string name) =>
-        _scene.Do(t => FileCommands.Create(t, new FileSpec { Kind = kind, Name = name, Content = [1] }, _scene.Ids));
+    private SecretRecord AddFile(SecretKind kind, string name) =>
+        _scene.Do(t => SecretCommands.Create(t, new SecretSpec { Kind = kind, Name = name, Content = [1] }, _scene.Ids));
 
     private static ServiceSpec On(ServiceSpec spec, params string[] networks) =>
         spec with { Networks = networks.Select(name => new NetworkAttachment(name, default, [])).ToValueList() };
 
-    private static ServiceSpec With(ServiceSpec spec, FileKind kind, string name) =>
-        spec with { Container = spec.Container with { Files = [new FileReference(kind, name, default, name, 0, 0, FileReference.DefaultMode)] } };
+    private static ServiceSpec With(ServiceSpec spec, SecretKind kind, string name) =>
+        spec with { Container = spec.Container with { Secrets = [new SecretReference(
+            kind, name, default, name, 0, 0, SecretReference.DefaultMode)] } };
 
     private static ServiceSpec Publishing(ServiceSpec spec, params int[] ports) =>
         spec with { Ports = ports.Select((port, i) => new PortSpec(PortProtocol.Tcp, 80 + i, port, PublishMode.Ingress)).ToValueList() };

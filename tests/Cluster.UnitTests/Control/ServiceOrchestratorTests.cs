@@ -1,5 +1,5 @@
 using Cluster.Control;
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -32,10 +32,10 @@ public sealed class ServiceOrchestratorTests
         scene.AgentsObey();
         scene.Scale(web, 2);
         scene.AgentsObey();
-        Assert.Equal([1, 2], scene.TasksOf(web).Select(t => t.Slot));
+        Assert.Equal([1, 2], scene.CurrentOf(web).Select(t => t.Slot));
         scene.Scale(web, 3);
         scene.AgentsObey();
-        Assert.Equal([1, 2, 3], scene.TasksOf(web).Select(t => t.Slot));
+        Assert.Equal([1, 2, 3], scene.CurrentOf(web).Select(t => t.Slot));
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class ServiceOrchestratorTests
     [InlineData(23)]
     public void Keeps_a_slot_that_goes_on_when_a_pass_ends_while_it_scales_down(int maxRows)
     {
-        ControlScene scene = new(options: new KernelOptions { MaxRows = maxRows });
+        ControlScene scene = new(options: new ControlLoopOptions { MaxRows = maxRows });
         NodeId node = scene.AddNode();
         ServiceId web = scene.AddService("web", 20);
         scene.AgentsObey();
@@ -96,7 +96,7 @@ public sealed class ServiceOrchestratorTests
         scene.Scale(web, 1);
         scene.Settle();
         Assert.Single(scene.CurrentOf(web));
-        Assert.Single(scene.TasksOf(web).Select(task => task.Slot).Distinct());
+        Assert.Single(scene.TasksOf(web).Where(task => task.DesiredState < TaskState.Remove).Select(task => task.Slot).Distinct());
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-using Cluster.Control.Commands;
+using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -18,7 +18,7 @@ public sealed class StackCommandsTests
     {
         Name = "app",
         Networks = [new NetworkSpec { Name = "app_back", Labels = Mark }],
-        Files = [new FileSpec { Kind = FileKind.Secret, Name = "app_key", Labels = Mark, Content = [1, 2, 3] }],
+        Secrets = [new SecretSpec { Kind = SecretKind.Secret, Name = "app_key", Labels = Mark, Content = [1, 2, 3] }],
         Services = [Service("app_db"), Service("app_web")],
     };
 
@@ -36,7 +36,7 @@ public sealed class StackCommandsTests
         Assert.Equal(deployment.Stack, _scene.State.FindStackByName("app"));
         ServiceSpec web = _scene.State.FindServiceByName("app_web")!.Spec;
         Assert.Equal(_scene.State.FindNetworkByName("app_back")!.Id, web.Networks[0].Id);
-        Assert.Equal(_scene.State.FindFileByName(FileKind.Secret, "app_key")!.Id, web.Container.Files[0].Id);
+        Assert.Equal(_scene.State.FindSecretByName(SecretKind.Secret, "app_key")!.Id, web.Container.Secrets[0].Id);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class StackCommandsTests
         Deploy(Stack);
         _scene.AgentsObey();
         StackSpec bare =
-            Stack with { Networks = [], Files = [], Services = [Service("app_web") with { Networks = [], Container = new() { Image = "a" } }] };
+            Stack with { Networks = [], Secrets = [], Services = [Service("app_web") with { Networks = [], Container = new() { Image = "a" } }] };
         Assert.Equal(
             ["Removed Service app_db", "Updated Service app_web", "Removed Network app_back", "Removed Secret app_key"],
             Texts(Deploy(bare, prune: true)));
@@ -100,7 +100,7 @@ public sealed class StackCommandsTests
         }
 
         Assert.Null(_scene.State.FindNetworkByName("app_back"));
-        Assert.Null(_scene.State.FindFileByName(FileKind.Secret, "app_key"));
+        Assert.Null(_scene.State.FindSecretByName(SecretKind.Secret, "app_key"));
     }
 
     [Fact]
@@ -108,14 +108,14 @@ public sealed class StackCommandsTests
     {
         StackId id = Deploy(Stack).Stack.Id;
         StackSpec changed =
-            Stack with { Files = [Stack.Files[0] with { Content = [9] }], Services = [Service("app_web", "lab/web:2"), Service("app_new")] };
+            Stack with { Secrets = [Stack.Secrets[0] with { Content = [9] }], Services = [Service("app_web", "lab/web:2"), Service("app_new")] };
         Deploy(changed, prune: true);
         Assert.Equal([1, 2], RevisionHistory.Of(_scene.State, _scene.State.GetStack(id)!).Select(revision => revision.Key.Number));
         Assert.Contains("no revision 7", _scene.Refuses(t => StackCommands.Rollback(t, id, 7, _scene.Ids)).Message, StringComparison.Ordinal);
 
         _scene.Do(t => StackCommands.Rollback(t, id, 0, _scene.Ids));
         Assert.Equal("lab/web:1", _scene.State.FindServiceByName("app_web")!.Spec.Container.Image);
-        Assert.Equal([1, 2, 3], _scene.State.FindFileByName(FileKind.Secret, "app_key")!.Content.ToArray());
+        Assert.Equal([1, 2, 3], _scene.State.FindSecretByName(SecretKind.Secret, "app_key")!.Content.ToArray());
         Assert.Equal((true, true), (_scene.State.FindServiceByName("app_db") is not null, _scene.State.FindServiceByName("app_new") is null));
 
         _scene.Do(t => StackCommands.Rollback(t, id, 0, _scene.Ids));
@@ -172,9 +172,9 @@ public sealed class StackCommandsTests
     {
         StackSpec broken =
             Stack with { Services = [Service("app_db"), Service("app_web") with { Networks = [new NetworkAttachment("nowhere", default, [])] }] };
-        Refusal refusal = Refused(broken);
-        Assert.StartsWith("stack app was not deployed: service app_web: ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("nowhere", refusal.Message, StringComparison.Ordinal);
+        ClusterError error = Refused(broken);
+        Assert.StartsWith("stack app was not deployed: service app_web: ", error.Message, StringComparison.Ordinal);
+        Assert.Contains("nowhere", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -182,21 +182,22 @@ public sealed class StackCommandsTests
     {
         _scene.Do(t => NetworkCommands.Create(t, new NetworkSpec { Name = "app_back" }, _scene.Ids));
         Assert.Contains(
-            "network app_back is there already and is not of stack app: declare it external", Refused(Stack).Message, StringComparison.Ordinal);
+            "network app_back already exists and is not part of stack app: declare it external", Refused(Stack).Message, StringComparison.Ordinal);
         _scene.AddService("app_db", 1);
-        Assert.Contains("service app_db: there is one already", Refused(Stack with { Networks = [], Files = [] }).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "service app_db: it already exists", Refused(Stack with { Networks = [], Secrets = [] }).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Gives_a_secret_another_content_and_updates_who_uses_it()
     {
         Deploy(Stack);
-        FileId before = _scene.State.FindFileByName(FileKind.Secret, "app_key")!.Id;
-        StackDeployment deployment = Deploy(Stack with { Files = [Stack.Files[0] with { Content = [9] }] });
-        FileRecord after = _scene.State.FindFileByName(FileKind.Secret, "app_key")!;
+        SecretId before = _scene.State.FindSecretByName(SecretKind.Secret, "app_key")!.Id;
+        StackDeployment deployment = Deploy(Stack with { Secrets = [Stack.Secrets[0] with { Content = [9] }] });
+        SecretRecord after = _scene.State.FindSecretByName(SecretKind.Secret, "app_key")!;
         Assert.Equal((9, 2), (after.Content[0], after.Revision));
         Assert.Contains(deployment.Changes, change => change is { Action: StackAction.Updated, Member: StackMember.Secret, Name: "app_key" });
-        Assert.DoesNotContain(_scene.State.Services, service => service.Spec.Container.Files.Any(file => file.Id == before));
+        Assert.DoesNotContain(_scene.State.Services, service => service.Spec.Container.Secrets.Any(file => file.Id == before));
     }
 
     [Fact]
@@ -208,7 +209,7 @@ public sealed class StackCommandsTests
             Refused(Stack with { Networks = [Stack.Networks[0] with { Subnet = Subnet.Parse("10.9.0.0/24") }] }).Message,
             StringComparison.Ordinal);
         Assert.Contains(
-            "network app_back is there with other settings",
+            "network app_back already exists with other settings",
             Refused(Stack with { Networks = [Stack.Networks[0] with { IsInternal = true }] }).Message,
             StringComparison.Ordinal);
     }
@@ -222,11 +223,11 @@ public sealed class StackCommandsTests
         _scene.Do(t => StackCommands.Remove(t, id));
         _scene.Settle();
         Assert.Equal(
-            (2, 1, 1, 1), (_scene.State.ServiceCount, _scene.State.Networks.Count(), _scene.State.Files.Count(), _scene.State.Stacks.Count()));
+            (2, 1, 1, 1), (_scene.State.ServiceCount, _scene.State.Networks.Count(), _scene.State.Secrets.Count(), _scene.State.Stacks.Count()));
         Assert.Contains("still being removed", Refused(Stack).Message, StringComparison.Ordinal);
         _scene.AgentsObey();
         Assert.Equal(
-            (0, 0, 0, 0), (_scene.State.ServiceCount, _scene.State.Networks.Count(), _scene.State.Files.Count(), _scene.State.Stacks.Count()));
+            (0, 0, 0, 0), (_scene.State.ServiceCount, _scene.State.Networks.Count(), _scene.State.Secrets.Count(), _scene.State.Stacks.Count()));
         Assert.Equal(4, Deploy(Stack).Changes.Count);
     }
 
@@ -235,8 +236,8 @@ public sealed class StackCommandsTests
     {
         StackId id = Deploy(Stack).Stack.Id;
         _scene.AddService("other", 1, spec => spec with { Networks = [new NetworkAttachment("app_back", default, [])] });
-        Refusal refusal = Refuses(t => StackCommands.Remove(t, id));
-        Assert.Contains("network app_back is in use by service other", refusal.Message, StringComparison.Ordinal);
+        ClusterError error = Refuses(t => StackCommands.Remove(t, id));
+        Assert.Contains("network app_back is in use by service other", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -271,7 +272,7 @@ public sealed class StackCommandsTests
     public void Knows_a_stack_that_somebody_made_one_by_one()
     {
         _scene.Do(t => NetworkCommands.Create(t, Stack.Networks[0], _scene.Ids));
-        _scene.Do(t => FileCommands.Create(t, Stack.Files[0], _scene.Ids));
+        _scene.Do(t => SecretCommands.Create(t, Stack.Secrets[0], _scene.Ids));
         _scene.Settle();
         Assert.Empty(_scene.State.Stacks);
         _scene.Do(t => ServiceCommands.Create(t, Service("app_web"), _scene.Ids));
@@ -285,7 +286,7 @@ public sealed class StackCommandsTests
         _scene.Do(t => StackCommands.Remove(t, stack.Id));
         _scene.AgentsObey();
         Assert.Equal(
-            (0, 0, 0, 0), (_scene.State.ServiceCount, _scene.State.Networks.Count(), _scene.State.Files.Count(), _scene.State.Stacks.Count()));
+            (0, 0, 0, 0), (_scene.State.ServiceCount, _scene.State.Networks.Count(), _scene.State.Secrets.Count(), _scene.State.Stacks.Count()));
     }
 
     [Fact]
@@ -293,17 +294,17 @@ public sealed class StackCommandsTests
     {
         Deploy(Stack);
         _scene.AgentsObey();
-        Deploy(Stack with { Files = [Stack.Files[0] with { Content = [9] }] });
+        Deploy(Stack with { Secrets = [Stack.Secrets[0] with { Content = [9] }] });
         _scene.AgentsObey();
         foreach (ServiceRecord service in _scene.State.Services.ToArray()) _scene.Do(t => ServiceCommands.Remove(t, service.Id));
         _scene.AgentsObey();
-        FileRecord file = _scene.State.FindFileByName(FileKind.Secret, "app_key")!;
-        _scene.Do(t => FileCommands.Remove(t, FileKind.Secret, file.Id));
+        SecretRecord file = _scene.State.FindSecretByName(SecretKind.Secret, "app_key")!;
+        _scene.Do(t => SecretCommands.Remove(t, SecretKind.Secret, file.Id));
         _scene.Settle();
         Assert.False(Assert.Single(_scene.State.Stacks).Removing);
         _scene.Do(t => NetworkCommands.Remove(t, Assert.Single(_scene.State.Networks).Id));
         _scene.Settle();
-        Assert.Equal((0, 0), (_scene.State.Files.Count(), _scene.State.Stacks.Count()));
+        Assert.Equal((0, 0), (_scene.State.Secrets.Count(), _scene.State.Stacks.Count()));
     }
 
     [Fact]
@@ -312,12 +313,12 @@ public sealed class StackCommandsTests
         StackId id = Deploy(Stack with { Networks = [], Services = [] }).Stack.Id;
         ServiceId other = _scene.AddService("other", 1, spec => spec with { Container = Service("other").Container });
         _scene.AgentsObey();
-        _scene.Update(other, spec => spec with { Container = spec.Container with { Files = [] } });
+        _scene.Update(other, spec => spec with { Container = spec.Container with { Secrets = [] } });
         _scene.Do(t => StackCommands.Remove(t, id));
         _scene.Settle();
-        Assert.Single(_scene.State.Files);
+        Assert.Single(_scene.State.Secrets);
         _scene.AgentsObey();
-        Assert.Equal((0, 0, 2), (_scene.State.Files.Count(), _scene.State.Stacks.Count(), _scene.TasksOf(other).Count));
+        Assert.Equal((0, 0, 2), (_scene.State.Secrets.Count(), _scene.State.Stacks.Count(), _scene.TasksOf(other).Count));
     }
 
     [Fact]
@@ -328,7 +329,7 @@ public sealed class StackCommandsTests
         Assert.Equal(first.Stack, StackCommands.DeployRequest.Again(_scene.State, kept).Value.Stack);
         _scene.Do(t => StackCommands.Remove(t, first.Stack.Id));
         _scene.AgentsObey();
-        Assert.Equal(RefusalKind.NotFound, StackCommands.DeployRequest.Again(_scene.State, kept).Refusal?.Kind);
+        Assert.Equal(ErrorKind.NotFound, StackCommands.DeployRequest.Again(_scene.State, kept).Error?.Kind);
     }
 
     private static ServiceSpec Service(string name, string image = "lab/web:1") => new()
@@ -338,7 +339,7 @@ public sealed class StackCommandsTests
         Container = new ContainerSpec
         {
             Image = image,
-            Files = [new FileReference(FileKind.Secret, "app_key", default, "key", 0, 0, FileReference.DefaultMode)],
+            Secrets = [new SecretReference(SecretKind.Secret, "app_key", default, "key", 0, 0, SecretReference.DefaultMode)],
         },
         Networks = [new NetworkAttachment("app_back", default, [])],
     };
@@ -348,16 +349,16 @@ public sealed class StackCommandsTests
 
     private StackDeployment Deploy(StackSpec spec, bool prune = false) => _scene.Do(t => StackCommands.Deploy(t, spec, prune, _scene.Ids));
 
-    private Refusal Refused(StackSpec spec) => Refuses(t => StackCommands.Deploy(t, spec, prune: false, _scene.Ids));
+    private ClusterError Refused(StackSpec spec) => Refuses(t => StackCommands.Deploy(t, spec, prune: false, _scene.Ids));
 
-    private Refusal Refuses<T>(Func<Cluster.Store.WorkingTransaction, Result<T>> command)
+    private ClusterError Refuses<T>(Func<Cluster.Store.WorkingTransaction, Result<T>> command)
     {
-        Refusal? refusal = null;
+        ClusterError? error = null;
         _scene.Change(t =>
         {
-            refusal = command(t).Refusal;
+            error = command(t).Error;
             Assert.True(t.IsEmpty);
         });
-        return refusal ?? throw new InvalidOperationException("it was not refused");
+        return error ?? throw new InvalidOperationException("it was not refused");
     }
 }

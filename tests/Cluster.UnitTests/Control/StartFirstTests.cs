@@ -1,5 +1,4 @@
 using Cluster.Control;
-using Cluster.Control.Supervision;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -24,7 +23,7 @@ public sealed class StartFirstTests : UpdateTests
         Assert.All(Old(), old => Assert.Equal(TaskState.Running, old.DesiredState));
         ControlInvariants.Check(Scene.State);
         Scene.Report(task, TaskState.Running);
-        Scene.Settle();
+        Scene.Advance(UpdatePolicy.DefaultMonitor);
         Assert.Equal([1], Old().Where(old => old.DesiredState == TaskState.Shutdown).Select(old => old.Slot));
         Finish();
         Assert.Equal(2, Scene.CurrentOf(Web).Count);
@@ -81,7 +80,10 @@ public sealed class StartFirstTests : UpdateTests
     [Fact]
     public void Stops_the_old_task_at_once_when_that_of_a_later_slot_has_made_the_room()
     {
-        Start(2, new UpdatePolicy { Order = UpdateOrder.StartFirst, Parallelism = 2, FailureAction = UpdateFailureAction.Continue });
+        Start(2, new UpdatePolicy
+        {
+            Order = UpdateOrder.StartFirst, Parallelism = 2, FailureAction = UpdateFailureAction.Continue, Monitor = TimeSpan.FromMinutes(1),
+        });
         Scene.Update(Web, spec => spec with
         {
             Container = spec.Container with { Image = "lab/web:2" }, Placement = spec.Placement with { MaxReplicasPerNode = 1 },
@@ -96,8 +98,9 @@ public sealed class StartFirstTests : UpdateTests
             Scene.Report(task, state);
         }
 
-        Scene.Settle();
-        Assert.All(Old(), old => Assert.Equal(TaskState.Shutdown, old.DesiredState));
+        Scene.Advance(UpdatePolicy.DefaultMonitor);
+        Scene.AgentsObey();
+        Assert.All(Old(), old => Assert.Equal(TaskState.Shutdown, old.ShownDesiredState));
     }
 
     [Fact]
@@ -204,7 +207,8 @@ public sealed class StartFirstTests : UpdateTests
         Scene.Update(Web, spec => spec with { Update = new() { Order = UpdateOrder.StopFirst } });
         Scene.Settle();
         Assert.Equal(TaskState.Shutdown, Scene.Task(first.Id).DesiredState);
-        Assert.Equal(isPaused, Scene.CurrentOf(Web).Single().Template != Service.Template);
+        Assert.Equal(isPaused ? 1 : 2, Scene.CurrentOf(Web).Count);
+        Assert.Equal(TaskState.Running, Old().Single().DesiredState);
         Finish();
         Assert.Equal(TaskState.Running, Scene.CurrentOf(Web).Single().Status.State);
     }

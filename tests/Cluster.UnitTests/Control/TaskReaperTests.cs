@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class ReaperLoopTests
+public sealed class TaskReaperTests
 {
     [Fact]
     public void Keeps_as_many_ended_tasks_of_a_slot_as_the_limit_says()
@@ -50,7 +50,7 @@ public sealed class ReaperLoopTests
     [Fact]
     public void Gives_up_all_tasks_of_a_lost_node_in_steps_and_leaves_those_that_had_ended()
     {
-        ControlScene scene = new(options: new KernelOptions { MaxRows = 20 });
+        ControlScene scene = new(options: new ControlLoopOptions { MaxRows = 20 });
         NodeId lost = scene.AddNode();
         ServiceId web = scene.AddService("web", 300, s => s with { Restart = new RestartPolicy { Condition = RestartCondition.None } });
         scene.AgentsObey();

@@ -1,5 +1,4 @@
 using Cluster.Control;
-using Cluster.Control.Supervision;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -22,9 +21,24 @@ public sealed class UpdateFailureTests : UpdateTests
         Scene.Report(New().Single(), TaskState.Rejected, "no such image");
         Scene.AgentsObey();
         Scene.Advance(TimeSpan.FromHours(1));
-        Assert.Equal(2, Scene.CurrentOf(Web).Count(task => task.Template != Service.Template && task.Status.State == TaskState.Running));
+        Assert.Equal(3, Scene.CurrentOf(Web).Count(task => task.Template != Service.Template && task.Status.State == TaskState.Running));
         Assert.Equal((UpdateState.Paused, 1), (Service.Update!.State, Service.Update.Failures));
         Assert.Contains("could not run on its node: no such image", Service.Update.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Counts_the_failure_of_a_slot_that_was_scaled_down_before()
+    {
+        Scene.RaiseTo(Cluster.Model.FeatureLevels.Second);
+        Start(2, new UpdatePolicy());
+        Scene.Scale(Web, 1);
+        Scene.AgentsObey();
+        Scene.Advance(TimeSpan.FromMinutes(1));
+        int slot = Scene.TasksOf(Web).Single(task => task.IsKept).Slot;
+        Scene.Update(Web, spec => spec with { Replicas = 2, Container = spec.Container with { Image = "lab/web:2" } });
+        Scene.Settle();
+        Scene.Report(New().Single(task => task.Slot == slot), TaskState.Rejected, "no such image");
+        Assert.Equal(1, Service.Update!.Failures);
     }
 
     /// <summary>Such as one whose node never gets done with its image.</summary>
@@ -36,13 +50,11 @@ public sealed class UpdateFailureTests : UpdateTests
         Start(2, new UpdatePolicy());
         Scene.UpdateImage(Web, "lab/web:2");
         Scene.Settle();
-        Scene.Report(Old().First(task => task.DesiredState == TaskState.Shutdown), TaskState.Shutdown);
-        Scene.Settle();
         Scene.Report(New().Single(), state);
         Scene.Advance(TimeSpan.FromHours(1));
         Assert.Equal(UpdateState.Paused, Service.Update!.State);
-        Assert.Contains("has not come to run within 10m", Service.Update.Message, StringComparison.Ordinal);
-        Assert.Single(Old(), task => task.Status.State == TaskState.Running);
+        Assert.Contains("did not start running within 10m", Service.Update.Message, StringComparison.Ordinal);
+        Assert.Equal(state == TaskState.Preparing ? 2 : 1, Old().Count(task => task.DesiredState == TaskState.Running));
     }
 
     [Fact]
@@ -52,7 +64,7 @@ public sealed class UpdateFailureTests : UpdateTests
         Scene.UpdateImage(Web, "lab/web:2");
         Scene.Settle();
         Scene.Sleep(TimeSpan.FromHours(1));
-        Scene.Kernel.Rebuild(Scene.State);
+        Scene.Loops.Rebuild(Scene.State);
         Scene.Settle();
         Finish();
         Assert.Equal(UpdateState.Completed, Service.Update!.State);
@@ -68,7 +80,7 @@ public sealed class UpdateFailureTests : UpdateTests
         Assert.Equal(UpdateState.Updating, Service.Update!.State);
         Scene.Advance(TimeSpan.FromSeconds(2));
         Assert.Equal(UpdateState.Paused, Service.Update!.State);
-        Assert.Contains("has not come to run within 1m0s", Service.Update.Message, StringComparison.Ordinal);
+        Assert.Contains("did not start running within 1m0s", Service.Update.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,7 +97,7 @@ public sealed class UpdateFailureTests : UpdateTests
         TaskRecord next = Scene.CurrentOf(Web)[2];
         Assert.NotEqual(old.Id, next.Id);
         Assert.Equal(old.Template, next.Template);
-        Assert.Equal(Service.Template, Scene.CurrentOf(Web)[0].Template);
+        Assert.All(Scene.CurrentOf(Web), task => Assert.Equal(old.Template, task.Template));
     }
 
     [Fact]
@@ -152,8 +164,12 @@ public sealed class UpdateFailureTests : UpdateTests
         Scene.Rollback(Web);
         Scene.Settle();
         Assert.Equal(4, Old().Count(task => task.DesiredState == TaskState.Running));
-        Scene.AgentsObey();
-        Scene.Advance(TimeSpan.FromSeconds(30));
+        for (int i = 0; i < 6; i++)
+        {
+            Scene.AgentsObey();
+            Scene.Advance(TimeSpan.FromSeconds(5));
+        }
+
         for (int failures = 1; failures <= 2; failures++)
         {
             Assert.Equal((UpdateState.RollbackStarted, failures - 1), (Service.Update!.State, Service.Update.Failures));
@@ -169,14 +185,17 @@ public sealed class UpdateFailureTests : UpdateTests
     public void Pauses_a_rollback_that_fails_too()
     {
         Start(2, new UpdatePolicy { FailureAction = UpdateFailureAction.Rollback });
-        for (int i = 0; i < 2; i++)
-        {
-            if (i == 0) Scene.UpdateImage(Web, "lab/web:2");
-            Scene.Settle();
-            Scene.Report(New().First(task => task.DesiredState == TaskState.Ready), TaskState.Rejected);
-            Scene.Settle();
-        }
-
+        Scene.UpdateImage(Web, "lab/web:2");
+        Scene.Settle();
+        Scene.Report(New().Single(), TaskState.Ready);
+        Scene.Settle();
+        Scene.Report(Old().Single(task => task.DesiredState == TaskState.Shutdown), TaskState.Shutdown);
+        Scene.Settle();
+        Fail(New().Single(), "it broke");
+        Scene.Settle();
+        Assert.Equal(UpdateState.RollbackStarted, Service.Update!.State);
+        Scene.Report(New().Single(task => task.Status.State == TaskState.Assigned), TaskState.Rejected);
+        Scene.Settle();
         Assert.Equal(UpdateState.RollbackPaused, Service.Update!.State);
     }
 
@@ -212,8 +231,9 @@ public sealed class UpdateFailureTests : UpdateTests
             Scene.Advance(TimeSpan.FromSeconds(30));
         }
 
-        Assert.Equal((UpdateState.Completed, 3), (Service.Update!.State, Service.Update.Failures));
-        Assert.All(Scene.CurrentOf(Web), task => Assert.Equal(Service.Template, task.Template));
+        Assert.Equal((UpdateState.Paused, 3), (Service.Update!.State, Service.Update.Failures));
+        Assert.Contains("3 of 3 tasks keep running unchanged", Service.Update.Message, StringComparison.Ordinal);
+        Assert.Equal(3, Old().Count(task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running }));
     }
 
     [Fact]
@@ -237,6 +257,8 @@ public sealed class UpdateFailureTests : UpdateTests
         Scene.Settle();
 
         // What was prepared ahead of time fails before the old one has ended.
+        Scene.Report(New().Single(), TaskState.Ready);
+        Scene.Settle();
         Scene.Report(New().Single(), TaskState.Rejected);
         Scene.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(TaskState.Ready, Scene.CurrentOf(Web).Single().DesiredState);

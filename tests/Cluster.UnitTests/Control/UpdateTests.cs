@@ -1,5 +1,5 @@
 using Cluster.Control;
-using Cluster.Control.Supervision;
+using Cluster.Control.Dispatcher;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -44,5 +44,24 @@ public abstract class UpdateTests
 
     protected void Fail(TaskRecord task, string error) =>
         Scene.Change(
-            t => StatusUpdates.Apply(t, task.NodeId, [new(task.Id, new TaskStatus { State = TaskState.Failed, Error = error, ExitCode = 1 })]));
+            t => TaskStatusUpdates.Apply(t, task.NodeId, [new(task.Id, new TaskStatus { State = TaskState.Failed, Error = error, ExitCode = 1 })]));
+
+    protected int Running() =>
+        Scene.CurrentOf(Web).Count(task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running });
+
+    /// <summary>Lets time pass until an update is over; no node can have the image.</summary>
+    protected void Refuse(string image)
+    {
+        for (int i = 0; i < 1_000 && Service.Update!.IsGoingOn; i++)
+        {
+            Scene.Settle();
+            foreach (TaskRecord task in Scene.TasksOf(Web).Where(task => ControlScene.AgentGoal(task) > task.Status.State))
+            {
+                if (Scene.State.GetTemplate(task.Template)!.Container.Image == image) Scene.Report(task, TaskState.Rejected, "No such image");
+                else Scene.Report(task, ControlScene.AgentGoal(task));
+            }
+
+            Scene.Advance(TimeSpan.FromSeconds(1));
+        }
+    }
 }

@@ -1,5 +1,4 @@
 using Cluster.Control;
-using Cluster.Control.Supervision;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -11,23 +10,25 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.UnitTests.Control;
 
 /// <summary>In which order and how fast slots are exchanged.</summary>
-public sealed class UpdateLoopTests : UpdateTests
+public sealed class UpdaterTests : UpdateTests
 {
     [Theory]
     [InlineData(1, 1)]
     [InlineData(2, 2)]
     [InlineData(0, 4)]
-    public void Exchanges_as_many_slots_at_a_time_as_the_policy_says(int parallelism, int stopped)
+    public void Exchanges_as_many_slots_at_a_time_as_the_policy_says(int parallelism, int exchanged)
     {
         Start(4, new UpdatePolicy { Parallelism = parallelism });
         Scene.UpdateImage(Web, "lab/web:2");
         Scene.Settle();
-        Assert.Equal(stopped, Old().Count(task => task.DesiredState == TaskState.Shutdown));
+        Assert.Equal(exchanged, New().Count);
         Assert.All(New(), task => Assert.Equal((TaskState.Ready, TaskState.Assigned), (task.DesiredState, task.Status.State)));
 
         // The next ones only when these run.
+        foreach (TaskRecord task in New()) Scene.Report(task, TaskState.Ready);
         Scene.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(stopped, New().Count);
+        Assert.Equal(exchanged, New().Count);
+        Assert.Equal(exchanged, Old().Count(task => task.DesiredState == TaskState.Shutdown));
     }
 
     [Fact]
@@ -143,7 +144,7 @@ public sealed class UpdateLoopTests : UpdateTests
         Scene.UpdateImage(Web, "lab/web:2");
         for (int i = 0; i < 40 && Service.Update!.IsGoingOn; i++)
         {
-            Scene.Kernel.Rebuild(Scene.State);
+            Scene.Loops.Rebuild(Scene.State);
             Scene.AgentsObey();
             Assert.True(Scene.CurrentOf(Web).Count(task => task.Status.State == TaskState.Running) >= 3);
             Scene.Advance(TimeSpan.FromSeconds(1));
@@ -155,7 +156,7 @@ public sealed class UpdateLoopTests : UpdateTests
     [Fact]
     public void Finishes_in_steps_when_a_pass_may_write_little()
     {
-        ControlScene scene = new(options: new KernelOptions { MaxRows = 20 });
+        ControlScene scene = new(options: new ControlLoopOptions { MaxRows = 20 });
         scene.AddNode();
         ServiceId web = scene.AddService("web", 40, spec => spec with { Update = new UpdatePolicy { Parallelism = 0, Monitor = TimeSpan.Zero } });
         scene.AgentsObey();

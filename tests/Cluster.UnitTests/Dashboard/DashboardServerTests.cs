@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Cluster.Api.V1;
 using Cluster.Dashboard.Server;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
 using Cluster.Testing;
 using Cluster.UnitTests.Cli.Dashboard;
 using Cluster.UnitTests.Cli.Fakes;
@@ -55,17 +55,32 @@ public sealed class DashboardServerTests : IAsyncLifetime
         Assert.Contains("<cluster-app>", await reader.GetStringAsync("/"), StringComparison.Ordinal);
         using StreamReader live = new(await reader.GetStreamAsync("/live"));
         JsonNode state = await RunningDashboard.ReadEventAsync(live, "state");
-        Assert.Equal("""{"name":"ada","mayChange":false}""", state["viewer"]!.ToJsonString());
+        Assert.Equal("""{"name":"ada","role":"reader","mayChange":false}""", state["viewer"]!.ToJsonString());
         Assert.Equal(Service, (string?)state["service"]![0]!["name"]);
 
-        foreach (string action in new[] { "scale", "restart", "remove" })
+        foreach (string action in new[] { "scale", "restart", "remove", "check", "deploy" })
         {
             (int status, string text) = await PostAsync(reader, action);
             Assert.Equal((action, 403), (action, status));
-            Assert.Contains("ada may look", text, StringComparison.Ordinal);
+            Assert.Contains("ada has read-only access", text, StringComparison.Ordinal);
         }
 
         Assert.Equal(0, (await SpecAsync()).Replicas);
+    }
+
+    [Theory]
+    [InlineData("/", "cross-site", HttpStatusCode.OK)]
+    [InlineData("/images", "same-origin", HttpStatusCode.OK)]
+    [InlineData("/images", "cross-site", HttpStatusCode.Forbidden)]
+    [InlineData("/live", "same-site", HttpStatusCode.Forbidden)]
+    [InlineData("/export?of=shop", "same-origin", HttpStatusCode.Forbidden)]
+    public async Task Other_sites_only_link_to_the_page_and_a_reader_gets_no_export(
+        string path, string site, HttpStatusCode status)
+    {
+        using HttpClient reader = Connect(_people.Person(UserRole.Reader));
+        reader.DefaultRequestHeaders.Add("Sec-Fetch-Site", site);
+        using HttpResponseMessage response = await reader.GetAsync(path, HttpCompletionOption.ResponseHeadersRead);
+        Assert.Equal(status, response.StatusCode);
     }
 
     [Fact]
@@ -85,7 +100,7 @@ public sealed class DashboardServerTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("none", "has shown no certificate")]
+    [InlineData("none", "sent no user certificate")]
     [InlineData("ended", "the certificate is valid from")]
     [InlineData("of another root", "was not issued by this cluster")]
     public async Task Others_get_nothing_but_how_to_get_in(string whose, string reason)

@@ -44,6 +44,20 @@ public sealed class AttachRoutesTests : IAsyncLifetime
         Assert.Empty(await ReadAllAsync(client));
     }
 
+    /// <summary>As when somebody types while the program ends.</summary>
+    [Fact]
+    public async Task A_client_reads_the_end_although_nobody_reads_what_it_sends()
+    {
+        await _docker.PostAsync("/containers/create?name=loud", Loud + "}");
+        await using NetworkStream client = await ConnectAsync("POST /containers/loud/attach?stream=1&stdout=1 HTTP/1.1", "");
+        await ReadHeadAsync(client);
+        await _docker.PostAsync("/containers/loud/start", "");
+        Task typing = client.WriteAsync(new byte[4 << 20]).AsTask(); // more than the server takes in ahead
+        await _docker.PostAsync("/containers/loud/kill", "");
+        Assert.Empty(await ReadAllAsync(client));
+        await typing;
+    }
+
     /// <summary>With a body and an upgrade in one request, as clients send it.</summary>
     [Fact]
     public async Task Commands_run_beside_and_tell_how_they_ended()

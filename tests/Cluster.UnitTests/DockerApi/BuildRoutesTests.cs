@@ -39,6 +39,13 @@ public sealed class BuildRoutesTests : IAsyncLifetime
         Assert.Equal(FakeBuilds.Digest + "\n", (string?)(await BuildAsync("q=1", "the context"))[^1]["stream"]);
     }
 
+    [Fact]
+    public async Task Builds_for_a_library_that_asks_for_BuildKit_and_sends_the_context()
+    {
+        JsonNode[] news = await BuildAsync("version=2&session=s1", "the context");
+        Assert.Equal(("the context", FakeBuilds.Digest), (Builds.Context, (string?)news[1]["aux"]!["ID"]));
+    }
+
     /// <summary>As the client has them after a login with a browser, and for another registry a token.</summary>
     [Fact]
     public async Task Takes_the_logins_that_come_along_and_nothing_else_of_an_account()
@@ -51,8 +58,10 @@ public sealed class BuildRoutesTests : IAsyncLifetime
         using HttpResponseMessage response = await _docker.SendAsync(
             HttpMethod.Post, "/build?" + Query, "", ("X-Registry-Config", Convert.ToBase64String(Encoding.UTF8.GetBytes(Logins))));
         Assert.Equal(200, (int)response.StatusCode);
-        Registry registry = Assert.IsType<SetRegistryRequest>(Assert.Single(_docker.Daemon.Control.Changes)).Registry;
-        Assert.Equal(("docker.io", "a"), (registry.Name, registry.Password));
+        Assert.Equal(
+            [("docker.io", "olga", "a"), ("ghcr.io", "<token>", "d")],
+            _docker.Daemon.Builds.Start!.Logins.Select(login => (login.Name, login.User, login.Password)));
+        Assert.Empty(_docker.Daemon.Control.Changes); // it ends with the client's logout
     }
 
     /// <summary>The client ends with the command's exit code.</summary>
@@ -65,8 +74,9 @@ public sealed class BuildRoutesTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(501, "set DOCKER_BUILDKIT=0", "/build?version=2")]
-    [InlineData(501, "set DOCKER_BUILDKIT=0", "/session")]
+    [InlineData(501, "set DOCKER_BUILDKIT=0", "/build?version=2&remote=client-session")]
+    [InlineData(400, "needs the header X-Docker-Expose-Session-Uuid", "/session")]
+    [InlineData(400, "Upgrade: h2c", "/grpc")]
     [InlineData(400, "memory is not possible in a build here", "/build?memory=5")]
     public async Task Says_why_not(int status, string reason, string path)
     {

@@ -9,7 +9,7 @@ using Xunit;
 namespace Cluster.UnitTests.DockerApi;
 
 /// <summary>
-/// All fields of Docker's HostConfig and container Config (API 1.44), each with what becomes of it: what is asked for is shown again, or refused by
+/// All fields of Docker's HostConfig and container Config (API 1.54), each with what becomes of it: what is asked for is shown again, or refused by
 /// the field's name. Whoever teaches the reader a new one adds it here.
 /// </summary>
 public sealed class ContainerFieldTests
@@ -22,6 +22,7 @@ public sealed class ContainerFieldTests
         [Config + "AttachStderr"] = "true",
         [Config + "AttachStdout"] = "true",
         [Config + "Cmd"] = """["--port","80"]""",
+        [Config + "Domainname"] = "\"example.org\"",
         [Config + "Entrypoint"] = """["serve"]""",
         [Config + "Env"] = """["A=1"]""",
         [Config + "ExposedPorts"] = """{"9090/tcp":{}}""",
@@ -88,7 +89,10 @@ public sealed class ContainerFieldTests
     /// <summary>What is so anyway, or is the client's own affair.</summary>
     private static readonly SortedDictionary<string, string> Taken = new(StringComparer.Ordinal)
     {
+        [Config + "ArgsEscaped"] = "true",
         [Config + "AttachStdin"] = "true",
+        [Config + "OnBuild"] = """["RUN true"]""",
+        [HostConfig + "UnknownToDocker"] = "1",
         [HostConfig + "CgroupnsMode"] = "\"private\"",
         [HostConfig + "ConsoleSize"] = "[24,80]",
         [HostConfig + "ContainerIDFile"] = "\"/run/id\"",
@@ -101,11 +105,8 @@ public sealed class ContainerFieldTests
 
     private static readonly SortedDictionary<string, string> Refused = new(StringComparer.Ordinal)
     {
-        [Config + "ArgsEscaped"] = "true",
-        [Config + "Domainname"] = "\"lab\"",
         [Config + "MacAddress"] = "\"02:42:ac:14:00:02\"",
         [Config + "NetworkDisabled"] = "true",
-        [Config + "OnBuild"] = """["RUN true"]""",
         [Config + "Shell"] = """["sh"]""",
         [HostConfig + "Annotations"] = """{"a":"b"}""",
         [HostConfig + "Cgroup"] = "\"x\"",
@@ -123,8 +124,6 @@ public sealed class ContainerFieldTests
         [HostConfig + "KernelMemory"] = "1024",
         [HostConfig + "KernelMemoryTCP"] = "1024",
         [HostConfig + "MaskedPaths"] = "[]",
-        [HostConfig + "MemorySwappiness"] = "0",
-        [HostConfig + "OomKillDisable"] = "true",
         [HostConfig + "PidMode"] = "\"other\"",
         [HostConfig + "ReadonlyPaths"] = "[]",
         [HostConfig + "Runtime"] = "\"kata\"",
@@ -132,7 +131,6 @@ public sealed class ContainerFieldTests
         [HostConfig + "UTSMode"] = "\"host\"",
         [HostConfig + "UsernsMode"] = "\"private\"",
         [HostConfig + "VolumeDriver"] = "\"rexray\"",
-        [HostConfig + "OfTomorrow"] = "1",
     };
 
     public static TheoryData<string> KeptFields => [.. Kept.Keys];

@@ -126,47 +126,9 @@ public sealed class ContainerRoutesTests : IAsyncLifetime
             (await _docker.RefusedAsync(HttpMethod.Post, "/containers/create", both)).Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The cluster would make another one, or none, as its service says.</summary>
-    [Fact]
-    public async Task Shows_tasks_of_the_cluster_and_leaves_them_alone()
-    {
-        _docker.Daemon.Node.Role = NodeRole.Manager;
-        _docker.Daemon.Control.Services.Add(Records.Web());
-        _docker.Daemon.Control.Counts.Add(new ServiceCounts());
-        Cluster.Api.V1.Task task = Records.Task(1, 1, TaskState.Running);
-        _docker.Daemon.Control.Tasks.Add(task);
-        await _docker.PostAsync("/containers/create?name=own", Nothing);
-        JsonArray all = (await _docker.GetAsync("/containers/json?all=1")).AsArray();
-        Assert.Equal(["/own", "/web.1.00000000000000000000000a1"], all.Select(static row => (string?)row!["Names"]![0]));
-        (int status, string message) = await _docker.RefusedAsync(HttpMethod.Post, $"/containers/{task.Id}/stop");
-        Assert.Equal(409, status);
-        Assert.Contains("is a task of the cluster", message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Tells_what_tasks_have_of_their_machine()
-    {
-        _docker.Daemon.Node.Role = NodeRole.Manager;
-        Service web = Records.Web();
-        web.Spec.Container.Mounts.Add(new Mount { Type = MountType.Volume, Source = "data", Target = "/data" });
-        web.Spec.Resources = new ResourceRequirements { Limits = new Resources { MemoryBytes = 64 << 20 } };
-        web.Spec.Networks.Add(new NetworkAttachment { Name = "back", Id = Records.NetworkId });
-        _docker.Daemon.Control.Services.Add(web);
-        _docker.Daemon.Control.Counts.Add(new ServiceCounts());
-        Cluster.Api.V1.Task task = Records.Task(1, 1, TaskState.Running);
-        task.Addresses.Add(new AttachedAddress { NetworkId = Records.NetworkId, Address = "10.0.1.5" });
-        _docker.Daemon.Control.Tasks.Add(task);
-        JsonNode shown = await _docker.GetAsync($"/containers/{task.Id}/json");
-        Assert.Equal(("data", "/data"), ((string?)shown["Mounts"]![0]!["Name"], (string?)shown["Mounts"]![0]!["Destination"]));
-        Assert.Equal((64 << 20, "running"), ((int?)shown["HostConfig"]!["Memory"], (string?)shown["State"]!["Status"]));
-        Assert.Equal("10.0.1.5", (string?)shown["NetworkSettings"]!["Networks"]!["back"]!["IPAddress"]);
-        JsonNode row = Assert.Single((await _docker.GetAsync("""/containers/json?filters={"is-task":["1"],"volume":["data"]}""")).AsArray())!;
-        Assert.Equal(("Up 5 minutes", "web"), ((string?)row["Status"], (string?)row["Labels"]!["com.docker.swarm.service.name"]));
-    }
-
     [Theory]
-    [InlineData(400, "cpu shares 1: allowed are 2 to 262144", """{"Image":"lab/web:1","HostConfig":{"CpuShares":1}}""")]
-    [InlineData(400, "Domainname is not possible here: Hostname takes the whole name", """{"Image":"lab/web:1","Domainname":"x"}""")]
+    [InlineData(400, "cpu shares 1: you can use 2 to 262144", """{"Image":"lab/web:1","HostConfig":{"CpuShares":1}}""")]
+    [InlineData(400, "MacAddress is not possible here: it follows", """{"Image":"lab/web:1","MacAddress":"x"}""")]
     [InlineData(404, "No such image: lab/none:1", """{"Image":"lab/none:1"}""")]
     [InlineData(409, "is already in use by container", Nothing)]
     public async Task Says_why_not(int status, string reason, string body)

@@ -25,7 +25,7 @@ public sealed class DockerApiTests : IAsyncLifetime
         _docker.Daemon.Node.Role = NodeRole.Manager;
         using HttpResponseMessage response = await _docker.SendAsync(new HttpMethod(method), "/_ping");
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        Assert.Equal("1.44", response.Headers.GetValues("Api-Version").Single());
+        Assert.Equal("1.54", response.Headers.GetValues("Api-Version").Single());
         Assert.Equal("linux", response.Headers.GetValues("Ostype").Single());
         Assert.Equal("active/manager", response.Headers.GetValues("Swarm").Single());
         Assert.Equal(body, await response.Content.ReadAsStringAsync());
@@ -33,7 +33,7 @@ public sealed class DockerApiTests : IAsyncLifetime
 
     [Theory]
     [InlineData("/v1.23/info", "client version 1.23 is too old. Minimum supported API version is 1.24")]
-    [InlineData("/v1.45/info", "client version 1.45 is too new. Maximum supported API version is 1.44")]
+    [InlineData("/v1.55/info", "client version 1.55 is too new. Maximum supported API version is 1.54")]
     public async Task Refuses_versions_that_it_does_not_speak(string path, string message)
     {
         (int status, string text) = await _docker.RefusedAsync(HttpMethod.Get, path);
@@ -52,7 +52,8 @@ public sealed class DockerApiTests : IAsyncLifetime
     {
         (int status, string text) = await _docker.RefusedAsync(HttpMethod.Post, "/v1.41/containers/web/checkpoints", "{}");
         Assert.Equal(501, status);
-        Assert.StartsWith("POST /containers/web/checkpoints is not served here: containers here can be run", text, StringComparison.Ordinal);
+        Assert.StartsWith("POST /containers/web/checkpoints is not served here: this container operation is not supported; containers can be run",
+            text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -90,8 +91,8 @@ public sealed class DockerApiTests : IAsyncLifetime
     public async Task Leaves_the_socket_to_who_listens_there()
     {
         await using DockerApiServer second = _docker.NewServer();
-        IOException refusal = await Assert.ThrowsAsync<IOException>(() => second.StartAsync(CancellationToken.None));
-        Assert.Contains("another process is listening on it", refusal.Message, StringComparison.Ordinal);
+        IOException error = await Assert.ThrowsAsync<IOException>(() => second.StartAsync(CancellationToken.None));
+        Assert.Contains("another process is listening on it", error.Message, StringComparison.Ordinal);
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite, File.GetUnixFileMode(_docker.Path));
     }

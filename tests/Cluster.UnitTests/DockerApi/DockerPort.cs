@@ -7,19 +7,19 @@ using System.Text;
 using Cluster.Agent.Volumes;
 using Cluster.Api.V1;
 using Cluster.DockerApi;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Testing;
-using Cluster.UnitTests.Agent.Local;
+using Cluster.UnitTests.Agent.Standalone;
 using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Manager;
-using Cluster.UnitTests.Manager.Peers;
+using Cluster.UnitTests.Manager.Raft;
 using Cluster.UnitTests.Node.Lifecycle;
 using Google.Protobuf;
-using LocalContainers = Cluster.Agent.Local.LocalContainers;
+using StandaloneContainers = Cluster.Agent.Standalone.StandaloneContainers;
 using Task = System.Threading.Tasks.Task;
 using NodeRole = Cluster.Model.States.NodeRole;
 using UserRole = Cluster.Model.Certificates.UserRole;
@@ -71,7 +71,8 @@ internal sealed class DockerPort : IAsyncDisposable
         LocalMachine machine = new();
         NodeDaemon daemon = await NodeDaemon.StartAsync(machine:
         [
-            LocalContainers.Bind(machine.Containers), LocalContainers.BindNetworks(machine.Containers), Images.BindService(new FakeImages()),
+            StandaloneContainers.Bind(machine.Containers), StandaloneContainers.BindNetworks(machine.Containers),
+                Images.BindService(new FakeImages()),
             Builds.BindService(new FakeBuilds()), VolumeServices.Bind(new FakeVolumes(), machine.Containers),
         ]);
         await daemon.InitAsync(root: root);

@@ -2,9 +2,9 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cluster.DockerApi;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 using Cluster.UnitTests.Cli.Fakes;
-using Cluster.UnitTests.Manager.Peers;
+using Cluster.UnitTests.Manager.Raft;
 
 namespace Cluster.UnitTests.DockerApi;
 

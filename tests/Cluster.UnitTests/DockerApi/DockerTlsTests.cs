@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Cluster.UnitTests.Manager;
@@ -34,10 +34,10 @@ public sealed class DockerTlsTests : IAsyncLifetime
 
         (int status, string text) = await DockerPort.AskAsync(reader, "POST", "/v1.41/services/create", Service);
         Assert.Equal(403, status);
-        Assert.Contains("ada may look", text, StringComparison.Ordinal);
+        Assert.Contains("ada has read-only access", text, StringComparison.Ordinal);
         (status, text) = await DockerPort.AskAsync(reader, "GET", "/v1.41/swarm");
         Assert.Equal(403, status);
-        Assert.Contains("ada is no administrator", text, StringComparison.Ordinal);
+        Assert.Contains("ada is not an administrator", text, StringComparison.Ordinal);
         Assert.Empty(await _docker.Daemon.ServicesAsync());
     }
 
@@ -65,7 +65,7 @@ public sealed class DockerTlsTests : IAsyncLifetime
         {
             (int status, string text) = await DockerPort.AskAsync(administrator, method, path, "{}");
             Assert.Equal((path, 403), (path, status));
-            Assert.Contains("is for root on this machine", text, StringComparison.Ordinal);
+            Assert.Contains("requires root on this machine", text, StringComparison.Ordinal);
         }
 
         Assert.Equal(LocalNodeState.Active, await _docker.Daemon.StateAsync());
@@ -75,7 +75,7 @@ public sealed class DockerTlsTests : IAsyncLifetime
     [InlineData("none", "no certificate was presented")]
     [InlineData("ended", "the certificate is valid from")]
     [InlineData("of another root", "was not issued by this cluster")]
-    [InlineData("a node's", "is no person's")]
+    [InlineData("a node's", "is not a user certificate")]
     public async Task Others_get_nothing_but_the_reason(string whose, string reason)
     {
         using HttpClient client = _docker.Connect(whose switch

@@ -30,7 +30,8 @@ public sealed class ImageRoutesTests : IAsyncLifetime
             Images.Filter);
         Assert.Equal(["lab/web:1", "lab/web:2"], list[0]!["RepoTags"]!.AsArray().Select(static tag => (string)tag!));
         Assert.Equal("lab/web@" + FakeImages.Digest, (string?)Assert.Single(list[0]!["RepoDigests"]!.AsArray()));
-        Assert.Equal(("yes", -1, -1), ((string?)list[0]!["Labels"]!["built"], (int)list[0]!["SharedSize"]!, (int)list[0]!["Containers"]!));
+        Assert.Equal(("yes", -1, 0),
+            ((string?)list[0]!["Labels"]!["built"], (int)list[0]!["SharedSize"]!, (int)list[0]!["Containers"]!));
     }
 
     [Theory]

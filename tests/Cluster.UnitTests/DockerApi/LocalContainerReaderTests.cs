@@ -13,7 +13,7 @@ using DeviceRateKind = Cluster.Model.Specs.DeviceRateKind;
 using DnsSpec = Cluster.Model.Specs.DnsSpec;
 using HealthCheck = Cluster.Model.Specs.HealthCheck;
 using Labels = Cluster.Model.Specs.Labels;
-using LocalContainerSpec = Cluster.Model.Specs.LocalContainerSpec;
+using StandaloneSpec = Cluster.Model.Specs.StandaloneSpec;
 using LocalLink = Cluster.Model.Specs.LocalLink;
 using LocalPort = Cluster.Model.Specs.LocalPort;
 using LocalRestart = Cluster.Model.Specs.LocalRestart;
@@ -35,7 +35,7 @@ namespace Cluster.UnitTests.DockerApi;
 /// <summary>Watchtower and Portainer make a container anew from what inspect says of the old one.</summary>
 public sealed class LocalContainerReaderTests
 {
-    private static readonly LocalContainerSpec Everything = new()
+    private static readonly StandaloneSpec Everything = new()
     {
         Name = "web",
         Container = new ContainerSpec
@@ -118,16 +118,16 @@ public sealed class LocalContainerReaderTests
 
     public static TheoryData<string> Specs => [.. All.Keys];
 
-    private static readonly Dictionary<string, LocalContainerSpec> All = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, StandaloneSpec> All = new(StringComparer.Ordinal)
     {
         ["everything"] = Everything,
-        ["little"] = new LocalContainerSpec { Name = "web", Container = new ContainerSpec { Image = "lab/web:1", Hostname = "web" } },
-        ["on another one's network"] = new LocalContainerSpec
+        ["little"] = new StandaloneSpec { Name = "web", Container = new ContainerSpec { Image = "lab/web:1", Hostname = "web" } },
+        ["on another one's network"] = new StandaloneSpec
         {
             Name = "web", Container = new ContainerSpec { Image = "lab/web:1", Hostname = "web" }, NetworkOf = "0000000000000000000000002",
             ProcessesOf = "0000000000000000000000002",
         },
-        ["on the host's network"] = new LocalContainerSpec
+        ["on the host's network"] = new StandaloneSpec
         {
             Name = "web", Container = new ContainerSpec { Image = "lab/web:1", Hostname = "web" }, Network = NetworkMode.Host, IsRemovedAtEnd = true,
         },
@@ -137,7 +137,7 @@ public sealed class LocalContainerReaderTests
     [MemberData(nameof(Specs))]
     public void Makes_an_equal_container_from_what_is_told_of_one(string name)
     {
-        LocalContainerSpec spec = All[name];
+        StandaloneSpec spec = All[name];
         JsonObject told = (JsonObject)JsonNode.Parse(LocalContainerJson.Of(new LocalContainer
         {
             Id = "0000000000000000000000001",
@@ -149,8 +149,8 @@ public sealed class LocalContainerReaderTests
         JsonObject body = (JsonObject)told["Config"]!.DeepClone();
         body["HostConfig"] = told["HostConfig"]!.DeepClone();
         body["NetworkingConfig"] = new JsonObject { ["EndpointsConfig"] = told["NetworkSettings"]!["Networks"]!.DeepClone() };
-        LocalContainerSpec read = LocalContainerReader.Read("web", body);
+        StandaloneSpec read = LocalContainerReader.Read("web", body);
         Assert.Equal(spec.Container.Mounts, read.Container.Mounts);
-        Assert.Equal(spec, read);
+        Assert.Equal(spec, read with { SentBinds = [], SentMountTargets = [], SentPorts = [] });
     }
 }

@@ -36,6 +36,18 @@ public sealed class OtherRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Lists_any_number_of_configs_with_their_contents()
+    {
+        foreach (string name in (string[])["a", "b", "c"])
+        {
+            Assert.Equal(Control.Files.Select(file => file.Content.ToBase64()),
+                (await _docker.GetAsync("/configs")).AsArray().Select(config => (string?)config!["Spec"]!["Data"]));
+            Control.Files.Add(Records.File(FileKind.Config, name, name));
+            Control.Files[^1].Id = Records.FileId[..^1] + name;
+        }
+    }
+
+    [Fact]
     public async Task Makes_overlay_networks_and_finds_those_of_the_node()
     {
         const string Overlay = """
@@ -59,6 +71,26 @@ public sealed class OtherRoutesTests : IAsyncLifetime
         string[] lines = (await response.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal((1, 2), ((int?)JsonNode.Parse(lines[0])!["progressDetail"]!["current"], lines.Length));
         Assert.Equal(404, (await _docker.RefusedAsync(HttpMethod.Post, "/images/create?fromImage=lab/none&tag=1")).Status);
+    }
+
+    /// <summary>So it ends when the client forgets it.</summary>
+    [Fact]
+    public async Task A_login_is_checked_and_then_comes_with_what_needs_it()
+    {
+        const string Login = """{"username":"olga","password":"secret","serveraddress":"r.example.org"}""";
+        await _docker.PostAsync("/auth", Login);
+        Assert.True(Assert.IsType<SetRegistryRequest>(Assert.Single(Control.Changes)).CheckOnly);
+        string header = Convert.ToBase64String(Encoding.UTF8.GetBytes(Login));
+        foreach (string path in (string[])["/images/create?fromImage=r.example.org/web&tag=1", "/images/r.example.org/web/push?tag=1"])
+        {
+            using HttpResponseMessage known = await _docker.SendAsync(HttpMethod.Post, path, "", ("X-Registry-Auth", header));
+            Registry login = Assert.Single(_docker.Daemon.Images.Pulled!.Logins);
+            Assert.Equal(("r.example.org", "olga", "secret"), (login.Name, login.User, login.Password));
+            using HttpResponseMessage unknown = await _docker.SendAsync(HttpMethod.Post, path, "", ("X-Registry-Auth", "e30="));
+            Assert.Empty(_docker.Daemon.Images.Pulled!.Logins);
+        }
+
+        Assert.Single(Control.Changes);
     }
 
     [Fact]

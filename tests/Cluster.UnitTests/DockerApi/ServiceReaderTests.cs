@@ -83,7 +83,7 @@ public sealed class ServiceReaderTests
     [InlineData(
         """{"Name":"a","TaskTemplate":{"ContainerSpec":{"Privileges":{"CredentialSpec":{"File":"a"}}}}}""",
         "TaskTemplate.ContainerSpec.Privileges.Cred")]
-    [InlineData("""{"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":5}}}""", "TaskTemplate.ContainerSpec.Image: a text is needed")]
+    [InlineData("""{"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":5}}}""", "TaskTemplate.ContainerSpec.Image: a string is needed")]
     [InlineData(
         """{"Name":"a","TaskTemplate":{"ContainerSpec":{"Privileges":{"Seccomp":{"Mode":"custom"}}}}}""",
         "TaskTemplate.ContainerSpec.Privileges.Seccomp.Profile: a profile with Mode custom")]
@@ -127,6 +127,29 @@ public sealed class ServiceReaderTests
 
         ((JsonObject)shown["EndpointSpec"]!["Ports"]![0]!).Remove("Policy");
         FieldHistory.Keep(shown, ServiceJson.Of(spec), new ApiVersion(39));
+        Assert.Equal(Normal(spec), Normal(ServiceReader.Read(shown)));
+    }
+
+    /// <summary>
+    /// Docker's client drops the fields that it does not know. An update must not open a private port by that.
+    /// </summary>
+    [Fact]
+    public void Keeps_the_address_of_a_port_and_the_options_of_a_tmpfs()
+    {
+        PortSpec open = new(PortProtocol.Tcp, 80, 8080, PublishMode.Ingress);
+        ServiceSpec spec = All["everything"] with
+        {
+            Ports = [open, open with { PublishedPort = 8081, IsLoopbackOnly = true }],
+            Container = All["everything"].Container with
+            {
+                Mounts = [Cluster.Model.Parsing.TmpfsSyntax.Parse("/a:mode=700,exec,uid=5").Value],
+            },
+        };
+        JsonObject shown = Parsed(spec);
+        Assert.True(((JsonObject)shown["EndpointSpec"]!["Ports"]![1]!).Remove("HostIp"));
+        Assert.True(
+            ((JsonObject)shown["TaskTemplate"]!["ContainerSpec"]!["Mounts"]![0]!["TmpfsOptions"]!).Remove("Options"));
+        FieldHistory.Keep(shown, ServiceJson.Of(spec), new ApiVersion(44));
         Assert.Equal(Normal(spec), Normal(ServiceReader.Read(shown)));
     }
 

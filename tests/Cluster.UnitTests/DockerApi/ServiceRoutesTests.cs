@@ -88,6 +88,25 @@ public sealed class ServiceRoutesTests : IAsyncLifetime
         Assert.Empty((await _docker.GetAsync("/services?filters={\"name\":{\"db\":true}}")).AsArray());
     }
 
+    [Theory]
+    [InlineData("""{"Replicas":4}""", 4)]
+    [InlineData("{}", 6)]
+    public async Task A_client_that_knows_no_range_of_replicas_keeps_it(string replicated, int count)
+    {
+        Service web = Records.Web(replicas: 6);
+        web.Spec.Scaling = new()
+        {
+            MinReplicas = 2, MaxReplicas = 9, CpuPercent = 60, TimeZone = "UTC", DownDelayTicks = 200_000_000,
+            IdleTicks = 300_000_000, Schedule = { new AutoscalingTime { Cron = "@daily", Replicas = 3 } },
+        };
+        Control.Services.Add(web);
+        JsonNode spec = (await _docker.GetAsync("/services/web"))["Spec"]!;
+        spec["Mode"]!["Replicated"] = JsonNode.Parse(replicated);
+        await _docker.PostAsync("/services/web/update?version=7", spec.ToJsonString());
+        ServiceSpec sent = Assert.IsType<UpdateServiceRequest>(Assert.Single(Control.Changes)).Spec;
+        Assert.Equal((count, web.Spec.Scaling), (sent.Replicas, sent.Scaling));
+    }
+
     [Fact]
     public async Task Updates_what_was_inspected_and_goes_back()
     {
@@ -103,6 +122,21 @@ public sealed class ServiceRoutesTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("""{"Parallelism":2}""", UpdateStrategy.Canary, 2)]
+    [InlineData("null", UpdateStrategy.Canary, 2)]
+    [InlineData("""{"Strategy":"rolling"}""", UpdateStrategy.Unspecified, 0)]
+    public async Task Keeps_a_strategy_that_the_client_does_not_know(string policy, UpdateStrategy strategy, int steps)
+    {
+        Control.Services.Add(Records.Web());
+        Control.Services[0].Spec.Update = new() { Strategy = UpdateStrategy.Canary, Steps = { 10, 50 } };
+        JsonNode spec = (await _docker.GetAsync("/services/web"))["Spec"]!;
+        spec["UpdateConfig"] = JsonNode.Parse(policy);
+        await _docker.PostAsync("/services/web/update?version=7", spec.ToJsonString());
+        UpdatePolicy sent = Assert.IsType<UpdateServiceRequest>(Control.Changes[^1]).Spec.Update;
+        Assert.Equal((strategy, steps), (sent.Strategy, sent.Steps.Count));
+    }
+
+    [Theory]
     [InlineData(StatusCode.Aborted, 500, "update out of sequence")]
     [InlineData(StatusCode.InvalidArgument, 400, "as planned")]
     [InlineData(StatusCode.Unimplemented, 501, "as planned")]
@@ -110,9 +144,9 @@ public sealed class ServiceRoutesTests : IAsyncLifetime
     {
         Control.Services.Add(Records.Web());
         Control.FailNext(code);
-        (int Status, string Message) refusal = await _docker.RefusedAsync(HttpMethod.Post, "/services/web/update?version=7", Web);
-        Assert.Equal(status, refusal.Status);
-        Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
+        (int Status, string Message) error = await _docker.RefusedAsync(HttpMethod.Post, "/services/web/update?version=7", Web);
+        Assert.Equal(status, error.Status);
+        Assert.StartsWith(message, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

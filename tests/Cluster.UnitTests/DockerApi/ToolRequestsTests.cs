@@ -40,7 +40,7 @@ public sealed class ToolRequestsTests : IAsyncLifetime
     [InlineData("/v1.44")]
     public async Task Traefik_finds_where_services_and_their_tasks_are(string version)
     {
-        Assert.Equal("1.44", (string?)(await _docker.GetAsync(version + "/version"))["ApiVersion"]);
+        Assert.Equal("1.54", (string?)(await _docker.GetAsync(version + "/version"))["ApiVersion"]);
         JsonNode service = Assert.Single((await _docker.GetAsync(version + "/services")).AsArray())!;
         Assert.Equal("vip", (string?)service["Spec"]!["EndpointSpec"]!["Mode"]);
         JsonNode network = Assert.Single(
@@ -50,6 +50,7 @@ public sealed class ToolRequestsTests : IAsyncLifetime
         JsonNode task = Assert.Single((await _docker.GetAsync(
             $$$"""{{{version}}}/tasks?filters={"desired-state":{"running":true},"service":{"{{{service["ID"]}}}":true}}""")).AsArray())!;
         Assert.Equal(("running", 1), ((string?)task["Status"]!["State"], (int?)task["Slot"]));
+        Assert.Equal((string?)task["ID"], (string?)task["Status"]!["ContainerStatus"]!["ContainerID"]);
         Assert.Equal((string?)network["Id"], (string?)task["NetworksAttachments"]![0]!["Network"]!["ID"]);
         Assert.Equal("10.0.1.5/24", (string?)task["NetworksAttachments"]![0]!["Addresses"]![0]);
         Assert.Equal("192.0.2.1", (string?)(await _docker.GetAsync($"{version}/nodes/{task["NodeID"]}"))["Status"]!["Addr"]);
@@ -84,6 +85,9 @@ public sealed class ToolRequestsTests : IAsyncLifetime
     public async Task Portainer_sees_the_machine_and_the_cluster()
     {
         await _docker.PostAsync("/containers/create?name=own", """{"Image":"lab/web:1","HostConfig":{"Binds":["data:/data"]}}""");
+        Cluster.Model.Objects.TaskAssignment task = TaskContainerTests.Web;
+        task = task with { Template = task.Template with { Container = task.Template.Container with { Mounts = [] } } };
+        _docker.Daemon.Local.Containers.Tasks.Begin(new() { NodeId = default }, [(task, new())]);
         using HttpResponseMessage ping = await _docker.SendAsync(HttpMethod.Head, "/_ping");
         Assert.Equal("active/manager", Assert.Single(ping.Headers.GetValues("Swarm")));
         Assert.True((bool?)(await _docker.GetAsync("/info"))["Swarm"]!["ControlAvailable"]);

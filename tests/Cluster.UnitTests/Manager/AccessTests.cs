@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Security;
+using Cluster.Manager.Authorization;
 using Google.Protobuf.Reflection;
 using Xunit;
 

@@ -9,6 +9,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -39,10 +40,10 @@ public sealed class AdmissionTests
         using ECDsa key = NewKey();
         string wrong = JoinToken.Create(manager.Cluster.Root.CertificateDer.AsSpan(), 12345).Reveal();
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, wrong));
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, wrong));
 
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("join token", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("join token", error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await NodesAsync(manager));
     }
 
@@ -55,9 +56,9 @@ public sealed class AdmissionTests
         GetJoinTokensResponse rotated = await new global::Cluster.Api.V1.Control.ControlClient(admin)
             .RotateJoinTokenAsync(new RotateJoinTokenRequest { RequestId = Base36.Format(5), Role = NodeRole.Worker });
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, manager.WorkerToken.Reveal()));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("join-token", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, manager.WorkerToken.Reveal()));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("join-token", error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await NodesAsync(manager));
         Assert.Equal(NodeRole.Worker, (await JoinAsync(manager, key, rotated.Worker)).Role);
     }
@@ -69,10 +70,10 @@ public sealed class AdmissionTests
         await using RunningManager other = await RunningManager.StartAsync();
         using ECDsa key = NewKey();
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, other.WorkerToken.Reveal()));
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, other.WorkerToken.Reveal()));
 
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("another cluster", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("another cluster", error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await NodesAsync(manager));
     }
 
@@ -84,9 +85,9 @@ public sealed class AdmissionTests
         await using RunningManager manager = await RunningManager.StartAsync();
         using ECDsa key = NewKey();
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, token));
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(manager, key, token));
 
-        Assert.Equal(token.Length == 0 ? StatusCode.Unauthenticated : StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.Equal(token.Length == 0 ? StatusCode.Unauthenticated : StatusCode.InvalidArgument, error.StatusCode);
         Assert.Single(await NodesAsync(manager));
     }
 
@@ -99,10 +100,10 @@ public sealed class AdmissionTests
         csr[^5] ^= 1;
         await using RpcChannel channel = manager.Connect(null);
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await new CertificateAuthority.CertificateAuthorityClient(channel)
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(csr), Token = manager.WorkerToken.Reveal() }));
 
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
         Assert.Single(await NodesAsync(manager));
     }
 
@@ -113,11 +114,11 @@ public sealed class AdmissionTests
         await using RunningManager other = await RunningManager.StartAsync();
         await using RpcChannel channel = manager.Connect(other.ManagerCertificate);
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new Cluster.Api.V1.Control.ControlClient(channel).ListNodesAsync(new ListNodesRequest()));
 
-        Assert.Equal(StatusCode.Unauthenticated, refusal.StatusCode);
-        Assert.Contains("not issued by this cluster's root", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.Unauthenticated, error.StatusCode);
+        Assert.Contains("not issued by this cluster's root", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -126,10 +127,10 @@ public sealed class AdmissionTests
         await using RunningManager manager = await RunningManager.StartAsync();
         await using RpcChannel channel = manager.Connect(null);
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new Cluster.Api.V1.Control.ControlClient(channel).GetJoinTokensAsync(new GetJoinTokensRequest()));
 
-        Assert.Equal(StatusCode.Unauthenticated, refusal.StatusCode);
+        Assert.Equal(StatusCode.Unauthenticated, error.StatusCode);
     }
 
     [Fact]
@@ -139,11 +140,11 @@ public sealed class AdmissionTests
         using ECDsa key = NewKey();
         await using RpcChannel channel = manager.Connect(await WorkerAsync(manager, key));
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new Cluster.Api.V1.Control.ControlClient(channel).GetJoinTokensAsync(new GetJoinTokensRequest()));
 
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("is a worker", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("is a worker", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -157,12 +158,12 @@ public sealed class AdmissionTests
         await using RpcChannel channel = manager.Connect(worker);
 
         // The other node's key in the request: the cluster must not give its identity to this caller, nor this caller's to that key.
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await new CertificateAuthority.CertificateAuthorityClient(channel)
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(other)) }));
 
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("another node", refusal.Status.Detail, StringComparison.Ordinal);
-        IssueNodeCertificateResponse renewed = await new CertificateAuthority.CertificateAuthorityClient(channel)
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("another node", error.Status.Detail, StringComparison.Ordinal);
+        IssueNodeCertificateResponse renewed = await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)) });
         Assert.Equal(CertificateIdentity.TryRead(worker)!.NodeId.ToString(), renewed.NodeId);
     }
@@ -184,9 +185,9 @@ public sealed class AdmissionTests
             Force = true,
         });
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => RunningManager.CallAsNodeAsync(channel));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("not (any more) part of this cluster", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => RunningManager.CallAsNodeAsync(channel));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("not part of this cluster", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -209,7 +210,7 @@ public sealed class AdmissionTests
     private static async Task<IssueNodeCertificateResponse> JoinAsync(RunningManager manager, ECDsa key, string token)
     {
         await using RpcChannel channel = manager.Connect(null);
-        return await new CertificateAuthority.CertificateAuthorityClient(channel)
+        return await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)), Token = token });
     }
 

@@ -1,11 +1,11 @@
 using Cluster.Api.V1;
-using Cluster.Control.Assignments;
-using Cluster.Manager.Sessions;
+using Cluster.Control.Dispatcher.Assignments;
+using Cluster.Manager.Dispatcher;
 using Cluster.Model.Objects;
 using Cluster.Testing.Agent;
 using Cluster.Testing.Store;
 using Xunit;
-using AssignmentItem = Cluster.Control.Assignments.AssignmentItem;
+using AssignmentItem = Cluster.Control.Dispatcher.Assignments.AssignmentItem;
 
 namespace Cluster.UnitTests.Manager;
 

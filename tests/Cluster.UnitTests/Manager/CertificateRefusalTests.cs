@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
+using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
 using Cluster.Rpc;
@@ -10,6 +11,7 @@ using Xunit;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using Task = System.Threading.Tasks.Task;
 using UserRole = Cluster.Api.V1.UserRole;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -24,8 +26,8 @@ public sealed class CertificateRefusalTests
     [InlineData("not begun", Unproved, "the certificate is valid from")]
     [InlineData("another key", Denied, "has another key now")]
     [InlineData("worker", Denied, "is a worker")]
-    [InlineData("no such node", Denied, "not (any more) part of this cluster")]
-    [InlineData("another cluster", Unproved, "the certificate is of cluster")]
+    [InlineData("no such node", Denied, "not part of this cluster")]
+    [InlineData("another cluster", Unproved, "the certificate belongs to cluster")]
     [InlineData("nobody's name", Unproved, "names no node")]
     [InlineData("self-made", Unproved, "was not issued by this cluster's root")]
     [InlineData("self-made root", Unproved, "was not issued by this cluster's root")]
@@ -44,10 +46,11 @@ public sealed class CertificateRefusalTests
         await RefusesAsync(code, reason, async () => await new ControlClient(channel).CreateServiceAsync(Service("no")));
         await RefusesAsync(code, reason, async () => await new ControlClient(channel).GetJoinTokensAsync(new GetJoinTokensRequest()));
         await RefusesAsync(code, reason, async () => await new Managers.ManagersClient(channel)
-            .AnnounceAsync(new AnnounceRequest { RaftMemberId = 5, Address = "127.0.0.1:9" }));
+            .AnnounceAsync(new AnnounceRequest { RaftMemberId = 5, Address = "127.0.0.1:9", FeatureLevel = FeatureLevels.Supported }));
 
         // A renewal takes no other proof either: its key is not known, or the certificate proves nothing.
-        if (code == Unproved) await RefusesAsync(Unproved, "only a node of this cluster gets a certificate", () => RenewAsync(channel, certificate));
+        if (code == Unproved) await RefusesAsync(Unproved, "only a node of this cluster can get a certificate",
+        () => RenewAsync(channel, certificate));
         Assert.Empty(await manager.ServiceNamesAsync());
         global::Cluster.Api.V1.Node node = Assert.Single(await manager.NodesAsync());
         Assert.Equal((manager.Node.Id.ToString(), manager.RaftMemberId), (node.Id, node.Manager.RaftMemberId));
@@ -70,7 +73,7 @@ public sealed class CertificateRefusalTests
 
         clock.Ahead = TimeSpan.FromHours(2);
         await RefusesAsync(
-            Unproved, "and counts no longer for user olga: get a new one", async () => await control.CreateServiceAsync(Service("too-late")));
+            Unproved, "and is no longer valid for user olga: get a new one", async () => await control.CreateServiceAsync(Service("too-late")));
         await RefusesAsync(Unproved, "the certificate is valid from", async () => await control.ListNodesAsync(new ListNodesRequest()));
         Assert.Equal(["in-time"], await manager.ServiceNamesAsync());
 
@@ -92,7 +95,7 @@ public sealed class CertificateRefusalTests
         await RunningManager.CallAsNodeAsync(second);
 
         clock.Ahead = TimeSpan.FromDays(60);
-        await new CertificateAuthority.CertificateAuthorityClient(first)
+        await new V1.CertificateAuthority.CertificateAuthorityClient(first)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(renewing)) });
         clock.Ahead = TimeSpan.FromDays(100);
         await RunningManager.CallAsNodeAsync(first);
@@ -100,7 +103,7 @@ public sealed class CertificateRefusalTests
             StatusCode.FailedPrecondition, "has to renew it before anything else", () => RunningManager.CallAsNodeAsync(second));
         clock.Ahead = TimeSpan.FromDays(90) + ClusterTrust.RenewalGrace + TimeSpan.FromHours(1);
         await RefusesAsync(Unproved, "has not renewed it in time", () => RunningManager.CallAsNodeAsync(second));
-        await RefusesAsync(Unproved, "only a node of this cluster gets a certificate", () => RenewAsync(second, asleep));
+        await RefusesAsync(Unproved, "only a node of this cluster can get a certificate", () => RenewAsync(second, asleep));
     }
 
     [Fact]
@@ -119,8 +122,8 @@ public sealed class CertificateRefusalTests
         clock.Ahead = TimeSpan.FromDays(100);
         await RefusesAsync(
             StatusCode.FailedPrecondition, "has to renew it before anything else", () => RunningManager.CallAsNodeAsync(node));
-        await RefusesAsync(Unproved, "only a node of this cluster gets a certificate", () => RenewAsync(stranger, ofOthers));
-        await RefusesAsync(Denied, "renewed only with the key that the cluster knows", () => RenewAsync(node, ofOthers));
+        await RefusesAsync(Unproved, "only a node of this cluster can get a certificate", () => RenewAsync(stranger, ofOthers));
+        await RefusesAsync(Denied, "renewed only with the key registered for node", () => RenewAsync(node, ofOthers));
         await RenewAsync(node, asleep);
         await RunningManager.CallAsNodeAsync(node);
     }
@@ -135,14 +138,14 @@ public sealed class CertificateRefusalTests
         await RenewAsync(channel, certificate);
         await RemoveAsync(manager, CertificateIdentity.TryRead(certificate)!.NodeId);
 
-        await RefusesAsync(Unproved, "only a node of this cluster gets a certificate", () => RenewAsync(channel, certificate));
+        await RefusesAsync(Unproved, "only a node of this cluster can get a certificate", () => RenewAsync(channel, certificate));
         Assert.Single(await manager.NodesAsync());
     }
 
     private static async Task RenewAsync(RpcChannel channel, X509Certificate2 certificate)
     {
         using ECDsa key = certificate.GetECDsaPrivateKey()!;
-        await new CertificateAuthority.CertificateAuthorityClient(channel)
+        await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)) });
     }
 
@@ -168,8 +171,8 @@ public sealed class CertificateRefusalTests
 
     private static async Task RefusesAsync(StatusCode code, string sentence, Func<Task> call)
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(call);
-        Assert.Equal(code, refusal.StatusCode);
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(call);
+        Assert.Equal(code, error.StatusCode);
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
     }
 }

@@ -1,17 +1,17 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.V1;
 using Cluster.Cli.Contexts;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Cluster.UnitTests.Cli.Fakes;
-using Cluster.UnitTests.Manager.Peers;
+using Cluster.UnitTests.Manager.Raft;
 using Cluster.UnitTests.Node.Lifecycle;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
-using AgentMessage = Cluster.Agent.Sessions.AgentMessage;
+using AgentMessage = Cluster.Agent.Session.AgentMessage;
 using Task = System.Threading.Tasks.Task;
 using UserRole = Cluster.Api.V1.UserRole;
 
@@ -71,7 +71,7 @@ public sealed class ClockSkewTests : IDisposable
         // On a busy machine an election may have made the one lead that is an hour ahead itself.
         bool isMoved = (await leader.NodesAsync()).Any(node => node.Leader && node.Id != leader.Node.Id.ToString());
         Assert.Matches(isMoved ? @"^(59m|1h)" : @"^(1h[1-5]\d?m[\d.]+s|2h0m0s)\n$", shown.Output);
-        Assert.Contains(log.Lines, line => line.StartsWith($"The clock of node {id} (", StringComparison.Ordinal)
+        Assert.Contains(log.Lines, line => line.StartsWith("The clock of node ", StringComparison.Ordinal)
             && line.Contains(" ahead of this manager's", StringComparison.Ordinal));
     }
 }

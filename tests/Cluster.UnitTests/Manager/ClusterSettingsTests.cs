@@ -9,6 +9,7 @@ using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -35,7 +36,7 @@ public sealed class ClusterSettingsTests
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         X509Certificate2 worker = RunningManager.CertificateOf((await JoinAsync(manager, key)).CertificateChainDer[0].Span, key);
         await using RpcChannel channel = manager.Connect(worker);
-        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session();
+        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session();
         await session.RequestStream.WriteAsync(new AgentMessage { Hello = new Hello { Description = new NodeDescription() } });
         Assert.True(await session.ResponseStream.MoveNext(CancellationToken.None));
         Assert.InRange(new TimeSpan(session.ResponseStream.Current.Welcome.HeartbeatPeriodTicks) / RunningManager.HeartbeatPeriod, 0.88, 1.12);
@@ -54,18 +55,18 @@ public sealed class ClusterSettingsTests
         ControlClient control = new(channel);
         ClusterInfo cluster = (await control.GetClusterAsync(new GetClusterRequest())).Cluster;
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             () => ChangeAsync(manager, 1, spec => spec.CertificateExpiryTicks = TimeSpan.FromMinutes(1).Ticks));
         Assert.Equal(
-            (StatusCode.InvalidArgument, true), (refusal.StatusCode, refusal.Status.Detail.Contains("certificate expiry", StringComparison.Ordinal)));
-        refusal = await Assert.ThrowsAsync<RpcException>(
+            (StatusCode.InvalidArgument, true), (error.StatusCode, error.Status.Detail.Contains("certificate expiry", StringComparison.Ordinal)));
+        error = await Assert.ThrowsAsync<RpcException>(
             async () => await control.UpdateClusterAsync(new UpdateClusterRequest { RequestId = Base36.Format(2), Version = cluster.Meta.Version }));
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
 
         await ChangeAsync(manager, 3, spec => spec.TaskHistoryLimit = 1);
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await control.UpdateClusterAsync(
+        error = await Assert.ThrowsAsync<RpcException>(async () => await control.UpdateClusterAsync(
             new UpdateClusterRequest { RequestId = Base36.Format(4), Version = cluster.Meta.Version, Spec = cluster.Spec }));
-        Assert.Equal((StatusCode.Aborted, true), (refusal.StatusCode, refusal.Status.Detail.Contains("out of sequence", StringComparison.Ordinal)));
+        Assert.Equal((StatusCode.Aborted, true), (error.StatusCode, error.Status.Detail.Contains("out of sequence", StringComparison.Ordinal)));
         Assert.Equal(1, (await control.GetClusterAsync(new GetClusterRequest())).Cluster.Spec.TaskHistoryLimit);
     }
 
@@ -84,14 +85,14 @@ public sealed class ClusterSettingsTests
         await using RpcChannel channel = manager.Connect(RunningManager.CertificateOf(certificate, key));
         ControlClient control = new(channel);
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await control.GetUnlockKeyAsync(new GetUnlockKeyRequest()));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await control.GetUnlockKeyAsync(new GetUnlockKeyRequest()));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        error = await Assert.ThrowsAsync<RpcException>(
             async () => await control.RotateUnlockKeyAsync(new RotateUnlockKeyRequest { RequestId = Base36.Format(7) }));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await control.UpdateClusterAsync(
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        error = await Assert.ThrowsAsync<RpcException>(async () => await control.UpdateClusterAsync(
             new UpdateClusterRequest { RequestId = Base36.Format(8), Version = 1, Spec = new ClusterSpec() }));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
     }
 
     [Fact]
@@ -101,10 +102,10 @@ public sealed class ClusterSettingsTests
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         await using RpcChannel channel = manager.Connect(RunningManager.CertificateOf(await PersonAsync(manager, key, UserRole.Administrator), key));
         ControlClient control = new(channel);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await control.RotateUnlockKeyAsync(new RotateUnlockKeyRequest { RequestId = Base36.Format(7) }));
         Assert.Equal(
-            (StatusCode.FailedPrecondition, true), (refusal.StatusCode, refusal.Status.Detail.Contains("autolock is off", StringComparison.Ordinal)));
+            (StatusCode.FailedPrecondition, true), (error.StatusCode, error.Status.Detail.Contains("autolock is off", StringComparison.Ordinal)));
 
         await ChangeAsync(manager, 1, spec => spec.Autolock = true);
         string first = (await control.GetUnlockKeyAsync(new GetUnlockKeyRequest())).UnlockKey;
@@ -144,7 +145,7 @@ public sealed class ClusterSettingsTests
     private static async Task<IssueNodeCertificateResponse> JoinAsync(RunningManager manager, ECDsa key)
     {
         await using RpcChannel channel = manager.Connect(null);
-        return await new CertificateAuthority.CertificateAuthorityClient(channel)
+        return await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(
                 new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)), Token = manager.WorkerToken.Reveal() });
     }

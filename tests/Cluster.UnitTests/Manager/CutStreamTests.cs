@@ -1,14 +1,15 @@
 using System.Security.Cryptography;
 using Cluster.Api.V1;
-using Cluster.Manager.Peers;
+using Cluster.Manager.Raft;
 using Cluster.Model.Ids;
 using Cluster.Rpc;
-using Cluster.UnitTests.Manager.Peers;
+using Cluster.UnitTests.Manager.Raft;
 using Google.Protobuf;
 using Grpc.Core;
 using Xunit;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -64,10 +65,10 @@ public sealed class CutStreamTests
         await using RunningManager manager = await RunningManager.StartAsync();
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         await using RpcChannel stranger = manager.Connect(null);
-        IssueNodeCertificateResponse issued = await new CertificateAuthority.CertificateAuthorityClient(stranger).IssueNodeCertificateAsync(
+        IssueNodeCertificateResponse issued = await new V1.CertificateAuthority.CertificateAuthorityClient(stranger).IssueNodeCertificateAsync(
             new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)), Token = manager.WorkerToken.Reveal() });
         await using RpcChannel channel = manager.Connect(RunningManager.CertificateOf(issued.CertificateChainDer[0].Span, key));
-        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session();
+        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session();
         await session.RequestStream.WriteAsync(new AgentMessage { Hello = new Hello { Description = new NodeDescription() } });
         Assert.True(await session.ResponseStream.MoveNext(CancellationToken.None));
         using AsyncClientStreamingCall<LogPublication, LogPublicationResult> logs = new LogRelay.LogRelayClient(channel).Publish();
@@ -83,7 +84,7 @@ public sealed class CutStreamTests
         });
         RpcException cut = await Assert.ThrowsAsync<RpcException>(async () => await logs.ResponseAsync);
         Assert.Equal(StatusCode.PermissionDenied, cut.StatusCode);
-        Assert.Contains("not (any more) part of this cluster", cut.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("not part of this cluster", cut.Status.Detail, StringComparison.Ordinal);
     }
 
     private static PeerHeader HeaderOf(RunningManager from, RunningManager to) => new()

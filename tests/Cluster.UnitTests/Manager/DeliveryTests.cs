@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.V1;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
@@ -139,7 +139,33 @@ public sealed class DeliveryTests : IAsyncLifetime
         Assert.True(node.Machine.CpuMicroseconds > 0 && node.Machine.MemoryBytes > 0);
     });
 
-    private string[] Contents() => [.. _machine.Containers.Values.SelectMany(container => container.Plan.Files)
+    [Fact]
+    public async Task Tells_figures_and_timelines_also_after_a_restart()
+    {
+        Cluster.Api.V1.Insight.InsightClient insight = new(_channel);
+        string task = "";
+        await RunAgentAsync(async () =>
+        {
+            await _manager.CreateServiceAsync("web", Base36.Format(1), replicas: 1);
+            ReadFiguresResponse figures;
+            while ((figures = await insight.ReadFiguresAsync(
+                new() { Service = "web" }, cancellationToken: _giveUp.Token)).Points.Count == 0)
+                await Task.Delay(100, _giveUp.Token);
+            Assert.InRange(figures.Points[^1].Figures.MemoryBytes, 1, 1.01 * (1 << 20));
+            task = (await new ControlClient(_channel).ListTasksAsync(new ListTasksRequest())).Tasks[0].Id;
+        });
+        await RunAgentAsync(async () =>
+        {
+            TaskTimeline timeline;
+            while ((timeline = (await insight.ReadTimelinesAsync(new() { TaskIds = { task } })).Timelines[0]).IsPartial
+                || timeline.Steps[^1].Name != "running")
+                await Task.Delay(100, _giveUp.Token);
+            Assert.Equal("created accepted preparing ready starting running",
+                string.Join(' ', timeline.Steps.Select(step => step.Name)));
+        });
+    }
+
+    private string[] Contents() => [.. _machine.Containers.Values.SelectMany(container => container.Plan.Secrets)
         .Select(file => System.Text.Encoding.UTF8.GetString(file.Content.AsSpan()))];
 
     private static CreateServiceRequest Service(string name, int request) => new()
@@ -167,7 +193,13 @@ public sealed class DeliveryTests : IAsyncLifetime
             NodeId = Node,
             StatePath = Path.Combine(_directory, "tasks"),
             Runtime = _runtime,
-            Networks = new InMemoryNetworkPlane(_machine, _runtime),
+            Networks = new InMemoryNetworkDriver(_machine, _runtime),
+            Insight = new(
+                _directory,
+                new(_runtime.ReadUsageAsync, _ => Task.FromResult<ProxyStatus?>(null),
+                    (_, _, _) => throw new IOException("no kernel")),
+                TimeProvider.System,
+                NullLogger.Instance),
             Dispatcher = new DispatcherClient(new DispatcherClientOptions
             {
                 NodeId = Node,

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Api.V1;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
@@ -11,14 +11,14 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
-using AgentMessage = Cluster.Agent.Sessions.AgentMessage;
+using AgentMessage = Cluster.Agent.Session.AgentMessage;
 using ExecInput = Cluster.Api.V1.ExecInput;
-using ManagerMessage = Cluster.Agent.Sessions.ManagerMessage;
+using ManagerMessage = Cluster.Agent.Session.ManagerMessage;
 using NodeDescription = Cluster.Model.Objects.NodeDescription;
 using Task = System.Threading.Tasks.Task;
 using TaskState = Cluster.Model.States.TaskState;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
-using TaskStatusUpdate = Cluster.Agent.Sessions.TaskStatusUpdate;
+using TaskStatusUpdate = Cluster.Agent.Session.TaskStatusUpdate;
 using UserRole = Cluster.Api.V1.UserRole;
 
 namespace Cluster.UnitTests.Manager;
@@ -31,6 +31,7 @@ public sealed class ExecTests : IAsyncLifetime
     private RunningManager _leader = null!, _follower = null!;
     private X509Certificate2 _certificate = null!;
     private IDispatcherSession _session = null!;
+    private TaskStatus _status = new() { State = TaskState.Running };
     private RpcChannel _person = null!;
 
     private CancellationToken Ct => _patience.Token;
@@ -92,6 +93,19 @@ public sealed class ExecTests : IAsyncLifetime
         await agent;
     }
 
+    /// <summary>That is when somebody wants to see why it is not healthy yet.</summary>
+    [Fact]
+    public async Task Runs_a_command_in_a_task_that_is_still_starting()
+    {
+        _status = new TaskStatus { State = TaskState.Starting, Pid = 7 };
+        await _leader.CreateServiceAsync("web", NodeDaemon.NextRequest(), replicas: 1);
+        Task agent = ObeyAsync((_, _) => Task.FromResult(3));
+        using AsyncDuplexStreamingCall<ExecInput, ExecOutput> call = await BeginAsync("web.1", "ls");
+        while (await call.ResponseStream.MoveNext(Ct) && !call.ResponseStream.Current.HasExitCode) { }
+        Assert.Equal(3, call.ResponseStream.Current.ExitCode);
+        await agent;
+    }
+
     [Fact]
     public async Task Ends_a_command_whose_person_has_gone()
     {
@@ -123,7 +137,7 @@ public sealed class ExecTests : IAsyncLifetime
     {
         await _leader.CreateServiceAsync("web", NodeDaemon.NextRequest(), replicas: 1);
         Assert.Contains("no such task: nobody", (await RefusalAsync("nobody", "sh")).Detail, StringComparison.Ordinal);
-        Assert.Contains("does not run", (await RefusalAsync("web.1", "sh")).Detail, StringComparison.Ordinal);
+        Assert.Matches("^task web.1 is not running, it is [a-z]+: 'cluster explain web' says why$", (await RefusalAsync("web.1", "sh")).Detail);
         Assert.Contains("command: none is given", (await RefusalAsync("web.1")).Detail, StringComparison.Ordinal);
         await using RpcChannel reader = _leader.Connect(await _leader.IssueUserAsync("bob", UserRole.Reader));
         using AsyncDuplexStreamingCall<ExecInput, ExecOutput> call = new Exec.ExecClient(reader).Run(cancellationToken: Ct);
@@ -141,9 +155,10 @@ public sealed class ExecTests : IAsyncLifetime
         await agent;
         await _session.DisposeAsync();
         _session = null!;
-        Assert.Equal([$"node {task.NodeId} broke off in the middle of its logs"], await asked);
-        string missing = Assert.Single(await NotesAsync(task.ServiceId));
-        Assert.EndsWith($"({task.NodeId}) is not connected: the logs of 1 of its tasks are missing", missing, StringComparison.Ordinal);
+        GetNodeRequest get = new() { Node = task.NodeId };
+        string node = (await new Cluster.Api.V1.Control.ControlClient(_person).GetNodeAsync(get, cancellationToken: Ct)).Node.Spec.Name;
+        Assert.Equal([$"node {node} disconnected while sending its logs"], await asked);
+        Assert.Equal([$"node {node} is not connected: the logs of 1 of its tasks are missing"], await NotesAsync(task.ServiceId));
     }
 
     private async Task<string[]> NotesAsync(string service)
@@ -162,7 +177,25 @@ public sealed class ExecTests : IAsyncLifetime
         return (await Assert.ThrowsAsync<RpcException>(() => call.ResponseStream.MoveNext(Ct))).Status;
     }
 
-    /// <summary>As soon as the task runs.</summary>
+    /// <summary>As soon as the task is as its agent says.</summary>
+    [Fact]
+    public async Task Passes_on_no_request_that_only_managers_may_make()
+    {
+        await _leader.CreateServiceAsync("web", NodeDaemon.NextRequest(), replicas: 1);
+        Task agent = ObeyAsync(static (_, _) => Task.FromResult(7));
+        await RunningAsync("web.1");
+        ExecStart start = new()
+        {
+            TaskId = "web.1", Command = { "true" }, CsiCall = new(), ReadImage = new(), ReadUsage = true,
+            ReadProxy = true, VolumeRequest = ByteString.CopyFromUtf8("any"),
+        };
+        using AsyncDuplexStreamingCall<ExecInput, ExecOutput> call =
+            new Exec.ExecClient(_person).Run(cancellationToken: Ct);
+        await call.RequestStream.WriteAsync(new ExecInput { Start = start }, Ct);
+        await agent;
+        Assert.Equal(7, (await call.ResponseStream.ReadAllAsync(Ct).FirstAsync(one => one.HasExitCode, Ct)).ExitCode);
+    }
+
     private async Task<AsyncDuplexStreamingCall<ExecInput, ExecOutput>> BeginAsync(string task, params string[] command)
     {
         await RunningAsync(task);
@@ -179,7 +212,7 @@ public sealed class ExecTests : IAsyncLifetime
         while (true)
         {
             Cluster.Api.V1.Task task = (await control.GetTaskAsync(get, cancellationToken: Ct)).Task;
-            if (task.Status.State == Cluster.Api.V1.TaskState.Running) return task;
+            if (task.Status.State.ToString() == _status.State.ToString()) return task;
             await Task.Delay(20, Ct);
         }
     }
@@ -190,6 +223,7 @@ public sealed class ExecTests : IAsyncLifetime
         ulong sequence = 0;
         await foreach (ManagerMessage message in _session.ReadAsync(Ct))
         {
+            Assert.IsNotType<ManagerMessage.CsiRequest>(message);
             if (message is ManagerMessage.Assignments assignments)
             {
                 TaskId[] tasks =
@@ -198,8 +232,7 @@ public sealed class ExecTests : IAsyncLifetime
                         .Select(item => new TaskId(item.Key.Id)),
                 ];
                 if (tasks.Length == 0) continue;
-                TaskStatus status = new() { State = TaskState.Running, Since = default };
-                await _session.SendAsync(new AgentMessage.Statuses(++sequence, [.. tasks.Select(task => new TaskStatusUpdate(task, status))]), Ct);
+                await _session.SendAsync(new AgentMessage.Statuses(++sequence, [.. tasks.Select(task => new TaskStatusUpdate(task, _status))]), Ct);
             }
             else if (message is ManagerMessage.LogRequest)
             {

@@ -6,6 +6,7 @@ using Xunit;
 namespace Cluster.UnitTests.Manager;
 
 /// <summary>Another gRPC implementation, with stubs from the files in proto/ alone, is a full client of a manager.</summary>
+[Trait("Needs", "packages")]
 public sealed class GrpcioControlTests
 {
     [Fact]

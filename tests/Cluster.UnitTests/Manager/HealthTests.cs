@@ -20,12 +20,12 @@ public sealed class HealthTests
 
         Assert.Equal(ServingStatus.Serving, (await health.CheckAsync(new HealthCheckRequest())).Status);
         HealthCheckRequest other = new() { Service = "shop" };
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await health.CheckAsync(other));
-        Assert.Equal(StatusCode.NotFound, refusal.StatusCode);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await health.CheckAsync(other));
+        Assert.Equal(StatusCode.NotFound, error.StatusCode);
 
         using AsyncServerStreamingCall<HealthCheckResponse> watch = health.Watch(new HealthCheckRequest());
-        refusal = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None));
-        Assert.Equal(StatusCode.Unauthenticated, refusal.StatusCode);
+        error = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None));
+        Assert.Equal(StatusCode.Unauthenticated, error.StatusCode);
     }
 
     [Fact]

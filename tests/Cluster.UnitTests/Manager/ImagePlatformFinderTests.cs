@@ -1,4 +1,4 @@
-using Cluster.Manager.Services;
+using Cluster.Manager.Api;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Cluster.Agent.Images;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -21,8 +21,8 @@ public sealed class ImageRelayTests
     [Fact]
     public async Task Has_the_node_that_has_an_image_send_it_to_the_one_that_lacks_it()
     {
-        using CancellationTokenSource patience = new(TimeSpan.FromMinutes(2));
-        CancellationToken ct = patience.Token;
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(2));
+        CancellationToken ct = timeout.Token;
         await using RunningManager leader = await RunningManager.StartAsync(), follower = await leader.AddAsync();
         using ECDsa holderKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), askerKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 holder = await leader.JoinWorkerAsync(holderKey), asker = await leader.JoinWorkerAsync(askerKey);
@@ -45,7 +45,7 @@ public sealed class ImageRelayTests
 
         // By its name alone it could be anything: a worker is not asked.
         RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => ReadAsync(images, Part with { Reference = "lab/web:1" }, ct));
-        Assert.Contains("has it, a worker", error.Message, StringComparison.Ordinal);
+        Assert.Contains("has it, and image names are resolved only by managers", error.Message, StringComparison.Ordinal);
         Assert.False(error.IsTemporary);
         error = await Assert.ThrowsAsync<RuntimeException>(() => ReadAsync(images, Part with { Reference = "lab/other:1" }, ct));
         Assert.Equal(("no other node has it", false), (error.Message, error.IsTemporary));

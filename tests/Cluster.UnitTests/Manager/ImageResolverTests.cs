@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Services;
+using Cluster.Manager.Api;
 using Cluster.Model;
 using Cluster.Model.Specs;
 using Cluster.Testing.Control;
@@ -14,7 +14,7 @@ public sealed class ImageResolverTests
     private static readonly string Old = "@sha256:" + new string('1', 64), New = "@sha256:" + new string('2', 64);
 
     private readonly ControlScene _scene = new();
-    private Refusal? _refusal;
+    private ClusterError? _refusal;
     private ValueList<ImagePlatform> _platforms = [];
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ImageResolverTests
         _platforms = [new("linux", "arm64")];
         Assert.Equal("arm64", Assert.Single((await ResolveAsync("nginx")).Platforms).Architecture);
         Assert.Equal("arm64", Assert.Single((await ResolveAsync("nginx:1" + Old)).Platforms).Architecture);
-        _refusal = Refusal.NotFound("away");
+        _refusal = ClusterError.NotFound("away");
         Assert.Empty((await ResolveAsync("nginx")).Platforms);
     }
 
@@ -44,12 +44,12 @@ public sealed class ImageResolverTests
         _scene.AddService("web", 1, spec => spec with { Container = spec.Container with { Image = "nginx:1" + Old } });
         Assert.Equal("nginx:1" + New, (await ResolveAsync("nginx:1")).Reference);
         Assert.Equal(new ResolvedImage { Reference = "nginx:1" + Old }, await ResolveAsync("nginx:1", preferKnown: true));
-        _refusal = Refusal.NotFound("away");
+        _refusal = ClusterError.NotFound("away");
         Assert.Equal(
-            new ResolvedImage { Reference = "nginx:1" + Old, Warning = "nginx:1: away; the cluster goes on with the image that it has" },
+            new ResolvedImage { Reference = "nginx:1" + Old, Warning = "nginx:1: away; the cluster uses the image that it already has" },
             await ResolveAsync("nginx:1"));
         Assert.Equal(
-            new ResolvedImage { Reference = "nginx:2", Warning = "nginx:2: away; each node looks for it when it needs it" },
+            new ResolvedImage { Reference = "nginx:2", Warning = "nginx:2: away; each node will try to pull it when needed" },
             await ResolveAsync("nginx:2"));
     }
 

@@ -10,6 +10,7 @@ using Xunit;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using Task = System.Threading.Tasks.Task;
 using UserRole = Cluster.Api.V1.UserRole;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -51,13 +52,13 @@ public sealed class ImpersonationTests : IAsyncLifetime
         using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = await OpenAsync(_channel, claim);
         Assert.Equal([Id], (await _manager.NodesAsync()).Where(node => node.Status.State == NodeState.Ready).Select(node => node.Id));
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await new CertificateAuthority.CertificateAuthorityClient(_channel)
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await new V1.CertificateAuthority.CertificateAuthorityClient(_channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(_otherKey)) }, claim));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("belongs to another node", refusal.Status.Detail, StringComparison.Ordinal);
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await new ControlClient(_channel)
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("belongs to another node", error.Status.Detail, StringComparison.Ordinal);
+        error = await Assert.ThrowsAsync<RpcException>(async () => await new ControlClient(_channel)
             .GetJoinTokensAsync(new GetJoinTokensRequest(), new Metadata { { "cluster-caller", $"local:{_manager.Node.Id}" } }));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
     }
 
     [Fact]
@@ -104,20 +105,20 @@ public sealed class ImpersonationTests : IAsyncLifetime
     {
         using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = await OpenAsync(_channel);
         await session.RequestStream.WriteAsync(new AgentMessage { Heartbeat = new Heartbeat { WallClockTicks = ticks } });
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () =>
         {
             while (await session.ResponseStream.MoveNext(CancellationToken.None))
             {
             }
         });
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("is no time", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("is no time", error.Status.Detail, StringComparison.Ordinal);
 
         // Nor does another manager's report of it end the leader.
         ReportSessionsRequest report =
             new() { Sessions = { new SessionState { NodeId = Id, ClockSkewTicks = ticks == -1 ? long.MaxValue : ticks } } };
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await new Managers.ManagersClient(_admin).ReportSessionsAsync(report));
-        Assert.Contains("is no distance of clocks", refusal.Status.Detail, StringComparison.Ordinal);
+        error = await Assert.ThrowsAsync<RpcException>(async () => await new Managers.ManagersClient(_admin).ReportSessionsAsync(report));
+        Assert.Contains("is no distance of clocks", error.Status.Detail, StringComparison.Ordinal);
         Assert.All(await _manager.NodesAsync(), node => Assert.Equal(0, node.Status.ClockSkewTicks));
     }
 
@@ -129,7 +130,7 @@ public sealed class ImpersonationTests : IAsyncLifetime
 
     private static async Task<AsyncDuplexStreamingCall<AgentMessage, ManagerMessage>> OpenAsync(RpcChannel channel, Metadata? headers = null)
     {
-        AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session(headers);
+        AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session(headers);
         NodeDescription description = new()
         {
             Hostname = "w",

@@ -8,6 +8,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -40,17 +41,17 @@ public sealed class JoinRefusalTests : IAsyncLifetime
     [InlineData("P-384", "the key must be ECDSA on P-256")]
     public async Task Refuses_a_request_that_is_none(string flaw, string sentence)
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(Flawed(flaw), _manager.WorkerToken.Reveal()));
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("csr_der", refusal.Status.Detail, StringComparison.Ordinal);
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(Flawed(flaw), _manager.WorkerToken.Reveal()));
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("csr_der", error.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
 
         // Nor is it a person's.
         await using RpcChannel admin = _manager.Connect(_manager.ManagerCertificate);
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await new Cluster.Api.V1.Control.ControlClient(admin)
+        error = await Assert.ThrowsAsync<RpcException>(async () => await new Cluster.Api.V1.Control.ControlClient(admin)
             .IssueUserCertificateAsync(
                 new IssueUserCertificateRequest { CsrDer = ByteString.CopyFrom(Flawed(flaw)), Name = "ann", Role = Cluster.Api.V1.UserRole.Reader }));
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await _manager.NodesAsync());
     }
 
@@ -62,25 +63,25 @@ public sealed class JoinRefusalTests : IAsyncLifetime
     public async Task Refuses_a_token_that_is_none(string flaw)
     {
         string token = _manager.WorkerToken.Reveal();
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(RunningManager.Csr(_key), flaw switch
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(RunningManager.Csr(_key), flaw switch
         {
             "cut off" => token[..^1],
             "another version" => token.Replace("SWMTKN-1-", "SWMTKN-2-", StringComparison.Ordinal),
             "capitals" => token.ToUpperInvariant(),
             _ => $"SWMTKN-1-{new string('z', 50)}{token[^26..]}",
         }));
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("this is not a join token (SWMTKN-1-", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("this is not a join token (SWMTKN-1-", error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await _manager.NodesAsync());
     }
 
     [Fact]
     public async Task Refuses_the_secret_that_is_nobodys()
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             () => JoinAsync(RunningManager.Csr(_key), JoinToken.Create(_manager.Root.RawData, 0).Reveal()));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("cluster node join-token", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("cluster node join-token", error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await _manager.NodesAsync());
     }
 
@@ -88,9 +89,9 @@ public sealed class JoinRefusalTests : IAsyncLifetime
     public async Task Refuses_another_role_to_a_node_that_is_in()
     {
         await JoinAsync(RunningManager.Csr(_key), _manager.WorkerToken.Reveal());
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(RunningManager.Csr(_key), _manager.ManagerToken.Reveal()));
-        Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-        Assert.Contains("already in the cluster as a worker; the token is for a manager", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => JoinAsync(RunningManager.Csr(_key), _manager.ManagerToken.Reveal()));
+        Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
+        Assert.Contains("already in the cluster as a worker; the token is for a manager", error.Status.Detail, StringComparison.Ordinal);
         Assert.Single(await _manager.NodesAsync(), node => node.Spec.Role == NodeRole.Worker);
     }
 
@@ -121,10 +122,10 @@ public sealed class JoinRefusalTests : IAsyncLifetime
             new NodeDescription { EngineLabels = { ["notes"] = new string('x', 40_000) } },
         })
         {
-            RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+            RpcException error = await Assert.ThrowsAsync<RpcException>(
                 () => JoinAsync(RunningManager.Csr(_key), _manager.WorkerToken.Reveal(), description));
-            Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-            Assert.Contains("description is too long", refusal.Status.Detail, StringComparison.Ordinal);
+            Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+            Assert.Contains("description is too long", error.Status.Detail, StringComparison.Ordinal);
         }
 
         NodeDescription huge = new() { EngineLabels = { ["notes"] = new string('x', 3 << 20) } };
@@ -135,7 +136,7 @@ public sealed class JoinRefusalTests : IAsyncLifetime
         IssueNodeCertificateResponse issued = await JoinAsync(
             RunningManager.Csr(_key), _manager.WorkerToken.Reveal(), new NodeDescription { Hostname = "short" });
         await using RpcChannel channel = _manager.Connect(RunningManager.CertificateOf(issued.CertificateChainDer[0].Span, _key));
-        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session();
+        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session();
         await session.RequestStream.WriteAsync(
             new AgentMessage { Hello = new Hello { Description = new NodeDescription { Hostname = new string('x', 40_000) } } });
         RpcException refused = await Assert.ThrowsAsync<RpcException>(() => session.ResponseStream.MoveNext(CancellationToken.None));
@@ -160,7 +161,7 @@ public sealed class JoinRefusalTests : IAsyncLifetime
     }
 
     private async Task<IssueNodeCertificateResponse> JoinAsync(byte[] csr, string token, NodeDescription? description = null) =>
-        await new CertificateAuthority.CertificateAuthorityClient(_stranger)
+        await new V1.CertificateAuthority.CertificateAuthorityClient(_stranger)
             .IssueNodeCertificateAsync(
                 new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(csr), Token = token, Description = description });
 }

@@ -8,6 +8,7 @@ using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -38,9 +39,9 @@ public sealed class LimitTests : IAsyncLifetime
     {
         ServiceSpec spec = Spec();
         spec.Container.Env.Add("A=" + new string('x', 5 << 20));
-        RpcException refusal = await RefusedAsync(spec);
-        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
-        Assert.Contains("size", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await RefusedAsync(spec);
+        Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
+        Assert.Contains("size", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -48,9 +49,9 @@ public sealed class LimitTests : IAsyncLifetime
     {
         ServiceSpec spec = Spec();
         spec.Labels["notes"] = new string('x', 40_000);
-        RpcException refusal = await RefusedAsync(spec);
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("32768", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await RefusedAsync(spec);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("32768", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,9 +59,9 @@ public sealed class LimitTests : IAsyncLifetime
     {
         ServiceSpec spec = Spec();
         for (int i = 0; i < 1_001; i++) spec.Labels[$"l{i}"] = "";
-        RpcException refusal = await RefusedAsync(spec);
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("labels", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await RefusedAsync(spec);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("labels", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,9 +69,9 @@ public sealed class LimitTests : IAsyncLifetime
     {
         ServiceSpec spec = Spec();
         for (int i = 0; i < 9; i++) spec.Labels[$"l{i}"] = new string('x', 30 * 1024);
-        RpcException refusal = await RefusedAsync(spec);
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("262144", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await RefusedAsync(spec);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("262144", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,9 +79,9 @@ public sealed class LimitTests : IAsyncLifetime
     {
         ServiceSpec spec = Spec();
         for (int i = 0; i < 7; i++) spec.Labels[$"l{i}"] = new string('x', 30 * 1024);
-        RpcException refusal = await RefusedAsync(spec);
-        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
-        Assert.Matches($"^the change takes [0-9]+ bytes, more than the {MaxEntryBytes} allowed for one", refusal.Status.Detail);
+        RpcException error = await RefusedAsync(spec);
+        Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
+        Assert.Matches($"^the change takes [0-9]+ bytes, more than the {MaxEntryBytes} allowed for one", error.Status.Detail);
     }
 
     [Fact]
@@ -89,11 +90,11 @@ public sealed class LimitTests : IAsyncLifetime
         ControlClient control = new(_channel);
         Cluster.Api.V1.Node node = (await control.GetNodeAsync(new GetNodeRequest { Node = "self" })).Node;
         for (int i = 0; i < 120; i++) node.Spec.Labels[$"l{i}"] = new string('x', 32 * 1024);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await control.UpdateNodeAsync(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await control.UpdateNodeAsync(
             new UpdateNodeRequest { RequestId = new RequestId(1).ToString(), NodeId = node.Id, Version = node.Meta.Version, Spec = node.Spec }));
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("node labels", refusal.Status.Detail, StringComparison.Ordinal);
-        Assert.Contains("262144", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("node labels", error.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("262144", error.Status.Detail, StringComparison.Ordinal);
         Assert.Empty(Assert.Single((await control.ListNodesAsync(new ListNodesRequest())).Nodes).Spec.Labels);
     }
 
@@ -102,9 +103,9 @@ public sealed class LimitTests : IAsyncLifetime
     {
         ServiceSpec spec = Spec();
         spec.Replicas = 100_001;
-        RpcException refusal = await RefusedAsync(spec);
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("replicas", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await RefusedAsync(spec);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("replicas", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -115,11 +116,11 @@ public sealed class LimitTests : IAsyncLifetime
 
         // None of them says hello, so none is answered but the one that is refused.
         List<AsyncDuplexStreamingCall<AgentMessage, ManagerMessage>> calls =
-            [.. Enumerable.Range(0, 257).Select(_ => new Dispatcher.DispatcherClient(channel).Session())];
+            [.. Enumerable.Range(0, 257).Select(_ => new V1.Dispatcher.DispatcherClient(channel).Session())];
         Task<bool> answered = await Task.WhenAny(calls.Select(call => call.ResponseStream.MoveNext(CancellationToken.None)));
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => answered);
-        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
-        Assert.Matches("^node [0-9a-z]{25} has 256 streams open", refusal.Status.Detail);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => answered);
+        Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
+        Assert.Matches("^node [0-9a-z]{25} has 256 streams open", error.Status.Detail);
         Assert.Single((await new ControlClient(_channel).ListNodesAsync(new ListNodesRequest())).Nodes, node => node.Spec.Role == NodeRole.Manager);
         calls.ForEach(call => call.Dispose());
     }
@@ -134,9 +135,9 @@ public sealed class LimitTests : IAsyncLifetime
         // None of their requests comes to its end, so none is answered but the one that is refused.
         List<AsyncClientStreamingCall<byte[], byte[]>> calls =
             [.. Enumerable.Range(0, 1_001).Select(i => ProtocolMethods.Begin(i % 2 == 0 ? first : second, "grpc.health.v1.Health", "Check"))];
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await await Task.WhenAny(calls.Select(call => call.ResponseAsync)));
-        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
-        Assert.Matches("^node [0-9a-z]{25} has 1000 calls open at this server, which is the limit: end some", refusal.Status.Detail);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await await Task.WhenAny(calls.Select(call => call.ResponseAsync)));
+        Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
+        Assert.Matches("^node [0-9a-z]{25} has 1000 calls open at this server, which is the limit: end some", error.Status.Detail);
         Assert.NotEmpty((await new ControlClient(_channel).ListNodesAsync(new ListNodesRequest())).Nodes);
         calls.ForEach(call => call.Dispose());
     }
@@ -150,8 +151,8 @@ public sealed class LimitTests : IAsyncLifetime
         byte[] lines = [.. Enumerable.Repeat<byte[]>([2 << 3 | 2, 0], 1 << 20).SelectMany(line => line)];
         AsyncClientStreamingCall<byte[], byte[]> call = ProtocolMethods.Begin(channel, "cluster.v1.LogRelay", "Publish");
         Task sent = call.RequestStream.WriteAsync(lines);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync);
-        Assert.Equal("/cluster.v1.LogRelay/Publish takes messages of at most 262144 bytes, not of 2097152.", refusal.Status.Detail);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync);
+        Assert.Equal("/cluster.v1.LogRelay/Publish takes messages of at most 262144 bytes, not of 2097152.", error.Status.Detail);
         await Record.ExceptionAsync(() => sent);
         call.Dispose();
     }
@@ -169,9 +170,9 @@ public sealed class LimitTests : IAsyncLifetime
         }
 
         using AsyncServerStreamingCall<WatchBatch> above = new Watch.WatchClient(second).Watch(new WatchRequest());
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => above.ResponseStream.MoveNext(CancellationToken.None));
-        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
-        Assert.StartsWith("user rita has 256 streams open", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => above.ResponseStream.MoveNext(CancellationToken.None));
+        Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
+        Assert.StartsWith("user rita has 256 streams open", error.Status.Detail, StringComparison.Ordinal);
         await new ControlClient(first).ListNodesAsync(new ListNodesRequest());
         watches.ForEach(watch => watch.Dispose());
     }

@@ -29,8 +29,17 @@ public sealed class ManagerMetricsTests
             metrics["""cluster_store_rows{table="services"}"""], metrics["""cluster_store_rows{table="tasks"}"""],
             metrics["""cluster_store_rows{table="requests"}"""]));
         Assert.True(metrics["cluster_store_requests_limit"] > 0);
-        Assert.True(metrics["cluster_kernel_passes_total"] > 0 && metrics["cluster_kernel_seconds_total"] > 0);
-        Assert.True(metrics["cluster_kernel_rows_written_total"] >= 2);
+        Assert.All(
+            "cluster nodes services templates tasks port_claims restart_histories requests networks address_claims"
+                .Split(' ').Concat(["published_ports", "files", "stacks", "revisions", "volume_claims"]),
+            table => Assert.True(metrics[$"cluster_store_rows{{table=\"{table}\"}}"] >= 0));
+        foreach (string name in (string[])["passes_total", "seconds_total", "rows_written_total"])
+        {
+            Assert.True(metrics["cluster_orchestrator_" + name] > 0);
+            Assert.Equal(metrics["cluster_orchestrator_" + name], metrics["cluster_kernel_" + name]);
+        }
+
+        Assert.True(metrics["cluster_orchestrator_rows_written_total"] >= 2);
 
         Assert.Equal((2, 0, 0, 0), (
             metrics["""cluster_service_tasks_wanted{service="web",mode="replicated"}"""],

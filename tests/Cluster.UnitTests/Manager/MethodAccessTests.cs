@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Cluster.Api.V1;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Cluster.UnitTests.Architecture;
@@ -23,6 +23,7 @@ public sealed partial class MethodAccessTests
     /// <summary>On the daemon's local socket only.</summary>
     private static readonly string[] OnTheMachine =
     [
+        "LocalVolumeData/RunOnVolume",
         "Builds/BuildImage", "Builds/CommitContainer", "Builds/DescribeImage", "Builds/PruneSteps",
         "Images/ListImages", "Images/LoadImage", "Images/PruneImages", "Images/PullImage", "Images/PushImage", "Images/RemoveImage",
         "Images/SaveImages", "Images/TagImage",
@@ -42,36 +43,48 @@ public sealed partial class MethodAccessTests
     private static readonly string[] Open = ["CertificateAuthority/GetRootCertificate", "CertificateAuthority/IssueNodeCertificate"];
 
     private static readonly string[] ForNodes =
-        ["Dispatcher/Session", "ExecRelay/Attach", "ImageRelay/GetRegistry", "ImageRelay/ReadImage", "LogRelay/Publish"];
+    [
+        "Dispatcher/Session", "ExecRelay/Attach", "ImageRelay/GetRegistry", "ImageRelay/ReadImage", "LogRelay/Publish",
+        "VolumeRelay/ReadSnapshot",
+    ];
 
     private static readonly string[] ForLooking =
     [
         "Control/DescribeAuthority", "Control/ExplainPlacement", "Control/GetCluster", "Control/GetFile", "Control/GetNetwork",
         "Control/GetNode", "Control/GetService", "Control/GetStack", "Control/GetTask", "Control/ListFiles", "Control/ListNetworks",
-        "Control/ListNodes", "Control/ListRegistries",
-        "Control/ListRevisions", "Control/ListServices", "Control/ListStacks", "Control/ListTasks", "Logs/SubscribeLogs", "Managers/DescribeManager",
-        "Usage/ReadUsage",
-        "Watch/Watch",
+        "Control/ListNodes", "Control/ListRegistries", "Control/ListManagedVolumes",
+        "Control/ListRevisions", "Control/ListServices", "Control/ListStacks", "Control/ListTasks", "Control/ListVolumeClaims",
+        "Logs/SubscribeLogs", "Managers/DescribeManager", "Usage/ReadUsage", "VolumeData/ListNodeVolumes",
+        "RouteControl/ListRoutes", "Usage/ExplainScaling",
+        "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
+        "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
+        "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
     ];
 
     private static readonly string[] ForChanging =
     [
-        "Control/CreateFile", "Control/CreateNetwork", "Control/CreateService", "Control/DeployStack", "Control/RemoveFile", "Control/RemoveNetwork",
+        "Control/CreateFile", "Control/CreateNetwork", "Control/CreateService", "Control/DeployStack", "Control/Rebalance", "Control/RemoveFile",
+        "Control/RemoveNetwork", "Control/SteerUpdate", "VolumeData/RunOnVolume",
         "Control/RemoveNode", "Control/RemoveRegistry", "Control/RemoveService", "Control/RemoveStack", "Control/ResolveImages",
         "Control/RollbackService", "Control/RollbackStack", "Control/SetRegistry", "Control/UpdateFile", "Control/UpdateNode",
-        "Control/UpdateService", "Exec/Run",
+        "Control/UpdateService", "Exec/Run", "Control/CreateConfig", "Control/CreateSecret", "Control/RemoveConfig",
+        "Control/RemoveSecret", "Control/UpdateConfig", "Control/UpdateSecret",
+        "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
+        "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
+        "CsiVolumes/UpdateCsiVolume",
     ];
 
     private static readonly string[] ForAdministering =
     [
         "Control/CreateBackup", "Control/GetJoinTokens", "Control/GetUnlockKey", "Control/IssueUserCertificate", "Control/RotateJoinToken",
-        "Control/RotateRoot", "Control/RotateUnlockKey", "Control/UpdateCluster",
+        "Control/RotateRoot", "Control/RotateUnlockKey", "Control/UpdateCluster", "RouteControl/UpdateRouteSettings",
     ];
 
     private static readonly string[] ForManagers =
     [
         "Managers/Announce", "Managers/MarkNodeReady", "Managers/ReadNodeLogs", "Managers/ReportSessions", "Managers/RunOnNode",
-        "Managers/TakeNodeNews", "Managers/UpdateTaskStatuses", "RaftPeers/SendSnapshot",
+        "Managers/TakeNodeNews", "Managers/UpdateTaskStatuses", "Managers/ReportVolumes", "RaftPeers/SendSnapshot",
+        "Managers/ReportLoad",
     ];
 
     public static TheoryData<string, StatusCode, string[]> Everybody => new()

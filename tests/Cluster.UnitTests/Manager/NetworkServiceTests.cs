@@ -69,6 +69,62 @@ public sealed class NetworkServiceTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task The_methods_for_secrets_share_their_objects_with_the_older_methods()
+    {
+        FileSpec spec = new() { Name = "key", Content = ByteString.CopyFromUtf8("one") };
+        StoredFile created = (await _control.CreateSecretAsync(new() { RequestId = Id(1), Spec = spec })).Secret;
+        Assert.Equal(created, Assert.Single((await _control.ListFilesAsync(new() { Kind = FileKind.Secret })).Files));
+        Assert.Equal(created, Assert.Single((await _control.ListSecretsAsync(new())).Secrets));
+        Assert.Empty((await _control.ListSecretsAsync(new() { AfterSecretId = created.Id })).Secrets);
+        Assert.Empty((await _control.ListConfigsAsync(new())).Configs);
+
+        StoredFile changed = (await _control.UpdateSecretAsync(new()
+        {
+            RequestId = Id(2), SecretId = created.Id, Version = created.Meta.Version, Labels = { ["a"] = "b" },
+            Content = ByteString.CopyFromUtf8("two"),
+        })).Secret;
+        StoredFile shown = (await _control.GetSecretAsync(new() { Secret = "key" })).Secret;
+        Assert.Equal((changed.Id, "b", ""), (shown.Id, shown.Labels["a"], shown.Content.ToStringUtf8()));
+
+        await _control.RemoveSecretAsync(new() { RequestId = Id(3), SecretId = changed.Id });
+        Assert.Empty((await _control.ListSecretsAsync(new())).Secrets);
+
+        spec.Kind = FileKind.Config;
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await _control.CreateSecretAsync(new() { RequestId = Id(4), Spec = spec }));
+        Assert.StartsWith(
+            "spec.kind: CreateSecret cannot create a Config", refused.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_methods_for_configs_share_their_objects_with_the_older_methods()
+    {
+        FileSpec spec = new() { Name = "key", Content = ByteString.CopyFromUtf8("one") };
+        StoredFile created = (await _control.CreateConfigAsync(new() { RequestId = Id(1), Spec = spec })).Config;
+        Assert.Equal(created, Assert.Single((await _control.ListFilesAsync(new() { Kind = FileKind.Config })).Files));
+        Assert.Equal(created, Assert.Single((await _control.ListConfigsAsync(new())).Configs));
+        Assert.Empty((await _control.ListConfigsAsync(new() { AfterConfigId = created.Id })).Configs);
+        Assert.Empty((await _control.ListSecretsAsync(new())).Secrets);
+
+        StoredFile changed = (await _control.UpdateConfigAsync(new()
+        {
+            RequestId = Id(2), ConfigId = created.Id, Version = created.Meta.Version, Labels = { ["a"] = "b" },
+            Content = ByteString.CopyFromUtf8("two"),
+        })).Config;
+        StoredFile shown = (await _control.GetConfigAsync(new() { Config = "key" })).Config;
+        Assert.Equal((changed.Id, "b", "two"), (shown.Id, shown.Labels["a"], shown.Content.ToStringUtf8()));
+
+        await _control.RemoveConfigAsync(new() { RequestId = Id(3), ConfigId = changed.Id });
+        Assert.Empty((await _control.ListConfigsAsync(new())).Configs);
+
+        spec.Kind = FileKind.Secret;
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await _control.CreateConfigAsync(new() { RequestId = Id(4), Spec = spec }));
+        Assert.StartsWith(
+            "spec.kind: CreateConfig cannot create a Secret", refused.Status.Detail, StringComparison.Ordinal);
+    }
+
     private static async Task<List<WatchEvent>> EventsAsync(AsyncServerStreamingCall<WatchBatch> watch, int count)
     {
         List<WatchEvent> events = [];

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
 using Cluster.Model.States;
@@ -32,9 +32,10 @@ public sealed class NodeNewsTests
         });
         NodeDescription description = new() { Hostname = "w1", EngineVersion = "1" };
         await using IDispatcherSession session = await agent.OpenAsync(new SessionHello(description, 0, 0, 0), CancellationToken.None);
-        await session.SendAsync(new AgentMessage.News(description with { EngineVersion = "2" }, Departure.None), CancellationToken.None);
-        await session.SendAsync(new AgentMessage.News(description with { EngineVersion = "2" }, Departure.Leaving), CancellationToken.None);
-        await session.SendAsync(new AgentMessage.News(description with { EngineVersion = "2" }, Departure.Left), CancellationToken.None);
+        await session.SendAsync(new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "2" }, LeaveState.None), CancellationToken.None);
+        await session.SendAsync(
+            new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "2" }, LeaveState.Leaving), CancellationToken.None);
+        await session.SendAsync(new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "2" }, LeaveState.Left), CancellationToken.None);
         try
         {
             await foreach (ManagerMessage _ in session.ReadAsync(CancellationToken.None))

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Rpc;
 using Grpc.Core;
@@ -14,7 +15,7 @@ namespace Cluster.UnitTests.Manager;
 /// </summary>
 public sealed class QuorumRefusalTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private ulong _requests;
 
@@ -69,7 +70,7 @@ public sealed class QuorumRefusalTests
         await SaysAsync(
             StatusCode.InvalidArgument, "is not host:port", () => AnnounceAsync(channel, second.RaftMemberId, new string('x', 300) + ":1"));
         await SaysAsync(
-            StatusCode.FailedPrecondition, $"is node {first.Node.Id}", () => AnnounceAsync(channel, first.RaftMemberId, second.Address.ToString()));
+            StatusCode.FailedPrecondition, "is node m1", () => AnnounceAsync(channel, first.RaftMemberId, second.Address.ToString()));
         await SaysAsync(StatusCode.FailedPrecondition, "of incarnation 2 of the cluster, which is in incarnation 1", () => AnnounceAsync(
             channel, second.RaftMemberId, second.Address.ToString(), incarnation: 2));
         Assert.Equal(before, (await first.NodesAsync()).Select(node => $"{node.Id} {node.Manager}"));
@@ -81,18 +82,21 @@ public sealed class QuorumRefusalTests
 
     private static async Task AnnounceAsync(RpcChannel channel, ulong member, string address, ulong incarnation = 1) =>
         await new ManagersClient(channel)
-            .AnnounceAsync(new AnnounceRequest { RaftMemberId = member, Address = address, FeatureLevel = 1, Incarnation = incarnation });
+            .AnnounceAsync(new AnnounceRequest
+            {
+                RaftMemberId = member, Address = address, FeatureLevel = FeatureLevels.Supported, Incarnation = incarnation,
+            });
 
     private static async Task UntilAsync(Func<Task<bool>> holds)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
-        while (!await holds()) patience.Token.ThrowIfCancellationRequested();
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
+        while (!await holds()) timeout.Token.ThrowIfCancellationRequested();
     }
 
     private static async Task SaysAsync(StatusCode code, string sentence, Func<Task> call)
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(call);
-        Assert.Equal((sentence, code), (sentence, refusal.StatusCode));
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(call);
+        Assert.Equal((sentence, code), (sentence, error.StatusCode));
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
     }
 }

@@ -6,6 +6,7 @@ using Cluster.Rpc;
 using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -71,8 +72,8 @@ public sealed class QuorumTests
     {
         await using RunningManager first = await RunningManager.StartAsync();
         await using RunningManager second = await first.AddAsync(wasStopped: true);
-        using CancellationTokenSource patience = new(TimeSpan.FromMinutes(3), TimeProvider.System);
-        while (!await AnswersAsync(second)) patience.Token.ThrowIfCancellationRequested(); // it does when it has heard of itself
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(3), TimeProvider.System);
+        while (!await AnswersAsync(second)) timeout.Token.ThrowIfCancellationRequested(); // it does when it has heard of itself
 
         await CreateAsync(second, "through-the-second");
         Assert.Equal(2, (await NodesAsync(first)).Count(node => node.Manager is not null));
@@ -87,8 +88,8 @@ public sealed class QuorumTests
         first.LoseLog();
         for (int i = 0; i < 2; i++)
         {
-            InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(first.RestartAsync);
-            Assert.StartsWith("there is no log in ", refusal.Message, StringComparison.Ordinal);
+            InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(first.RestartAsync);
+            Assert.StartsWith("there is no log in ", error.Message, StringComparison.Ordinal);
         }
     }
 
@@ -125,10 +126,11 @@ public sealed class QuorumTests
 
         await third.RestartAsync();
         await using RpcChannel channel = third.Connect(worker);
-        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session();
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => session.ResponseStream.MoveNext(CancellationToken.None));
-        Assert.Equal(StatusCode.Unavailable, refusal.StatusCode);
-        Assert.Contains("may be behind the others", refusal.Status.Detail, StringComparison.Ordinal);
+        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session();
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => session.ResponseStream.MoveNext(CancellationToken.None));
+        Assert.Equal(StatusCode.Unavailable, error.StatusCode);
+        Assert.Contains("may be behind the others", error.Status.Detail, StringComparison.Ordinal);
+        Assert.DoesNotContain("leave", error.Status.Detail, StringComparison.Ordinal); // it stands in the log of a healthy node
     }
 
     [Fact]
@@ -147,15 +149,15 @@ public sealed class QuorumTests
         // A read waits until this manager knows what was acknowledged by another.
         await NodesAsync(other);
         await using RpcChannel demoted = other.Connect(leader.ManagerCertificate);
-        RpcException refusal;
+        RpcException error;
         do
         {
             // While nobody leads, no refusal is for good.
-            refusal = await Assert.ThrowsAsync<RpcException>(
+            error = await Assert.ThrowsAsync<RpcException>(
                 async () => await new global::Cluster.Api.V1.Control.ControlClient(demoted).ListNodesAsync(new ListNodesRequest()));
         }
-        while (refusal.StatusCode == StatusCode.Unavailable);
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+        while (error.StatusCode == StatusCode.Unavailable);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
 
         // Somebody else leads, and the row is free of the member: then the node may become a worker.
         await using RpcChannel watching = other.Connect(other.ManagerCertificate);

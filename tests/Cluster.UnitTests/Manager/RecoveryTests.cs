@@ -32,9 +32,9 @@ public sealed class RecoveryTests
 
         // The first one's group has no quorum, and its certificate is a worker's to the cluster that goes on.
         await using RpcChannel channel = second.Connect(first.ManagerCertificate);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new global::Cluster.Api.V1.Control.ControlClient(channel).ListNodesAsync(new ListNodesRequest()));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
     }
 
     [Fact]
@@ -74,8 +74,8 @@ public sealed class RecoveryTests
         byte[] backup = await BackUpAsync(first);
         backup[at < 0 ? backup.Length + at : at] ^= 1;
 
-        InvalidOperationException refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => first.RestoreAsync(backup));
-        Assert.Contains("the backup cannot be restored", refusal.Message, StringComparison.Ordinal);
+        InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(() => first.RestoreAsync(backup));
+        Assert.Contains("the backup cannot be restored", error.Message, StringComparison.Ordinal);
     }
 
     private static async Task<byte[]> BackUpAsync(RunningManager manager)

@@ -2,10 +2,11 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Cluster.Api.Roles;
 using Cluster.Manager;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Peers;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Manager.Recovery;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
@@ -18,7 +19,7 @@ using Cluster.Raft.Storage;
 using Cluster.Rpc;
 using Cluster.Store.Sequencing;
 using Cluster.Testing;
-using Cluster.UnitTests.Manager.Peers;
+using Cluster.UnitTests.Manager.Raft;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -38,6 +39,8 @@ internal sealed class RunningManager : IAsyncDisposable
     {
         (_directory, _key, _shown, _options, Cluster, Node) = (directory, key, shown, options, cluster, node);
     }
+
+    private SequencerOptions Limits { get; init; } = new();
 
     public ClusterRecord Cluster { get; }
 
@@ -73,7 +76,7 @@ internal sealed class RunningManager : IAsyncDisposable
         ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         int port = FreePorts.Next(); // known before it is opened: the address is in the foundation
         string address = $"127.0.0.1:{port}";
-        (ClusterRecord cluster, NodeRecord node) = (await ClusterFounder.FoundAsync(
+        (ClusterRecord cluster, NodeRecord node) = (await ClusterBootstrap.BootstrapAsync(
             Csr(key), address, raftMemberId: 7, new ClusterSpec { HeartbeatPeriod = HeartbeatPeriod }, givenRoot: null, NodeAvailability.Active, "m1",
             new SystemIds(), time, CancellationToken.None)).Value;
         ShownCertificate shown = new(CertificateOf(node.Certificate.CertificateDer.AsSpan(), key), []);
@@ -84,18 +87,17 @@ internal sealed class RunningManager : IAsyncDisposable
             RaftMemberId = 7,
             Incarnation = 1,
             DataKey = [.. RandomNumberGenerator.GetBytes(32)],
-            ListenAddress = new IPEndPoint(IPAddress.Loopback, port),
+            ListenAddress = $"127.0.0.1:{port}",
             AdvertiseAddress = address,
             Trust = new ClusterTrust(X509CertificateLoader.LoadCertificate(cluster.Root.CertificateDer.AsSpan()), cluster.Id, time),
             ServerCertificate = () => shown.Context,
             LogDirectory = Path.Combine(directory, "raft"),
-            Foundation = (cluster, node),
-            Sequencer = sequencer ?? new SequencerOptions(),
+            Bootstrap = new BootstrapState(cluster, node),
             TimeProvider = time,
             Loggers = loggers ?? NullLoggerFactory.Instance,
         };
-        RunningManager manager = new(directory, key, shown, options, cluster, node);
-        manager.Role = await ManagerRole.StartAsync(options, CancellationToken.None);
+        RunningManager manager = new(directory, key, shown, options, cluster, node) { Limits = sequencer ?? new() };
+        manager.Role = await ManagerRole.StartAsync(options, manager.Limits, CancellationToken.None);
         return manager;
     }
 
@@ -128,16 +130,16 @@ internal sealed class RunningManager : IAsyncDisposable
             NodeId = node.Id,
             RaftMemberId = (ulong)RandomNumberGenerator.GetInt32(100, int.MaxValue),
             DataKey = [.. RandomNumberGenerator.GetBytes(32)],
-            ListenAddress = new IPEndPoint(IPAddress.Loopback, port),
+            ListenAddress = $"127.0.0.1:{port}",
             AdvertiseAddress = $"127.0.0.1:{port}",
             TimeProvider = time ?? _options.TimeProvider,
             Trust = new ClusterTrust(_options.Trust.Roots, Cluster.Id, time ?? _options.TimeProvider),
             ServerCertificate = () => shown.Context,
             LogDirectory = Path.Combine(directory, "raft"),
-            Foundation = null,
+            Bootstrap = null,
             JoinThrough = [_options.AdvertiseAddress],
         };
-        RunningManager manager = new(directory, key, shown, options, Cluster, node);
+        RunningManager manager = new(directory, key, shown, options, Cluster, node) { Limits = Limits };
         if (wasStopped)
         {
             StorageIdentity identity = new(options.ClusterId.Value, options.Incarnation, new MemberId(options.RaftMemberId));
@@ -145,7 +147,7 @@ internal sealed class RunningManager : IAsyncDisposable
             options = options with { JoinThrough = [], Managers = [_options.AdvertiseAddress] };
         }
 
-        manager.Role = await ManagerRole.StartAsync(options, CancellationToken.None);
+        manager.Role = await ManagerRole.StartAsync(options, manager.Limits, CancellationToken.None);
         return manager;
     }
 
@@ -175,7 +177,7 @@ internal sealed class RunningManager : IAsyncDisposable
     public async Task RestartAsync()
     {
         await StopAsync();
-        Role = await ManagerRole.StartAsync(_options with { Foundation = null, JoinThrough = [] }, CancellationToken.None);
+        Role = await ManagerRole.StartAsync(_options with { Bootstrap = null, JoinThrough = [] }, Limits, CancellationToken.None);
         _isStopped = false;
     }
 
@@ -186,7 +188,8 @@ internal sealed class RunningManager : IAsyncDisposable
     public async Task ReviveAsync()
     {
         LogIdentity old = new(_options.LogDirectory, _options.ClusterId, _options.Incarnation, _options.RaftMemberId, _options.DataKey);
-        ulong incarnation = ClusterRecovery.Revive(old, _options.NodeId, _options.AdvertiseAddress, LogDirectoryOf, TimeProvider.System.GetUtcNow());
+        ulong incarnation =
+            ClusterRecovery.ForceNewCluster(old, _options.NodeId, _options.AdvertiseAddress, LogDirectoryOf, TimeProvider.System.GetUtcNow());
         _options = _options with { Incarnation = incarnation, LogDirectory = LogDirectoryOf(incarnation) };
         await RestartAsync();
     }
@@ -200,12 +203,13 @@ internal sealed class RunningManager : IAsyncDisposable
         string address = $"127.0.0.1:{port}";
         using MemoryStream content = new(backup);
         var result = await ClusterRecovery.RestoreAsync(
-            content, Csr(key), "restored", raftMemberId: 77, address, _options.DataKey, incarnation => Path.Combine(directory, $"raft-{incarnation}"),
+            content, Csr(key), "restored", volumes: [], raftMemberId: 77, address, _options.DataKey,
+            incarnation => Path.Combine(directory, $"raft-{incarnation}"),
             new SystemIds(), TimeProvider.System, CancellationToken.None);
-        if (result.Refusal is { } refusal)
+        if (result.Error is { } error)
         {
             Directory.Delete(directory, recursive: true);
-            throw new InvalidOperationException(refusal.Message);
+            throw new InvalidOperationException(error.Message);
         }
 
         (ClusterRecord cluster, NodeRecord node, ulong incarnation) = result.Value;
@@ -215,14 +219,14 @@ internal sealed class RunningManager : IAsyncDisposable
             NodeId = node.Id,
             RaftMemberId = 77,
             Incarnation = incarnation,
-            ListenAddress = new IPEndPoint(IPAddress.Loopback, port),
+            ListenAddress = $"127.0.0.1:{port}",
             AdvertiseAddress = address,
             ServerCertificate = () => shown.Context,
             LogDirectory = Path.Combine(directory, $"raft-{incarnation}"),
-            Foundation = null,
+            Bootstrap = null,
         };
-        RunningManager manager = new(directory, key, shown, options, cluster, node);
-        manager.Role = await ManagerRole.StartAsync(options, CancellationToken.None);
+        RunningManager manager = new(directory, key, shown, options, cluster, node) { Limits = Limits };
+        manager.Role = await ManagerRole.StartAsync(options, manager.Limits, CancellationToken.None);
         return manager;
     }
 
@@ -277,7 +281,7 @@ internal sealed class RunningManager : IAsyncDisposable
     {
         await using RpcChannel channel = Connect(ManagerCertificate);
         global::Cluster.Api.V1.Control.ControlClient control = new(channel);
-        using CancellationTokenSource patience = new(TimeSpan.FromMinutes(2), TimeProvider.System);
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(2), TimeProvider.System);
         while (true)
         {
             try
@@ -291,7 +295,7 @@ internal sealed class RunningManager : IAsyncDisposable
                 });
                 return;
             }
-            catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && !patience.IsCancellationRequested)
+            catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && !timeout.IsCancellationRequested)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
             }

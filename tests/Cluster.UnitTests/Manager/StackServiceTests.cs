@@ -63,6 +63,10 @@ public sealed class StackServiceTests : IAsyncLifetime
         DeployStackResponse plan = await _control.DeployStackAsync(new DeployStackRequest { Spec = Stack("app"), DryRun = true });
         Assert.Equal(["Network app_back", "Config app_page", "Service app_web"], plan.Changes.Select(change => $"{change.Member} {change.Name}"));
         Assert.Empty((await _control.ListStacksAsync(new ListStacksRequest())).Stacks);
+        StackSpec away = Stack("app");
+        away.Services[0].Placement = new Placement { Constraints = { "node.role == worker" } };
+        plan = await _control.DeployStackAsync(new DeployStackRequest { Spec = away, DryRun = true });
+        Assert.Equal(["service app_web: no node meets node.role == worker"], plan.Warnings);
 
         await _control.DeployStackAsync(new DeployStackRequest { RequestId = Id(1), Spec = Stack("app") });
         StackSpec changed = Stack("app");

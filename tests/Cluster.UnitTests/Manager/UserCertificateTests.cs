@@ -10,6 +10,7 @@ using Xunit;
 using Task = System.Threading.Tasks.Task;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using UserRole = Cluster.Api.V1.UserRole;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Manager;
 
@@ -26,12 +27,12 @@ public sealed class UserCertificateTests
         ControlClient control = new(channel);
 
         Assert.Single((await control.ListNodesAsync(new ListNodesRequest())).Nodes);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () => await control.GetJoinTokensAsync(new GetJoinTokensRequest()));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("rita is no administrator", refusal.Status.Detail, StringComparison.Ordinal);
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await control.CreateServiceAsync(Service("no")));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("rita may look", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await control.GetJoinTokensAsync(new GetJoinTokensRequest()));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("rita is not an administrator", error.Status.Detail, StringComparison.Ordinal);
+        error = await Assert.ThrowsAsync<RpcException>(async () => await control.CreateServiceAsync(Service("no")));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("rita has read-only access", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -44,16 +45,16 @@ public sealed class UserCertificateTests
         await new ControlClient(channel).CreateServiceAsync(Service("by-olga"));
         Assert.Equal(["by-olga"], await manager.ServiceNamesAsync());
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new Managers.ManagersClient(channel).AnnounceAsync(new AnnounceRequest()));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        refusal = await Assert.ThrowsAsync<RpcException>(async () => await new CertificateAuthority.CertificateAuthorityClient(channel)
+        error = await Assert.ThrowsAsync<RpcException>(async () => await new V1.CertificateAuthority.CertificateAuthorityClient(channel)
             .IssueNodeCertificateAsync(new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)) }));
-        Assert.Equal(StatusCode.Unauthenticated, refusal.StatusCode);
+        Assert.Equal(StatusCode.Unauthenticated, error.StatusCode);
         StreamAnswer answer = await manager.AskAsPeerAsync(certificate);
         Assert.False(answer.Accepted);
-        Assert.StartsWith("user olga is a person", answer.Refusal, StringComparison.Ordinal);
+        Assert.StartsWith("user olga is not a node", answer.Refusal, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -64,9 +65,9 @@ public sealed class UserCertificateTests
     public async Task Refuses_what_cannot_be_issued(string name, UserRole role, long lifetime, string field)
     {
         await using RunningManager manager = await RunningManager.StartAsync();
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => IssueAsync(manager, name, role, lifetime));
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains(field, refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => IssueAsync(manager, name, role, lifetime));
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains(field, error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -97,9 +98,9 @@ public sealed class UserCertificateTests
         {
             await using RpcChannel channel = manager.Connect(await IssueAsync(manager, "olga", UserRole.Operator));
             await UpdateAsync(channel, worker, spec => spec.Availability = NodeAvailability.Drain);
-            RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => UpdateAsync(channel, worker, spec => spec.Role = NodeRole.Manager));
-            Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-            Assert.Contains("olga is no administrator", refusal.Status.Detail, StringComparison.Ordinal);
+            RpcException error = await Assert.ThrowsAsync<RpcException>(() => UpdateAsync(channel, worker, spec => spec.Role = NodeRole.Manager));
+            Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+            Assert.Contains("olga is not an administrator", error.Status.Detail, StringComparison.Ordinal);
             await UpdateAsync(channel, worker, spec => spec.Availability = NodeAvailability.Active);
         }
 
@@ -120,9 +121,9 @@ public sealed class UserCertificateTests
 
         Assert.Equal(own.NotAfter, (await ByAsync(lifetime: default)).NotAfter);
         Assert.True((await ByAsync(TimeSpan.FromDays(1))).NotAfter < own.NotAfter);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => ByAsync(TimeSpan.FromDays(3)));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("outlives their own", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => ByAsync(TimeSpan.FromDays(3)));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("cannot outlive your own", error.Status.Detail, StringComparison.Ordinal);
 
         async Task<X509Certificate2> ByAsync(TimeSpan lifetime)
         {

@@ -28,7 +28,7 @@ public sealed class WatchRefusalTests : IAsyncLifetime
         await _manager.Role.SaveSnapshotAsync(CancellationToken.None);
         await _manager.RestartAsync();
         await using RpcChannel channel = _manager.Connect(_manager.ManagerCertificate);
-        await RefusesAsync(channel, 1, "compacted: changes after version 1 are not kept any more; list again");
+        await RefusesAsync(channel, 1, "compacted: changes after version 1 are no longer kept; list again");
 
         ulong listed = (await new ControlClient(channel).GetServiceAsync(new GetServiceRequest { Service = "web" })).Service.Meta.Version;
         using AsyncServerStreamingCall<WatchBatch> watch = new Watch.WatchClient(channel)
@@ -86,18 +86,18 @@ public sealed class WatchRefusalTests : IAsyncLifetime
     private static async Task RefusesAsync(RpcChannel channel, ulong version, string sentence)
     {
         using AsyncServerStreamingCall<WatchBatch> watch = new Watch.WatchClient(channel).Watch(new WatchRequest { AfterVersion = version });
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () =>
         {
             while (await watch.ResponseStream.MoveNext(CancellationToken.None)) Assert.Empty(watch.ResponseStream.Current.Events);
         });
-        Assert.Equal(StatusCode.OutOfRange, refusal.StatusCode);
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.OutOfRange, error.StatusCode);
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
     }
 
     private static async Task InvalidAsync(string field, string token, Func<Task> call)
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(call);
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains($"{field}: '{token}' is not an id", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(call);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains($"{field}: '{token}' is not an id", error.Status.Detail, StringComparison.Ordinal);
     }
 }

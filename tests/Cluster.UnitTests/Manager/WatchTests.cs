@@ -67,14 +67,14 @@ public sealed class WatchTests : IAsyncLifetime
         await _manager.RestartAsync();
         await using RpcChannel channel = _manager.Connect(_manager.ManagerCertificate);
         await _manager.CreateServiceAsync("web", Id(1));
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        RpcException error = await Assert.ThrowsAsync<RpcException>(async () =>
         {
             using AsyncServerStreamingCall<WatchBatch> watch = new Watch.WatchClient(channel)
                 .Watch(new WatchRequest { AfterVersion = 3, SinceTicks = 5 });
             await watch.ResponseStream.MoveNext();
         });
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains("since_ticks", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains("since_ticks", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -95,9 +95,9 @@ public sealed class WatchTests : IAsyncLifetime
         while (request.AfterServiceId.Length > 0);
         Assert.Equal(["s1", "s2", "s3", "s4", "s5"], names.Order(StringComparer.Ordinal));
         Assert.Equal([2, 2, 1], sizes);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new ControlClient(_channel).ListNodesAsync(new ListNodesRequest { AfterNodeId = "?" }));
-        Assert.Contains("after_node_id", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("after_node_id", error.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -59,6 +59,16 @@ def networks_files_and_stacks(c, control):
     secret = changed
     c.call(control + "RemoveFile", request_id=request_id(16), kind=1, file_id=secret.id)
 
+    for number, kind, shown in ((60, "Secret", b""), (70, "Config", b"two")):
+        field = kind.lower()
+        spec = {"name": "key", "content": b"one"}
+        made = getattr(c.call(control + "Create" + kind, request_id=request_id(number), spec=spec), field)
+        assert [one.id for one in getattr(c.call(control + f"List{kind}s"), field + "s")] == [made.id]
+        change = {field + "_id": made.id, "version": made.meta.version, "content": b"two"}
+        made = getattr(c.call(control + "Update" + kind, request_id=request_id(number + 1), **change), field)
+        assert getattr(c.call(control + "Get" + kind, **{field: "key"}), field).content == shown
+        c.call(control + "Remove" + kind, request_id=request_id(number + 2), **{field + "_id": made.id})
+
     spec = {"name": "app", "networks": [{"name": "app_inside", "labels": {"com.docker.stack.namespace": "app"}}]}
     stack = c.call(control + "DeployStack", request_id=request_id(17), spec=spec).stack
     assert c.call(control + "GetStack", stack="app").stack.stack.id == stack.id
@@ -69,6 +79,16 @@ def networks_files_and_stacks(c, control):
     changes = c.call(control + "RollbackStack", request_id=request_id(43), stack_id=stack.id).changes
     assert [change.name for change in changes] == ["app_web"], changes
     c.call(control + "RemoveStack", request_id=request_id(18), stack_id=stack.id)
+
+
+def volumes(c, control, node):
+    assert not c.call(control + "ListManagedVolumes").volumes
+    for method, fields in ("Update", {"copies": 2}), ("Move", {"target_node": node.id}), ("Remove", {}):
+        try:
+            c.call(control + method + "ManagedVolume", name="nothing", node=node.id, **fields)
+            raise AssertionError("there is no such volume")
+        except grpc.RpcError as error:
+            assert error.code() == grpc.StatusCode.NOT_FOUND and "nothing" in error.details(), error
 
 
 def main():
@@ -145,10 +165,18 @@ def main():
     fits = c.call(control + "ExplainPlacement", service="web").nodes
     # No agent runs here.
     assert [obstacle.filter for node in fits for obstacle in node.obstacles] == ["ready nodes"], fits
+    assert not c.call(control + "ListVolumeClaims", service="web").claims
+    assert not c.call(control + "Rebalance", request_id=request_id(13), dry_run=True).moves
     service = c.call(control + "RollbackService", request_id=request_id(12), service_id=service.id, version=service.meta.version).service
     assert service.spec.replicas == 2, service
+    try:
+        c.call(control + "SteerUpdate", request_id=request_id(130), service_id=service.id, action="UPDATE_ACTION_ABORT")
+        assert False, "scaling is no update that could be aborted"
+    except grpc.RpcError as error:
+        assert error.code() == grpc.StatusCode.FAILED_PRECONDITION, error
     c.call(control + "RemoveService", request_id=request_id(4), service_id=service.id)
     networks_files_and_stacks(c, control)
+    volumes(c, control, node)
 
     try:
         c.call(control + "IssueUserCertificate", name="someone", role=1, csr_der=b"nonsense")

@@ -159,11 +159,11 @@ internal static class Samples
 
     public static readonly PublishedPort PublishedPort = new(new PublishedPortKey(PortProtocol.Tcp, 8080), new ServiceId(41));
 
-    public static readonly FileRecord File = new()
+    public static readonly SecretRecord File = new()
     {
-        Id = new FileId(91),
+        Id = new SecretId(91),
         Meta = Meta,
-        Kind = FileKind.Config,
+        Kind = SecretKind.Config,
         Name = "site",
         Labels = Some,
         Content = [1, 0, 255],

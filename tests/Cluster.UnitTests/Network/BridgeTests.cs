@@ -1,4 +1,5 @@
 using System.Net;
+using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.States;
 using Cluster.Network;
@@ -30,6 +31,25 @@ public sealed class BridgeTests
     [InlineData("fd00::/64")]
     [InlineData("bridge")]
     public void Refuses_what_is_no_sensible_subnet(string text) => Assert.Throws<FormatException>(() => BridgeSubnets.Parse(text));
+
+    [Fact]
+    public void A_node_reports_its_routes_without_its_own_and_without_repetition()
+    {
+        string[] routes =
+        [
+            "0.0.0.0/1", "10.0.0.0/8", "10.0.2.1/32", "10.0.2.0/23", "10.0.3.255/32", "10.9.0.7/32", "127.0.0.1/32",
+            "169.254.0.0/16", "172.31.240.0/20", "172.31.240.1/32",
+        ];
+        Assert.Equal("10.0.0.0/8 10.0.2.0/23 10.9.0.7/32", string.Join(' ', Summarize(routes)));
+        string[] kept = Summarize([.. Enumerable.Range(1, 200).Select(i => $"10.1.0.{i}/32"), "192.168.0.0/24"]);
+        Assert.Equal((64, "192.168.0.0/24"), (kept.Length, kept[^1]));
+
+        static string[] Summarize(string[] routes) =>
+        [
+            .. RoutedSubnets.Summarize(routes.Select(Subnet.Parse), [Subnet.Parse("172.31.240.0/20")])
+                .Select(subnet => subnet.ToString()),
+        ];
+    }
 
     [Fact]
     public void Gives_every_address_once_and_the_same_one_again()

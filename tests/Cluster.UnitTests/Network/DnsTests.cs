@@ -1,8 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Cluster.Model.Ids;
+using Cluster.Network.Discovery;
 using Cluster.Network.Dns;
-using Cluster.UnitTests.Manager.Hosting;
+using Cluster.UnitTests.Manager.EventLoop;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cluster.UnitTests.Network;
@@ -26,7 +29,6 @@ public sealed class DnsTests
     [InlineData("1234 8100 0001 0000 0000 0000" + Web + Address)] // an answer
     [InlineData("1234 2900 0001 0000 0000 0000" + Web + Address)] // an update
     [InlineData("1234 0100 0002 0000 0000 0000" + Web + Address + Web + Address)] // two questions
-    [InlineData(Header + Web + "0001 0003")] // another class
     [InlineData(Header + "c00c" + Address)] // a pointer to itself
     public void Refuses_what_is_no_plain_query(string hex) => Assert.Null(Parse(Bytes(hex)));
 
@@ -85,17 +87,17 @@ public sealed class DnsTests
     {
         using Socket server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        DnsForwarder forwarder = new(new StoppedTime(), ((IPEndPoint)server.LocalEndPoint!).Port);
+        DnsForwarder forwarder = Forwarder(new StoppedTime(), ((IPEndPoint)server.LocalEndPoint!).Port);
         byte[] query = Bytes(Header + Web + Address), buffer = new byte[100];
         using CancellationTokenSource gone = new();
-        Task<byte[]?>[] asked = [.. Enumerable.Range(0, DnsForwarder.MaxAtOnce)
+        Task<byte[]?>[] asked = [.. Enumerable.Range(0, DnsQuota.MaxOfTask)
             .Select(_ => forwarder.AskAsync([IPAddress.Loopback], query, Parse(query)!, false, gone.Token))];
         Assert.Null(await forwarder.AskAsync([IPAddress.Loopback], query, Parse(query)!, false, default)); // one too many
         await gone.CancelAsync();
         foreach (Task<byte[]?> one in asked) await Assert.ThrowsAnyAsync<OperationCanceledException>(() => one);
+        while (server.Available > 0) await server.ReceiveAsync(buffer);
         Task<byte[]?> next = forwarder.AskAsync([IPAddress.Loopback], query, Parse(query)!, false, default);
-        EndPoint asker = new IPEndPoint(IPAddress.Any, 0);
-        for (int i = 0; i <= DnsForwarder.MaxAtOnce; i++) asker = (await server.ReceiveFromAsync(buffer, asker)).RemoteEndPoint;
+        EndPoint asker = (await server.ReceiveFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0))).RemoteEndPoint;
         await server.SendToAsync(DnsAnswer.Failure(query, Parse(query)!), asker);
         Assert.NotNull(await next);
     }
@@ -107,7 +109,7 @@ public sealed class DnsTests
         using Socket server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         int port = ((IPEndPoint)server.LocalEndPoint!).Port;
-        DnsForwarder forwarder = new(new StoppedTime(), port);
+        DnsForwarder forwarder = Forwarder(new StoppedTime(), port);
         await AskAsync(); // nobody is at the first address
         using Socket silent = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         silent.Bind(new IPEndPoint(first, port));
@@ -144,6 +146,61 @@ public sealed class DnsTests
         await ending.CancelAsync();
         await running;
     }
+
+    [Theory]
+    [InlineData("1234 2900 0001 0000 0000 0000" + Web + Address, "1234 a984 0000 0000 0000 0000")] // an update: NOTIMP
+    [InlineData("1234 0100 0000 0000 0000 0000", "1234 8181 0000 0000 0000 0000")] // no question: FORMERR
+    [InlineData(Header + Web + "0010 0003", "1234 8185 0001 0000 0000 0000" + Web + "0010 0003")] // CH TXT: REFUSED
+    [InlineData("1234 8100 0001 0000 0000 0000" + Web + Address, null)] // a response
+    [InlineData("1234 01", null)]
+    public async Task Answers_an_unusual_query_at_once(string query, string? expected)
+    {
+        TaskNameServer server =
+            new(new TaskId(1), [], () => [], () => new Dictionary<NetworkId, DnsRecords>(), forwarder: null);
+        Assert.Equal(
+            expected is null ? null : Bytes(expected), await server.AnswerAsync(Bytes(query), overTcp: false, default));
+    }
+
+    [Fact]
+    public void Takes_a_bare_format_error_of_a_server_without_edns()
+    {
+        byte[] query = Bytes(Header + Web + Address);
+        Assert.True(DnsAnswer.Fits(query, Parse(query)!, Bytes("1234 8101 0000 0000 0000 0000")));
+        Assert.False(DnsAnswer.Fits(query, Parse(query)!, Bytes("1234 8103 0000 0000 0000 0000")));
+    }
+
+    [Fact]
+    public void Busy_tasks_share_a_reserve_and_leave_each_other_task_its_share()
+    {
+        DnsQuota quota = new(new StoppedTime(), NullLogger.Instance);
+        int[] taken = [.. Enumerable.Range(1, 11)
+            .Select(task => Enumerable.Range(0, 2000).Count(_ => quota.TryTake(new((UInt128)task))))];
+        Assert.Equal([.. Enumerable.Repeat(1024, 9), 256, 128], taken);
+        quota.Release(new TaskId(1));
+        Assert.Equal([true, false], new[] { quota.TryTake(new TaskId(11)), quota.TryTake(new TaskId(11)) });
+    }
+
+    [Fact]
+    public async Task One_visit_to_a_namespace_opens_all_waiting_sockets_or_fails_them()
+    {
+        List<(Func<bool> Work, TaskCompletionSource Done)> visits = [];
+        SocketOpener opener = new(work =>
+        {
+            visits.Add((work, new TaskCompletionSource()));
+            return visits[^1].Done.Task;
+        });
+        Task<Socket>[] sockets = [Open(), Open(), Open()];
+        Assert.Single(visits).Work();
+        foreach (Socket socket in await Task.WhenAll(sockets)) socket.Dispose();
+        sockets = [Open(), Open()];
+        visits[1].Done.SetException(new IOException("the namespace is gone"));
+        foreach (Task<Socket> socket in sockets) await Assert.ThrowsAsync<IOException>(() => socket);
+
+        Task<Socket> Open() => opener.OpenAsync(() => new Socket(SocketType.Dgram, ProtocolType.Udp));
+    }
+
+    internal static DnsForwarder Forwarder(TimeProvider time, int port = DnsListener.Port) =>
+        new(new TaskId(1), new DnsQuota(time, NullLogger.Instance), time, port);
 
     internal static byte[] Query(string name, DnsType type) =>
         [

@@ -4,8 +4,8 @@ using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Cluster.Network.Bridge;
+using Cluster.Network.Discovery;
 using Cluster.Network.Dns;
-using Cluster.Network.Names;
 using Cluster.Network.Netlink;
 using Cluster.Network.Overlay;
 using Xunit;
@@ -16,12 +16,12 @@ public sealed class DualStackTests
 {
     private static readonly Subnet Ipv6 = Subnet.Parse("fd00:1::/64");
 
-    private static readonly IReadOnlyDictionary<NetworkId, NetworkNames> Names = NetworkNames.Read(DualStack(NetworkTables.Sample()));
+    private static readonly IReadOnlyDictionary<NetworkId, DnsRecords> Names = DnsRecords.Read(DualStack(NetworkTables.Sample()));
 
     [Fact]
     public void Names_stand_for_ipv6_addresses_too()
     {
-        NetworkNames app = Names[NetworkTables.App];
+        DnsRecords app = Names[NetworkTables.App];
         Assert.Equal("fd00:1::a00:102", string.Join(' ', app.FindIpv6("web")!));
         Assert.Equal("fd00:1::a00:10b fd00:1::a00:10c", string.Join(' ', app.FindIpv6("tasks.web")!));
         Assert.Equal("Web", app.FindName(IPAddress.Parse("fd00:1::a00:102")));
@@ -33,7 +33,8 @@ public sealed class DualStackTests
     public async Task Answers_for_ipv6_addresses()
     {
         TaskNameServer server = new(
-            NetworkTables.Task(1), [NetworkTables.App], () => [IPAddress.Parse("127.0.0.99")], () => Names, new DnsForwarder(TimeProvider.System));
+            NetworkTables.Task(1), [NetworkTables.App], () => [IPAddress.Parse("127.0.0.99")], () => Names,
+            DnsTests.Forwarder(TimeProvider.System));
         byte[] query = DnsTests.Query("tasks.web", DnsType.Ipv6Address), answer = (await server.AnswerAsync(query, false, default))!;
         Assert.Equal((0, 2, query.Length + 2 * (12 + 16)), (answer[3] & 0x0f, answer[7], answer.Length));
         string reverse = string.Join('.', "fd00000100000000000000000a000102".Reverse()) + ".ip6.arpa";
@@ -57,7 +58,7 @@ public sealed class DualStackTests
     [Fact]
     public void A_task_asks_and_answers_for_its_own_addresses_only()
     {
-        string rules = CableRules.Render(
+        string rules = EndpointRules.Render(
             new TaskDevice(TaskId.Parse("0123456789abcdefghijklmno"), IPAddress.Parse("10.0.1.11")), IPAddress.Parse("10.0.1.1"), Ipv6);
         Assert.Contains(
             "ether saddr 02:42:0a:00:01:0b ether daddr 02:42:0a:00:01:01 ip6 saddr fd00:1::a00:10b accept\n", rules, StringComparison.Ordinal);

@@ -106,11 +106,11 @@ public sealed class EncryptionTests : IDisposable
     [Fact]
     public void Keys_outlive_the_daemon_and_belong_to_one_node()
     {
-        NodeKeys keys = new(_directory, () => 4790, TimeProvider.System);
+        WireGuardKeys keys = new(_directory, () => 4790, TimeProvider.System);
         TunnelKey first = Assert.Single(keys.Of(new NodeId(1))).Public;
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(_directory, "keys")));
         keys.Add(keys.Create());
-        NodeKeys later = new(_directory, () => 4790, TimeProvider.System);
+        WireGuardKeys later = new(_directory, () => 4790, TimeProvider.System);
         Assert.Empty(later.Current);
         Assert.Equal(keys.Current.Select(key => key.Public), later.Of(new NodeId(1)).Select(key => key.Public));
         Assert.Equal(first, later.Current[0].Public);
@@ -122,7 +122,7 @@ public sealed class EncryptionTests : IDisposable
     [Fact]
     public void A_new_key_takes_the_place_of_the_oldest_on_a_port_that_neither_has()
     {
-        NodeKeys keys = new(_directory, () => 4790, TimeProvider.System);
+        WireGuardKeys keys = new(_directory, () => 4790, TimeProvider.System);
         keys.Of(new NodeId(1));
         List<int> ports = [keys.Current[0].Public.Port];
         for (int i = 0; i < 4; i++)

@@ -18,18 +18,18 @@ public sealed class GuardTests
     [Fact]
     public void A_task_speaks_for_itself_and_to_the_gateway_only()
     {
-        string rules = CableRules.Render(Device, IPAddress.Parse("172.31.240.1"), default);
+        string rules = EndpointRules.Render(Device, IPAddress.Parse("172.31.240.1"), default);
         Assert.Contains("}\nflush chain netdev cluster_cables clcdefghijklmno\n", rules, StringComparison.Ordinal); // what there was before
         Assert.Contains(
             "\t\tether saddr 02:42:ac:1f:f0:05 ether daddr 02:42:ac:1f:f0:01 ip saddr 172.31.240.5 accept\n", rules, StringComparison.Ordinal);
         Assert.EndsWith(" arp saddr ether 02:42:ac:1f:f0:05 arp saddr ip 172.31.240.5 accept\n\t\tdrop\n\t}\n}\n", rules, StringComparison.Ordinal);
-        Assert.DoesNotContain("daddr", CableRules.Render(Device, null, default), StringComparison.Ordinal); // on an overlay network
+        Assert.DoesNotContain("daddr", EndpointRules.Render(Device, null, default), StringComparison.Ordinal); // on an overlay network
     }
 
     [Fact]
     public void A_task_on_internal_networks_is_known_by_its_packets()
     {
-        string rules = CableRules.Render(Device, IPAddress.Parse("172.31.240.1"), default, isInternal: true);
+        string rules = EndpointRules.Render(Device, IPAddress.Parse("172.31.240.1"), default, isInternal: true);
         Assert.Contains("policy accept;\n\t\tmeta mark set 0x7461736b\n", rules, StringComparison.Ordinal);
         Assert.Contains("meta mark != 0x7461736b accept\n", InternalRules.Render(), StringComparison.Ordinal);
     }
@@ -44,7 +44,7 @@ public sealed class GuardTests
         Assert.Contains("udp dport 4789 @th,96,24 { 4096, 4097, 4098 } notrack\n", rules, StringComparison.Ordinal); // those of this node
     }
 
-    /// <summary>As Docker, firewalld, and the README's advice to those who have them.</summary>
+    /// <summary>As Docker, firewalld, and the manual's advice to those who have them.</summary>
     [Theory]
     [InlineData("", "policy drop;", "", true)]
     [InlineData("", "policy accept;", "counter packets 7 bytes 420 reject with icmpx admin-prohibited", true)]
@@ -55,7 +55,7 @@ public sealed class GuardTests
     {
         string text = $"table ip filter {{\nchain FORWARD {{\ntype filter hook forward priority filter; {policy}\n{first}\n{last}\n}}\n}}\n";
         string[] expected = isInTheWay
-            ? ["table ip filter: chain FORWARD drops what this node forwards for containers: let cluster0 and cluster-mesh through there, in and out"]
+            ? ["table ip filter: chain FORWARD drops forwarded container traffic: allow cluster0 and cluster-mesh there, in both directions"]
             : [];
         Assert.Equal(expected, OtherFirewalls.Find([.. RulesetText.Lines(text)], ["cluster0", "cluster-mesh"]));
     }

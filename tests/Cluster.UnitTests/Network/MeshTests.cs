@@ -20,7 +20,7 @@ public sealed class MeshTests
     [Fact]
     public void Finds_the_way_to_each_active_task()
     {
-        MeshState state = MeshState.Read(NetworkTables.Sample(), Here)!;
+        RoutingMesh state = RoutingMesh.Read(NetworkTables.Sample(), Here)!;
         MeshPort port = state.Ports[0];
         Assert.Equal((8081, 0), (state.Ports[1].Port, state.Ports[1].Active.Count)); // no task
         Assert.Equal((8080, 80), (port.Port, port.TargetPort));
@@ -53,27 +53,43 @@ public sealed class MeshTests
 
     [Fact]
     public void A_task_that_is_not_attached_yet_gets_no_connections() =>
-        Assert.Equal([IPAddress.Parse("10.255.1.2")], MeshState.Read(NetworkTables.Sample(), new Dictionary<TaskId, IPAddress>())!.Ports[0].Active);
+        Assert.Equal([IPAddress.Parse("10.255.1.2")], RoutingMesh.Read(NetworkTables.Sample(), new Dictionary<TaskId, IPAddress>())!.Ports[0].Active);
 
     [Fact]
     public void All_nodes_send_a_client_to_the_same_task()
     {
         NetworkTable table = With(port => port with { KeepsClients = true });
-        MeshPort first = MeshState.Read(table, Here)!.Ports[0];
+        MeshPort first = RoutingMesh.Read(table, Here)!.Ports[0];
         Assert.Equal(1024, first.Clients.Count);
         Assert.InRange(first.Clients.Count(address => address.Equals(first.Here[0])), 450, 574);
         Dictionary<TaskId, IPAddress> there = new() { [NetworkTables.Task(2)] = IPAddress.Parse("172.31.240.9") };
-        MeshPort second = MeshState.Read(table with { NodeAddress = NetworkAddress.Parse("192.0.2.2") }, there)!.Ports[0];
+        MeshPort second = RoutingMesh.Read(table with { NodeAddress = NetworkAddress.Parse("192.0.2.2") }, there)!.Ports[0];
         Assert.All(first.Clients.Zip(second.Clients), both => Assert.Equal(both.First.Equals(first.Here[0]), !both.Second.Equals(second.Here[0])));
         Assert.StartsWith("meta l4proto tcp dnat to jhash ip saddr mod 1024 seed 1 map { 0 : ", first.Translation("tcp"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_the_loopback_of_the_node_leads_to_a_loopback_port(bool hasIpvs)
+    {
+        RoutingMesh state = RoutingMesh.Read(With(port => port with { IsLoopbackOnly = true }), Here)!;
+        MeshRuleset ruleset = new(
+            "cluster0", IPNetwork.Parse("172.31.240.0/20"), IPAddress.Parse("192.0.2.1"), new([2377], true),
+            hasIpvs ? new IpvsBalancer(null!) : new NftablesBalancer());
+        string rules = ruleset.Render(state, null);
+        Assert.Empty(state.Ports);
+        Assert.Equal(2, rules.Split("8080 :").Length);
+        Assert.Matches(@"map tcp_loopback \{[^}]*8080 : goto tcp_8080", rules);
+        Assert.Matches(@"chain loopback \{\s+type nat hook output [^\n]*\s+ip daddr != 127\.0\.0\.0/8 return", rules);
     }
 
     [Fact]
     public void A_port_of_local_tasks_leads_nowhere_else()
     {
         NetworkTable table = With(port => port with { IsLocalOnly = true });
-        Assert.Equal([IPAddress.Parse("172.31.240.5")], MeshState.Read(table, Here)!.Ports[0].Active);
-        Assert.Empty(MeshState.Read(table, new Dictionary<TaskId, IPAddress>())!.Ports[0].Active);
+        Assert.Equal([IPAddress.Parse("172.31.240.5")], RoutingMesh.Read(table, Here)!.Ports[0].Active);
+        Assert.Empty(RoutingMesh.Read(table, new Dictionary<TaskId, IPAddress>())!.Ports[0].Active);
     }
 
     [Fact]
@@ -81,13 +97,13 @@ public sealed class MeshTests
     {
         NetworkTable table = NetworkTables.Sample();
         NodeEndpoint two = table.Nodes[1] with { SessionAddress = NetworkAddress.Parse("198.51.100.2") };
-        MeshState state = MeshState.Read(table with { Nodes = [table.Nodes[0], two, table.Nodes[2]] }, Here)!;
+        RoutingMesh state = RoutingMesh.Read(table with { Nodes = [table.Nodes[0], two, table.Nodes[2]] }, Here)!;
         Assert.Contains((IPAddress.Parse("198.51.100.2"), IPAddress.Parse("10.255.1.2")), state.Returning);
         Assert.Contains((IPAddress.Parse("192.0.2.2"), IPAddress.Parse("10.255.1.2")), state.Returning);
     }
 
     [Fact]
-    public void There_is_no_mesh_without_its_network() => Assert.Null(MeshState.Read(NetworkTable.Empty, Here));
+    public void There_is_no_mesh_without_its_network() => Assert.Null(RoutingMesh.Read(NetworkTable.Empty, Here));
 
     [Theory]
     [InlineData("mesh.golden.nft")]
@@ -98,7 +114,7 @@ public sealed class MeshTests
         string golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Network", file));
         ILoadBalancer balancer = file.Contains("ipvs", StringComparison.Ordinal) ? new IpvsBalancer(null!) : new NftablesBalancer();
         MeshRuleset ruleset = new("cluster0", IPNetwork.Parse("172.31.240.0/20"), IPAddress.Parse("192.0.2.1"), new([2377, 4789], true), balancer);
-        MeshState state = MeshState.Read(NetworkTables.Sample(), Here)!;
+        RoutingMesh state = RoutingMesh.Read(NetworkTables.Sample(), Here)!;
         Assert.Equal(golden, ruleset.Render(state, file.Contains("ipv6", StringComparison.Ordinal) ? state.OverIpv6() : null));
     }
 

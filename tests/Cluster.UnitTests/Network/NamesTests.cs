@@ -4,15 +4,15 @@ using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
+using Cluster.Network.Discovery;
 using Cluster.Network.Dns;
-using Cluster.Network.Names;
 using Xunit;
 
 namespace Cluster.UnitTests.Network;
 
 public sealed class NamesTests
 {
-    private static readonly IReadOnlyDictionary<NetworkId, NetworkNames> Names = NetworkNames.Read(NetworkTables.Sample());
+    private static readonly IReadOnlyDictionary<NetworkId, DnsRecords> Names = DnsRecords.Read(NetworkTables.Sample());
 
     [Theory]
     [InlineData("web", "10.0.1.2")]
@@ -38,7 +38,7 @@ public sealed class NamesTests
         }
 
         TaskEndpoint task = NetworkTables.Sample().Tasks[0] with { Id = TaskId.Parse("0123456789abcdefghijklmno") };
-        NetworkNames names = NetworkNames.Read(NetworkTables.Sample() with { Tasks = [task] })[NetworkTables.App];
+        DnsRecords names = DnsRecords.Read(NetworkTables.Sample() with { Tasks = [task] })[NetworkTables.App];
         Assert.Equal([IPAddress.Parse("10.0.1.11")], names.Find("0123456789ab"));
     }
 
@@ -48,7 +48,7 @@ public sealed class NamesTests
     {
         NetworkTable table = NetworkTables.Sample();
         TaskEndpoint opening = table.Tasks[3] with { TakesConnections = false, IsOpening = true };
-        NetworkNames names = NetworkNames.Read(table with { Tasks = [opening] })[NetworkTables.Back];
+        DnsRecords names = DnsRecords.Read(table with { Tasks = [opening] })[NetworkTables.Back];
         Assert.Empty(names.Find("db")!);
         Assert.Equal([IPAddress.Parse("10.0.2.11")], names.Find("tasks.db"));
     }
@@ -73,7 +73,8 @@ public sealed class NamesTests
     {
         // An address of which nobody answers stands for all other name servers.
         TaskNameServer server = new(
-            NetworkTables.Task(1), [NetworkTables.App], () => [IPAddress.Parse("127.0.0.99")], () => Names, new DnsForwarder(TimeProvider.System));
+            NetworkTables.Task(1), [NetworkTables.App], () => [IPAddress.Parse("127.0.0.99")], () => Names,
+            DnsTests.Forwarder(TimeProvider.System));
         Assert.Equal((0, 1), await AskAsync(server, "WEB", DnsType.Address));
         Assert.Equal((0, 0), await AskAsync(server, "web", DnsType.Ipv6Address)); // there is the name, and no such address
         Assert.Equal((0, 1), await AskAsync(server, "2.1.0.10.in-addr.arpa", DnsType.Pointer));
@@ -92,10 +93,29 @@ public sealed class NamesTests
     [Fact]
     public async Task Any_task_may_be_the_first_in_an_answer()
     {
-        TaskNameServer server = new(NetworkTables.Task(1), [NetworkTables.App], () => [], () => Names, new DnsForwarder(TimeProvider.System));
+        TaskNameServer server = new(
+            NetworkTables.Task(1), [NetworkTables.App], () => [], () => Names, DnsTests.Forwarder(TimeProvider.System));
         HashSet<byte> first = [];
         while (first.Count < 2) first.Add(await LastNumberAsync(server, "tasks.web"));
         Assert.Equal([(byte)11, (byte)12], first.Order());
+    }
+
+    [Theory]
+    [InlineData("es-1 ES-2 es-3", "es-2", "10.0.1.12")]
+    [InlineData("es-1 es-2 es-3", "es-3.app", "10.0.1.13")] // before it takes connections
+    [InlineData("es es es", "es", "10.0.1.11 10.0.1.12")] // of equals, those that take connections
+    [InlineData("idle b c", "idle", "10.0.1.3")] // a service keeps its name
+    [InlineData("a.example.org b c", "a.example.org", "10.0.1.11")]
+    public void Host_names_of_tasks_resolve(string hostnames, string name, string addresses)
+    {
+        NetworkTable table = NetworkTables.Sample();
+        table = table with
+        {
+            Tasks = [.. table.Tasks.Zip(hostnames.Split(' '), (task, host) => task with { Hostname = host })],
+        };
+        IReadOnlyDictionary<NetworkId, DnsRecords> names = DnsRecords.Read(table);
+        Assert.Equal(addresses, string.Join(' ', names[NetworkTables.App].Find(name)!));
+        Assert.Null(names[NetworkTables.Back].Find(name));
     }
 
     /// <summary>Of two stacks that share a network, and both call a service "db".</summary>
@@ -111,7 +131,7 @@ public sealed class NamesTests
             Networks = [new NetworkAttachment("app", NetworkTables.App, [name[2..], name[2..] + "-alias"])],
             Addresses = [new AttachedAddress(NetworkTables.App, NetworkAddress.Parse($"10.0.1.{i + 2}"))],
         })];
-        IReadOnlyDictionary<NetworkId, NetworkNames> names = NetworkNames.Read(table with
+        IReadOnlyDictionary<NetworkId, DnsRecords> names = DnsRecords.Read(table with
         {
             Services = [.. services],
             Tasks = [.. services.Select((service, i) => table.Tasks[0] with { Id = NetworkTables.Task(i + 1), ServiceId = service.Id })],

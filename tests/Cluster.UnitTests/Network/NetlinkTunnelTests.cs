@@ -93,7 +93,7 @@ public sealed class NetlinkTunnelTests
         const string destination = "1400 0100 fd636c757374 00000000000000000000"; // RTA_DST
         Golden(
             "38000000 1800 0506 01000000 00000000" + // RTM_NEWROUTE, exclusively
-            "0a 30 00 00 fe 04 00 07 00000000" + // RTN_UNREACHABLE
+            "0a 30 00 00 fe 02 00 07 00000000" + // RTPROT_KERNEL, RTN_UNREACHABLE
             destination +
             "0800 0600 ffffff7f", // RTA_PRIORITY: the last
             WireGuardMessages.AddBarrier(1, all));

@@ -1,6 +1,6 @@
 using System.Net;
 using Cluster.Model.Specs;
-using Cluster.Network.Names;
+using Cluster.Network.Discovery;
 using Cluster.Network.Netlink;
 using Xunit;
 
@@ -12,25 +12,25 @@ public sealed class ServiceChangeTests
 
     [Fact]
     public void Nothing_changes_between_equal_services() =>
-        Assert.True(ServiceChange.Between([Web, Shop], [Service("10.0.1.3", "10.0.1.21"), Web]).IsEmpty);
+        Assert.True(ServiceMapChange.Between([Web, Shop], [Service("10.0.1.3", "10.0.1.21"), Web]).IsEmpty);
 
     [Fact]
     public void A_new_service_and_one_that_is_gone_have_rows_in_both_maps()
     {
         string[] rows = ["services 0a000103 one_of_1", "tasks 0a00010300000000 0a000115"];
-        AssertRows([], rows, ServiceChange.Between([Web], [Web, Shop]));
-        AssertRows(rows, [], ServiceChange.Between([Web, Shop], [Web]));
+        AssertRows([], rows, ServiceMapChange.Between([Web], [Web, Shop]));
+        AssertRows(rows, [], ServiceMapChange.Between([Web, Shop], [Web]));
     }
 
     [Fact]
     public void One_task_more_leaves_the_others_where_they_are() => AssertRows(
         ["services 0a000102 one_of_2"], ["services 0a000102 one_of_3", "tasks 0a00010202000000 0a00010d"],
-        ServiceChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.12", "10.0.1.13")]));
+        ServiceMapChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.12", "10.0.1.13")]));
 
     [Fact]
     public void A_task_in_another_ones_place_takes_its_number() => AssertRows(
         ["tasks 0a00010201000000 0a00010c"], ["tasks 0a00010201000000 0a00010d"],
-        ServiceChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.13")]));
+        ServiceMapChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.13")]));
 
     [Fact]
     public void Asks_the_kernel_for_one_transaction()
@@ -54,7 +54,7 @@ public sealed class ServiceChangeTests
     private static VirtualService Service(string address, params string[] tasks) =>
         new(IPAddress.Parse(address), tasks.Select(IPAddress.Parse).ToValueList());
 
-    private static void AssertRows(string[] removed, string[] added, ServiceChange change)
+    private static void AssertRows(string[] removed, string[] added, ServiceMapChange change)
     {
         Assert.Equal(removed, change.Removed.Select(Row));
         Assert.Equal(added, change.Added.Select(Row));

@@ -138,6 +138,36 @@ public sealed class RaftElectionTests
         Assert.Contains([2UL, 3UL], id => group[id].Role == RaftRole.Leader);
     }
 
+    /// <summary>As when all disks are full: a leader that nobody can replace lets people read.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_leader_whose_disk_hangs_stays_when_nobody_else_stores_more(int members)
+    {
+        var group = new RaftGroup(members);
+        group.Elect(1);
+        for (ulong id = 1; id <= (ulong)members; id++)
+            group.HoldSyncs(id);
+        group.Propose(1, "x");
+        group.TickAll(80);
+        Assert.Equal(RaftRole.Leader, group[1].Role);
+
+        group[1].ReadIndex(7);
+        group.Pump(1);
+        group.TickAll(10);
+        Assert.True(Assert.Single(group.ReadsOf(1)).Confirmed);
+        Assert.Empty(group.DataAppliedBy(1));
+
+        for (ulong id = 1; id <= (ulong)members; id++)
+        {
+            group.HoldSyncs(id, hold: false);
+            group.Pump(id);
+        }
+
+        group.TickAll(10);
+        Assert.Equal(["x"], group.DataAppliedBy(1));
+    }
+
     [Fact]
     public void A_broken_stream_to_the_leader_starts_an_election_early()
     {

@@ -19,8 +19,8 @@ public sealed class CallQuotaTests
         using AsyncDuplexStreamingCall<EchoMessage, EchoMessage> second = await OpenAsync(client);
 
         using AsyncDuplexStreamingCall<EchoMessage, EchoMessage> third = client.Duplex();
-        RpcException refusal = await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, () => third.ResponseStream.MoveNext());
-        Assert.Contains("node one has 2 streams open", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, () => third.ResponseStream.MoveNext());
+        Assert.Contains("node one has 2 streams open", error.Status.Detail, StringComparison.Ordinal);
         await client.UnaryAsync(new EchoMessage());
 
         await first.RequestStream.CompleteAsync();
@@ -41,9 +41,9 @@ public sealed class CallQuotaTests
             MaxCallsPerIdentity = 1,
         });
         using AsyncDuplexStreamingCall<EchoMessage, EchoMessage> open = await OpenAsync(server.Connect(Transport.MutualTls));
-        RpcException refusal = await RpcAssert.FailsAsync(
+        RpcException error = await RpcAssert.FailsAsync(
             StatusCode.ResourceExhausted, async () => await server.Connect(Transport.MutualTls).UnaryAsync(new EchoMessage()));
-        Assert.Contains("node one has 1 calls open", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("node one has 1 calls open", error.Status.Detail, StringComparison.Ordinal);
         await server.Connect(Transport.UnixSocket).UnaryAsync(new EchoMessage());
     }
 
@@ -57,12 +57,12 @@ public sealed class CallQuotaTests
         Echo.EchoClient client = server.Connect(Transport.MutualTls), other = server.Connect(Transport.PlainTcp);
         EchoMessage large = new() { Blob = ByteString.CopyFrom(new byte[70_000]) };
         using AsyncUnaryCall<EchoMessage> held = client.UnaryAsync(new EchoMessage(large) { Text = "hold" });
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
 
-        RpcException refusal = await RpcAssert.FailsAsync(StatusCode.Unavailable, async () => await client.UnaryAsync(large));
-        Assert.Matches("^node one has requests of 7[0-9]{4} bytes in flight at this server, too many for 7[0-9]{4} more", refusal.Status.Detail);
-        refusal = await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, async () => await other.UnaryAsync(large));
-        Assert.Equal("The server holds too many large requests; try again later.", refusal.Status.Detail);
+        RpcException error = await RpcAssert.FailsAsync(StatusCode.Unavailable, async () => await client.UnaryAsync(large));
+        Assert.Matches("^node one has requests of 7[0-9]{4} bytes in flight at this server, too many for 7[0-9]{4} more", error.Status.Detail);
+        error = await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, async () => await other.UnaryAsync(large));
+        Assert.Equal("The server holds too many large requests; try again later.", error.Status.Detail);
         await client.UnaryAsync(new EchoMessage { Blob = ByteString.CopyFrom(new byte[60_000]) });
 
         server.Service.Hold.Release();
@@ -79,7 +79,7 @@ public sealed class CallQuotaTests
         Echo.EchoClient client = server.Connect(Transport.MutualTls);
         EchoMessage largest = new() { Blob = ByteString.CopyFrom(new byte[RpcServerOptions.DefaultMaxMessageBytes - 100]) };
         using AsyncUnaryCall<EchoMessage> held = client.UnaryAsync(new EchoMessage(largest) { Text = "hold" });
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
         await RpcAssert.FailsAsync(StatusCode.Unavailable, async () => await client.UnaryAsync(largest));
         server.Service.Hold.Release();
         await held;
@@ -91,14 +91,14 @@ public sealed class CallQuotaTests
     {
         await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with
         {
-            IdentityOf = _ => "somebody", IsKnown = static peer => peer.Certificate is not null, MaxHeldBytesOfStrangers = 100_000,
+            IdentityOf = _ => "somebody", IsKnown = static peer => peer.Certificate is not null, MaxUnauthenticatedBytes = 100_000,
         });
         Echo.EchoClient stranger = server.Connect(Transport.PlainTcp);
         EchoMessage request = new() { Blob = ByteString.CopyFrom(new byte[30_000]) };
         using AsyncUnaryCall<EchoMessage> held = stranger.UnaryAsync(new EchoMessage(request) { Text = "hold" });
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
-        RpcException refusal = await RpcAssert.FailsAsync(StatusCode.Unavailable, async () => await stranger.UnaryAsync(request));
-        Assert.Equal("The server answers too many callers whom it does not know; try again later.", refusal.Status.Detail);
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
+        RpcException error = await RpcAssert.FailsAsync(StatusCode.Unavailable, async () => await stranger.UnaryAsync(request));
+        Assert.Equal("The server answers too many callers whom it does not know; try again later.", error.Status.Detail);
         await server.Connect(Transport.MutualTls).UnaryAsync(request);
         server.Service.Hold.Release();
         await held;

@@ -124,5 +124,5 @@ public sealed class CancellationTests : IAsyncLifetime
         Assert.Equal(2, other.ResponseStream.Current.Number);
     }
 
-    private static async Task HappensAsync(SemaphoreSlim happened) => Assert.True(await happened.WaitAsync(RpcTestServer.Patience));
+    private static async Task HappensAsync(SemaphoreSlim happened) => Assert.True(await happened.WaitAsync(RpcTestServer.Timeout));
 }

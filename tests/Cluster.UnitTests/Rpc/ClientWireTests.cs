@@ -39,7 +39,7 @@ public sealed class ClientWireTests
         int attempts = 0;
         await using RawHttpServer server = await RawHttpServer.StartAsync(http => RefuseFirstAsync(http, Interlocked.Increment(ref attempts)));
 
-        EchoMessage response = await server.Client.UnaryAsync(new EchoMessage { Text = "again" }).ResponseAsync.WaitAsync(RpcTestServer.Patience);
+        EchoMessage response = await server.Client.UnaryAsync(new EchoMessage { Text = "again" }).ResponseAsync.WaitAsync(RpcTestServer.Timeout);
 
         Assert.Equal(("again", 2), (response.Text, attempts));
     }

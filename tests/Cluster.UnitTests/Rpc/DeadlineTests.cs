@@ -42,13 +42,13 @@ public sealed class DeadlineTests : IAsyncLifetime
     {
         var request = new EchoMessage { Number = -1, Blob = ByteString.CopyFrom(new byte[100_000]) };
         Echo.EchoClient client = _server.Connect(Transport.PlainTcp);
-        TimeSpan patience = TimeSpan.FromMilliseconds(300);
-        for (bool isReleased = false; !isReleased; patience *= 2)
+        TimeSpan timeout = TimeSpan.FromMilliseconds(300);
+        for (bool isReleased = false; !isReleased; timeout *= 2)
         {
             // On a busy machine a call may end before it is there.
-            Assert.True(patience < RpcTestServer.Patience);
-            using AsyncServerStreamingCall<EchoMessage> call = client.ServerStream(request, deadline: In((int)patience.TotalMilliseconds));
-            isReleased = await _server.Service.Cancelled.WaitAsync(2 * patience);
+            Assert.True(timeout < RpcTestServer.Timeout);
+            using AsyncServerStreamingCall<EchoMessage> call = client.ServerStream(request, deadline: In((int)timeout.TotalMilliseconds));
+            isReleased = await _server.Service.Cancelled.WaitAsync(2 * timeout);
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class DeadlineTests : IAsyncLifetime
             calls = _server.Service.Calls; // none: on a busy machine the time may be over before the handler begins
         }
 
-        Assert.True(await _server.Service.Cancelled.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await _server.Service.Cancelled.WaitAsync(RpcTestServer.Timeout));
     }
 
     [Fact]

@@ -28,6 +28,7 @@ internal sealed class EchoService : Echo.EchoBase
                 context.ResponseTrailers.Add("why", "because");
                 context.ResponseTrailers.Add("raw-bin", [0, 255, 7]);
                 throw new RpcException(new Status(StatusCode.FailedPrecondition, "no: ä%\n"));
+            case "gone": throw new OperationCanceledException(context.CancellationToken);
             case "throw": throw new InvalidOperationException("secret");
             case "null": return null!;
             case "status":

@@ -16,13 +16,13 @@ public sealed class HandedOnCallTests : IAsyncLifetime
     {
         _answering = await RpcTestServer.StartAsync(options => options with
         {
-            StopGrace = RpcTestServer.Patience,
+            StopGrace = RpcTestServer.Timeout,
             Authorize = (_, peer) => peer.IsLocal ? Status.DefaultSuccess : new Status(StatusCode.PermissionDenied, "not local"),
         });
         _others = _answering.Server;
         _receiving = await RpcTestServer.StartAsync(options => options with
         {
-            StopGrace = RpcTestServer.Patience,
+            StopGrace = RpcTestServer.Timeout,
             Services = [],
             ServerOfOthers = () => _others ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "nobody is there")),
         });
@@ -65,7 +65,7 @@ public sealed class HandedOnCallTests : IAsyncLifetime
         Task<EchoMessage> waits = _client.UnaryAsync(new EchoMessage { Text = "wait" }).ResponseAsync;
         using AsyncServerStreamingCall<EchoMessage> streams = _client.ServerStream(new EchoMessage { Text = "wait", Number = -1 });
         Assert.True(await streams.ResponseStream.MoveNext());
-        for (int i = 0; i < 2; i++) Assert.True(await _answering.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        for (int i = 0; i < 2; i++) Assert.True(await _answering.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
 
         await _answering.Server.DisposeAsync();
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Rpc;
 
-public sealed class SpareServerTests
+public sealed class OptionalServerTests
 {
     [Fact]
     public async Task Is_tried_again_until_it_can_listen_and_tells_each_reason_once()
@@ -13,7 +13,7 @@ public sealed class SpareServerTests
         TaskCompletionSource serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Queue<string> problems = new(["the socket is taken", "the socket is taken", "nobody knows the name"]);
         List<string> told = [];
-        Task running = SpareServer.RunAsync(
+        Task running = OptionalServer.RunAsync(
             async ct =>
             {
                 if (problems.TryDequeue(out string? problem)) throw new IOException(problem);

@@ -17,7 +17,7 @@ public sealed class RequestLimitTests
     {
         await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with { RequestTimeout = TimeSpan.FromSeconds(6) });
         using AsyncUnaryCall<EchoMessage> slow = server.Connect(Transport.PlainTcp).UnaryAsync(new EchoMessage { Text = "hold" });
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
         using RawHttpClient client = new(RpcAddress.Tcp("127.0.0.1", server.PlainPort));
 
         string[] answers = await Task.WhenAll(
@@ -60,12 +60,12 @@ public sealed class RequestLimitTests
         Echo.EchoClient echo = server.Connect(Transport.PlainTcp);
         using AsyncClientStreamingCall<EchoMessage, EchoMessage> stream = echo.ClientStream();
         for (int i = 0; i < 3; i++) await stream.RequestStream.WriteAsync(new EchoMessage { Text = new string('x', 900) });
-        RpcException refusal = await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, async () =>
+        RpcException error = await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, async () =>
         {
             await stream.RequestStream.WriteAsync(new EchoMessage { Text = new string('x', 1900) });
             await stream;
         });
-        Assert.Equal("/cluster.test.v1.Echo/ClientStream takes messages of at most 1000 bytes, not of 1903.", refusal.Status.Detail);
+        Assert.Equal("/cluster.test.v1.Echo/ClientStream takes messages of at most 1000 bytes, not of 1903.", error.Status.Detail);
         using AsyncServerStreamingCall<EchoMessage> other = echo.ServerStream(new EchoMessage { Text = new string('x', 2000), Number = 1 });
         Assert.True(await other.ResponseStream.MoveNext());
     }
@@ -82,7 +82,7 @@ public sealed class RequestLimitTests
             using AsyncClientStreamingCall<EchoMessage, EchoMessage> stream = server.Connect(Transport.PlainTcp).ClientStream();
             await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, async () =>
             {
-                await stream.RequestStream.WriteAsync(large).WaitAsync(RpcTestServer.Patience);
+                await stream.RequestStream.WriteAsync(large).WaitAsync(RpcTestServer.Timeout);
                 await stream;
             });
         }
@@ -90,7 +90,7 @@ public sealed class RequestLimitTests
 
     private static async Task<string> StatusAsync(RawHttpClient client, string method, HttpContent content)
     {
-        using HttpResponseMessage response = await client.PostAsync(method, content, "application/grpc").WaitAsync(RpcTestServer.Patience);
+        using HttpResponseMessage response = await client.PostAsync(method, content, "application/grpc").WaitAsync(RpcTestServer.Timeout);
         return $"{response.Headers.GetValues("grpc-status").Single()} {Uri.UnescapeDataString(response.Headers.GetValues("grpc-message").Single())}";
     }
 

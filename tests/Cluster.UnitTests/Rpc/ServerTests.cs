@@ -76,6 +76,18 @@ public sealed class ServerTests
         Assert.Equal(("/cluster.test.v1.Echo/Unary", "secret"), (method, exception.Message));
     }
 
+    /// <summary>On a busy server, a read fails well before the call's token is cancelled.</summary>
+    [Fact]
+    public async Task A_caller_that_is_gone_is_no_failure_before_its_call_is_cancelled()
+    {
+        await using RpcTestServer server = await RpcTestServer.StartAsync();
+
+        await RpcAssert.FailsAsync(
+            StatusCode.Cancelled, async () => await server.Connect(Transport.PlainTcp).UnaryAsync(new EchoMessage { Text = "gone" }));
+
+        Assert.Empty(server.Unhandled);
+    }
+
     [Fact]
     public async Task Ends_with_the_status_that_a_handler_set()
     {
@@ -93,7 +105,7 @@ public sealed class ServerTests
         await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with { MaxConcurrentCalls = 1 });
         Echo.EchoClient client = server.Connect(Transport.PlainTcp);
         AsyncUnaryCall<EchoMessage> first = client.UnaryAsync(new EchoMessage { Text = "hold" });
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
 
         await RpcAssert.FailsAsync(StatusCode.ResourceExhausted, async () => await client.UnaryAsync(new EchoMessage()));
 
@@ -122,7 +134,7 @@ public sealed class ServerTests
 
         Task<EchoMessage>[] calls =
             [.. Enumerable.Range(0, 25).Select(i => client.UnaryAsync(new EchoMessage { Text = "hold", Number = i }).ResponseAsync)];
-        for (int i = 0; i < calls.Length; i++) Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        for (int i = 0; i < calls.Length; i++) Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
         server.Service.Hold.Release(calls.Length);
 
         Assert.Equal(25, (await Task.WhenAll(calls)).Length);
@@ -167,9 +179,9 @@ public sealed class ServerTests
     [Fact]
     public async Task Lets_active_calls_end_when_it_stops()
     {
-        await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with { StopGrace = RpcTestServer.Patience });
+        await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with { StopGrace = RpcTestServer.Timeout });
         AsyncUnaryCall<EchoMessage> active = server.Connect(Transport.PlainTcp).UnaryAsync(new EchoMessage { Text = "hold" });
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
 
         Task stop = server.Server.StopAsync(CancellationToken.None);
         Echo.EchoClient late = server.Connect(Transport.PlainTcp);
@@ -177,19 +189,19 @@ public sealed class ServerTests
         server.Service.Hold.Release();
 
         Assert.Equal("hold", (await active).Text);
-        await stop.WaitAsync(RpcTestServer.Patience);
+        await stop.WaitAsync(RpcTestServer.Timeout);
     }
 
     [Fact]
     public async Task Tells_endless_streams_that_it_stops()
     {
-        await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with { StopGrace = RpcTestServer.Patience });
+        await using RpcTestServer server = await RpcTestServer.StartAsync(options => options with { StopGrace = RpcTestServer.Timeout });
         using AsyncServerStreamingCall<EchoMessage> endless =
             server.Connect(Transport.PlainTcp).ServerStream(new EchoMessage { Text = "until stop", Number = -1 });
         Assert.True(await endless.ResponseStream.MoveNext());
-        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
 
-        await server.Server.StopAsync(CancellationToken.None).WaitAsync(RpcTestServer.Patience);
+        await server.Server.StopAsync(CancellationToken.None).WaitAsync(RpcTestServer.Timeout);
 
         await RpcAssert.FailsAsync(StatusCode.Unavailable, () => endless.ResponseStream.MoveNext());
     }
@@ -202,10 +214,10 @@ public sealed class ServerTests
             server.Connect(Transport.PlainTcp).ServerStream(new EchoMessage { Text = "wait", Number = -1 });
         Assert.True(await endless.ResponseStream.MoveNext());
 
-        await server.Server.StopAsync(CancellationToken.None).WaitAsync(RpcTestServer.Patience);
+        await server.Server.StopAsync(CancellationToken.None).WaitAsync(RpcTestServer.Timeout);
 
         await RpcAssert.FailsAsync(StatusCode.Unavailable, () => endless.ResponseStream.MoveNext());
-        Assert.True(await server.Service.Cancelled.WaitAsync(RpcTestServer.Patience));
+        Assert.True(await server.Service.Cancelled.WaitAsync(RpcTestServer.Timeout));
     }
 
     [Fact]
@@ -220,11 +232,11 @@ public sealed class ServerTests
         });
 
         Task run = server.RunAsync(cancellation.Token);
-        await server.Started.WaitAsync(RpcTestServer.Patience);
+        await server.Started.WaitAsync(RpcTestServer.Timeout);
         using var channel = new RpcChannel(new RpcChannelOptions { Address = server.Addresses[0] });
         await new Echo.EchoClient(channel).UnaryAsync(new EchoMessage());
         await cancellation.CancelAsync();
-        await run.WaitAsync(RpcTestServer.Patience);
+        await run.WaitAsync(RpcTestServer.Timeout);
 
         await other.Connect(Transport.PlainTcp).UnaryAsync(new EchoMessage());
     }

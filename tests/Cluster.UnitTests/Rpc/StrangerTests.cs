@@ -16,7 +16,8 @@ public sealed class StrangerTests
     [Fact]
     public async Task Strangers_keep_nobody_out_who_is_known_not_even_at_their_own_address()
     {
-        await using RpcTestServer server = await StartAsync(options => options with { MaxStrangers = 4, StrangerPatience = TimeSpan.FromHours(1) });
+        await using RpcTestServer server =
+            await StartAsync(options => options with { MaxUnauthenticated = 4, AuthenticationTimeout = TimeSpan.FromHours(1) });
         await using Stream first = await ShakeHandsAsync(server), second = await ShakeHandsAsync(server);
         List<AsyncDuplexStreamingCall<EchoMessage, EchoMessage>> known = [];
         try
@@ -42,7 +43,7 @@ public sealed class StrangerTests
         ConcurrentDictionary<RpcPeer, bool> connections = new();
         await using RpcTestServer server = await StartAsync(options => options with
         {
-            StrangerPatience = TimeSpan.FromSeconds(6),
+            AuthenticationTimeout = TimeSpan.FromSeconds(6),
             IsKnown = peer => peer.Certificate is not null && connections.GetOrAdd(peer, true),
         });
         Echo.EchoClient known = server.Connect(Transport.MutualTls);
@@ -98,10 +99,10 @@ public sealed class StrangerTests
 
     private static async Task ReadToEndAsync(Stream stream)
     {
-        using CancellationTokenSource patience = new(RpcTestServer.Patience, TimeProvider.System);
+        using CancellationTokenSource timeout = new(RpcTestServer.Timeout, TimeProvider.System);
         try
         {
-            await stream.CopyToAsync(Stream.Null, patience.Token);
+            await stream.CopyToAsync(Stream.Null, timeout.Token);
         }
         catch (IOException)
         {

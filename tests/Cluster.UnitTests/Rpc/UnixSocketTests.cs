@@ -33,6 +33,21 @@ public sealed class UnixSocketTests : IDisposable
         Assert.Equal(group, File.GetUnixFileMode(SocketPath));
     }
 
+    /// <summary>Until it is given away, its group is that of the process.</summary>
+    [Fact]
+    public async Task Is_open_to_a_group_only_when_it_belongs_to_it()
+    {
+        UnixFileMode before = default;
+        await using RpcServer server = new(new RpcServerOptions
+        {
+            Endpoints = [RpcEndpoint.Unix(SocketPath, path => before = File.GetUnixFileMode(path))],
+            Services = [Echo.BindService(new EchoService())],
+        });
+        await server.StartAsync(CancellationToken.None);
+
+        Assert.Equal((RpcEndpoint.OwnerOnly, RpcEndpoint.OwnerAndGroup), (before, File.GetUnixFileMode(SocketPath)));
+    }
+
     [Fact]
     public async Task Shows_the_client_process_to_the_handler()
     {
@@ -52,7 +67,7 @@ public sealed class UnixSocketTests : IDisposable
     public async Task Believes_whom_its_caller_vouches_for(Transport transport, string expected)
     {
         await using RpcTestServer server = await RpcTestServer.StartAsync();
-        Metadata ada = VouchedPeer.ToHeaders(server.Authority.IssueClient("ada"), new IPEndPoint(IPAddress.IPv6Loopback, 7));
+        Metadata ada = DelegatedIdentity.ToHeaders(server.Authority.IssueClient("ada"), new IPEndPoint(IPAddress.IPv6Loopback, 7));
         Echo.EchoClient client = server.Connect(transport);
         Assert.Equal(expected, (await client.UnaryAsync(new EchoMessage { Text = "who" }, ada)).Text);
         Assert.DoesNotContain("ada", (await client.UnaryAsync(new EchoMessage { Text = "who" })).Text, StringComparison.Ordinal);

@@ -103,10 +103,10 @@ public sealed class StoreViewTests
         for (ulong id = 1; id < 4; id++)
         {
             TaskTemplate[] onNetwork = [.. view.Templates.Where(row => row.Networks.Any(network => network.Id.Value == id))];
-            TaskTemplate[] withFile = [.. view.Templates.Where(row => row.Container.Files.Any(file => file.Id.Value == id))];
+            TaskTemplate[] withFile = [.. view.Templates.Where(row => row.Container.Secrets.Any(file => file.Id.Value == id))];
             Assert.Equal(onNetwork.SelectMany(row => view.Services.Where(service => service.Template == row.Id)), view.ServicesOfNetwork(new(id)));
-            Assert.Equal(withFile.SelectMany(row => view.Services.Where(service => service.Template == row.Id)), view.ServicesOfFile(new(id)));
-            Assert.Equal(withFile.Any(IsActive), view.IsFileUsed(new(id)));
+            Assert.Equal(withFile.SelectMany(row => view.Services.Where(service => service.Template == row.Id)), view.ServicesOfSecret(new(id)));
+            Assert.Equal(withFile.Any(IsActive), view.IsSecretUsed(new(id)));
             Assert.Equal(view.AddressClaims.Where(claim => claim.Key.NetworkId.Value == id), view.AddressClaimsOfNetwork(new(id)));
         }
 
@@ -120,7 +120,7 @@ public sealed class StoreViewTests
             Assert.Same(network, view.FindNetworkOverlapping(network.Subnet));
         }
 
-        foreach (FileRecord file in view.Files) Assert.Same(file, view.FindFileByName(file.Kind, file.Name));
+        foreach (SecretRecord file in view.Secrets) Assert.Same(file, view.FindSecretByName(file.Kind, file.Name));
         foreach (StackRecord stack in view.Stacks) Assert.Same(stack, view.FindStackByName(stack.Name));
         foreach (ServiceRecord service in view.Services.Where(row => !row.Removing)) Assert.Same(service, view.FindServiceByName(service.Spec.Name));
         foreach (NodeRecord node in view.Nodes) Assert.Same(node, view.FindNodeByPublicKey(node.Certificate.PublicKeyDigest.AsSpan()));

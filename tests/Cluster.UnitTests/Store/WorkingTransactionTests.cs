@@ -97,6 +97,9 @@ public sealed class WorkingTransactionTests
             tx.Put(StoreRows.File(1));
             tx.Put(StoreRows.Stack(1));
             tx.Put(StoreRows.Revision(1, 1));
+            tx.Put(new Cluster.Model.Csi.CsiVolume { Id = new(1), Spec = Csi.CsiScene.Spec("data") });
+            tx.Put(StoreRows.VolumeClaim("db", 1, "data", 1));
+            tx.Put(new Cluster.Model.Volumes.VolumeRecord { Id = new(1), Name = "data", NodeId = new(1) });
         });
         Assert.All(StoreView.Tables, table => Assert.Equal(1, basis.CountOf(table)));
         WorkingTransaction transaction = new(basis, new(5_000));
@@ -110,6 +113,7 @@ public sealed class WorkingTransactionTests
         transaction.Put(StoreRows.Request(1));
         transaction.Put(StoreRows.Network(1));
         transaction.Put(StoreRows.Address(1, 2, 1));
+        transaction.Put(StoreRows.VolumeClaim("db", 1, "data", 1));
         transaction.Put(StoreRows.Published(80, 1));
         transaction.Put(StoreRows.File(1));
         transaction.Put(StoreRows.Stack(1));
@@ -162,8 +166,8 @@ public sealed class WorkingTransactionTests
         WorkingTransaction transaction = new(StoreSnapshot.Empty, Noon);
         transaction.Put(StoreRows.Cluster());
         transaction.Put(StoreRows.Network(1));
-        transaction.Put(StoreRows.File(1, FileKind.Secret, "key"));
-        transaction.Put(StoreRows.File(2, FileKind.Config, "key"));
+        transaction.Put(StoreRows.File(1, SecretKind.Secret, "key"));
+        transaction.Put(StoreRows.File(2, SecretKind.Config, "key"));
         transaction.Put(StoreRows.Stack(1, "shop"));
         transaction.Put(StoreRows.Address(1, 2, 1));
         transaction.Put(StoreRows.Published(80, 1));
@@ -172,7 +176,7 @@ public sealed class WorkingTransactionTests
         Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.Network(2, "network1")));
         Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.Network(2) with { Vni = StoreRows.Network(1).Vni }));
         Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.Network(2) with { Subnet = StoreRows.Network(1).Subnet }));
-        Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.File(3, FileKind.Config, "key")));
+        Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.File(3, SecretKind.Config, "key")));
         Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.Stack(2, "shop")));
         Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.Address(1, 2, 2)));
         Assert.Throws<InvariantException>(() => transaction.Put(StoreRows.Published(80, 2)));

@@ -4,7 +4,7 @@ using System.Text;
 namespace Cluster.Cli.Backups.Age;
 
 /// <summary>
-/// The beginning of a file, in text: who can open it, and under the file's key a checksum of that. The format is described at
+/// The text header of an age file: its recipients, and a MAC over them under the file key. The format is described at
 /// https://age-encryption.org/v1.
 /// </summary>
 internal sealed class AgeHeader
@@ -29,10 +29,10 @@ internal sealed class AgeHeader
 
     public bool HasPassphrase => _stanzas[0].Kind == Passphrase.Kind;
 
-    /// <summary>Whether a file that begins so is in this format, of any version.</summary>
+    /// <summary>Whether these bytes begin an age file of any version.</summary>
     public static bool IsBeginning(ReadOnlySpan<byte> bytes) => bytes.StartsWith("age-encryption.org/"u8);
 
-    /// <returns>The key of the new file.</returns>
+    /// <returns>The new file key.</returns>
     public static byte[] Write(Stream file, IEnumerable<IAgeRecipient> recipients)
     {
         byte[] fileKey = RandomNumberGenerator.GetBytes(FileKeyBytes);
@@ -44,11 +44,11 @@ internal sealed class AgeHeader
         return fileKey;
     }
 
-    /// <summary>Leaves the stream behind the header.</summary>
+    /// <summary>Reads the header, and leaves the stream positioned after it.</summary>
     public static AgeHeader Read(Stream file)
     {
         AgeHeader header = new();
-        if (header.Line(file) != Version) throw new AgeException($"it is of another version than {Version}");
+        if (header.Line(file) != Version) throw new AgeException($"its version is not {Version}");
         string line = header.Line(file);
         for (; line.StartsWith(StanzaMark, StringComparison.Ordinal); line = header.Line(file))
         {
@@ -59,14 +59,14 @@ internal sealed class AgeHeader
 
         if (!line.StartsWith($"{EndMark} ", StringComparison.Ordinal) || header._stanzas.Count == 0) throw Damaged;
 
-        // A passphrase stands alone: who has it knows that the file comes from somebody else who has it.
+        // A passphrase must be the only recipient, so that its holder knows that the file comes from another holder.
         if (header._stanzas.Count > 1 && header._stanzas.Any(stanza => stanza.Kind == Passphrase.Kind)) throw Damaged;
         header._checksum = RawBase64.Decode(line[(EndMark.Length + 1)..]) ?? throw Damaged;
         header._text.Length -= line.Length + 1 - EndMark.Length;
         return header;
     }
 
-    /// <returns>The file's key; null when it is for nobody of these.</returns>
+    /// <returns>The file key, or null if none of the identities can open the file.</returns>
     public byte[]? Open(IEnumerable<IAgeIdentity> identities)
     {
         byte[]? fileKey = identities.SelectMany(_ => _stanzas, (identity, stanza) => identity.Unwrap(stanza)).FirstOrDefault(key => key is not null);
@@ -74,7 +74,7 @@ internal sealed class AgeHeader
         return fileKey;
     }
 
-    /// <summary>Lines of full length, and a shorter one, which may be empty.</summary>
+    /// <summary>Reads full-length lines up to a shorter one, which may be empty.</summary>
     private byte[] Body(Stream file)
     {
         StringBuilder body = new();
@@ -94,7 +94,7 @@ internal sealed class AgeHeader
         int start = _text.Length;
         for (int next; (next = file.ReadByte()) != '\n';)
         {
-            if (next < 0) throw new AgeException("it is cut off");
+            if (next < 0) throw new AgeException("it is truncated");
             if (_text.Length >= MaxBytes) throw Damaged;
             _text.Append((char)next);
         }

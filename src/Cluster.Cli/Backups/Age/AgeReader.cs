@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>The content of a file behind its header. Gives nothing that was changed, and throws when the end is missing.</summary>
+/// <summary>
+/// Decrypts the payload after an age header. It never returns modified data, and throws if the file is truncated.
+/// </summary>
 internal sealed class AgeReader : Stream
 {
     private const int ChunkBytes = ChunkCipher.ClearBytes + ChunkCipher.TagBytes;
@@ -11,7 +13,7 @@ internal sealed class AgeReader : Stream
     private readonly ChunkCipher _cipher;
     private readonly byte[] _clear = new byte[ChunkCipher.ClearBytes];
 
-    /// <summary>One byte more than a chunk has: whether there is one says whether it is the last.</summary>
+    /// <summary>The buffer has one extra byte, whose presence shows that the chunk is not the last.</summary>
     private readonly byte[] _chunk = new byte[ChunkBytes + 1];
 
     private int _ahead;
@@ -19,8 +21,8 @@ internal sealed class AgeReader : Stream
     private int _end;
     private bool _isAtEnd;
 
-    /// <param name="file">Behind the header; closed with this.</param>
-    /// <param name="fileKey">That the header has given.</param>
+    /// <param name="file">The stream, positioned after the header. It is closed with this reader.</param>
+    /// <param name="fileKey">The file key from the header.</param>
     public AgeReader(Stream file, byte[] fileKey)
     {
         _file = file;
@@ -43,7 +45,7 @@ internal sealed class AgeReader : Stream
         set => throw new NotSupportedException();
     }
 
-    private static AgeException Damaged => new("it is cut off, or was changed");
+    private static AgeException Damaged => new("it is truncated or was modified");
 
     public override int Read(Span<byte> buffer)
     {
@@ -84,7 +86,7 @@ internal sealed class AgeReader : Stream
         _isAtEnd = count <= ChunkBytes;
         int length = Math.Min(count, ChunkBytes);
 
-        // Only the chunk of a file without content is empty.
+        // Only an empty file has an empty chunk.
         if (length < ChunkCipher.TagBytes || (length == ChunkCipher.TagBytes && !isFirst)) throw Damaged;
         try
         {

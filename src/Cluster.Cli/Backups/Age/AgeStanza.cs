@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>The file's key, sealed for one recipient; one part of the header.</summary>
-/// <param name="Arguments">The kind of recipient first; what follows is the kind's own.</param>
+/// <summary>One entry of an age header: the file key, sealed for one recipient.</summary>
+/// <param name="Arguments">The recipient type, followed by type-specific arguments.</param>
 /// <param name="Body">The sealed key.</param>
 internal sealed record AgeStanza(string[] Arguments, byte[] Body)
 {
@@ -11,9 +11,9 @@ internal sealed record AgeStanza(string[] Arguments, byte[] Body)
 
     public string Kind => Arguments[0];
 
-    /// <param name="wrapKey">Used for nothing else, which is why the nonce can be zero.</param>
-    /// <param name="fileKey">To be sealed.</param>
-    /// <param name="arguments">With which the recipient finds the wrapping key again.</param>
+    /// <param name="wrapKey">A single-use key, which is why the nonce can be zero.</param>
+    /// <param name="fileKey">The key to seal.</param>
+    /// <param name="arguments">The arguments from which the recipient derives the wrapping key.</param>
     public static AgeStanza Seal(byte[] wrapKey, byte[] fileKey, params string[] arguments)
     {
         byte[] body = new byte[fileKey.Length + TagBytes];
@@ -22,7 +22,7 @@ internal sealed record AgeStanza(string[] Arguments, byte[] Body)
         return new AgeStanza(arguments, body);
     }
 
-    /// <returns>The file's key; null when the wrapping key is another one.</returns>
+    /// <returns>The file key, or null if the wrapping key is wrong.</returns>
     public byte[]? Open(byte[] wrapKey)
     {
         if (Body.Length != AgeHeader.FileKeyBytes + TagBytes) throw AgeHeader.Damaged;

@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>Writes a file that only its recipients can read. Without <see cref="Finish"/> they see that it is cut off.</summary>
+/// <summary>
+/// Writes an age file, which only its recipients can read. Without <see cref="Finish"/> they detect it as truncated.
+/// </summary>
 internal sealed class AgeWriter : IDisposable
 {
     private readonly Stream _file;
@@ -23,7 +25,7 @@ internal sealed class AgeWriter : IDisposable
     {
         while (!content.IsEmpty)
         {
-            // Not before something follows it: the last one is sealed as such.
+            // Write a chunk only when more data follows, because the last chunk is sealed as the last.
             if (_count == _clear.Length) WriteChunk(isLast: false);
             int taken = Math.Min(content.Length, _clear.Length - _count);
             content[..taken].CopyTo(_clear.AsSpan(_count));

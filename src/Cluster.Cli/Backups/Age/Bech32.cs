@@ -1,6 +1,6 @@
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>Keys as text with a checksum against typing errors (BIP 173, of any length).</summary>
+/// <summary>Encodes keys as text with a checksum against typos (BIP 173, without its length limit).</summary>
 internal static class Bech32
 {
     private const string Alphabet = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
@@ -9,9 +9,9 @@ internal static class Bech32
 
     private static readonly uint[] Generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
 
-    /// <param name="text">All in capitals, or none.</param>
-    /// <param name="prefix">What it is to begin with, in small letters; a 1 follows.</param>
-    /// <returns>Null: it has another prefix, or is mistyped.</returns>
+    /// <param name="text">The text, entirely in upper case or in lower case.</param>
+    /// <param name="prefix">The expected prefix in lower case, which a 1 follows.</param>
+    /// <returns>Null if the text has another prefix or is mistyped.</returns>
     public static byte[]? Decode(string text, string prefix)
     {
         if (text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiLetterUpper)) return null;

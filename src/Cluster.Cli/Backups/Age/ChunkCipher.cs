@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Cluster.Cli.Backups.Age;
 
 /// <summary>
-/// What follows the header: a nonce, then the content in chunks of one size. Each is sealed with its number and whether it is the last, so
-/// none can be changed, moved or left out.
+/// Encrypts the payload after the header: a nonce, then the content in fixed-size chunks. Each chunk is sealed with its
+/// index and a last-chunk flag, so none can be changed, reordered or dropped.
 /// </summary>
 internal sealed class ChunkCipher(byte[] fileKey, byte[] nonce) : IDisposable
 {
@@ -19,12 +19,13 @@ internal sealed class ChunkCipher(byte[] fileKey, byte[] nonce) : IDisposable
     public void Dispose() => _cipher.Dispose();
 
     /// <param name="clear">The next chunk.</param>
-    /// <param name="isLast">Nothing follows; only then may it be shorter than the others.</param>
-    /// <param name="target">With room for the tag.</param>
+    /// <param name="isLast">Whether this is the last chunk, the only one that may be shorter.</param>
+    /// <param name="target">The output buffer, with room for the tag.</param>
     public void Seal(ReadOnlySpan<byte> clear, bool isLast, Span<byte> target) =>
         _cipher.Encrypt(NextNonce(isLast), clear, target[..clear.Length], target.Slice(clear.Length, TagBytes));
 
-    /// <exception cref="AuthenticationTagMismatchException">It is another one, or is not the last, or is.</exception>
+    /// <exception cref="AuthenticationTagMismatchException">The chunk is not the expected one, or its last-chunk flag
+    /// is wrong.</exception>
     public void Open(ReadOnlySpan<byte> chunk, bool isLast, Span<byte> clear) =>
         _cipher.Decrypt(NextNonce(isLast), chunk[..^TagBytes], chunk[^TagBytes..], clear);
 

@@ -1,14 +1,14 @@
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>For whom a file is written.</summary>
+/// <summary>A recipient for which a file is encrypted.</summary>
 internal interface IAgeRecipient
 {
     AgeStanza Wrap(byte[] fileKey);
 }
 
-/// <summary>Who opens a file.</summary>
+/// <summary>An identity that can decrypt a file.</summary>
 internal interface IAgeIdentity
 {
-    /// <returns>The file's key; null when the stanza is for somebody else.</returns>
+    /// <returns>The file key, or null if the stanza is for another identity.</returns>
     byte[]? Unwrap(AgeStanza stanza);
 }

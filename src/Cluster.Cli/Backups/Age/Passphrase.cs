@@ -5,14 +5,17 @@ using Org.BouncyCastle.Crypto.Generators;
 
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>Opens what it has sealed. Each try costs a second and 256 MB, so that guessing is dear.</summary>
-/// <param name="text">What somebody remembers.</param>
-/// <param name="workFactor">The dearness, as a power of two; age's own by default.</param>
+/// <summary>
+/// An age passphrase, which is both recipient and identity. Each attempt costs a second and 256 MB, which makes
+/// guessing expensive.
+/// </summary>
+/// <param name="text">The passphrase.</param>
+/// <param name="workFactor">The cost as a power of two. The default is age's.</param>
 internal sealed class Passphrase(string text, int workFactor = 18) : IAgeRecipient, IAgeIdentity
 {
     public const string Kind = "scrypt";
 
-    /// <summary>A file may ask for up to 1 GB.</summary>
+    /// <summary>A file may require up to 1 GB of memory.</summary>
     private const int MaxWorkFactor = 20;
 
     private const int SaltBytes = 16;

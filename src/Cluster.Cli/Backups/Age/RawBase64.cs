@@ -1,11 +1,11 @@
 namespace Cluster.Cli.Backups.Age;
 
-/// <summary>Base64 as it stands in the header: without padding, and one text for each content.</summary>
+/// <summary>Base64 as the age header uses it: unpadded and canonical.</summary>
 internal static class RawBase64
 {
     public static string Encode(ReadOnlySpan<byte> content) => Convert.ToBase64String(content).TrimEnd('=');
 
-    /// <returns>Null: it is not what <see cref="Encode"/> writes.</returns>
+    /// <returns>Null if the text is not in the form that <see cref="Encode"/> writes.</returns>
     public static byte[]? Decode(string text)
     {
         byte[] content = new byte[text.Length];

@@ -14,7 +14,7 @@ internal sealed class X25519Identity : IAgeIdentity
         X25519.ScalarMultBase(secret, 0, _recipient, 0);
     }
 
-    /// <returns>Null: it is no such key.</returns>
+    /// <returns>Null if the text is not such a key.</returns>
     public static X25519Identity? Parse(string text) =>
         Bech32.Decode(text, "age-secret-key-") is { Length: X25519.ScalarSize } secret ? new X25519Identity(secret) : null;
 

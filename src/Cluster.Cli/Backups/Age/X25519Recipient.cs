@@ -12,20 +12,21 @@ internal sealed class X25519Recipient : IAgeRecipient
 
     private X25519Recipient(byte[] key) => _key = key;
 
-    /// <returns>Null: it is no such key.</returns>
+    /// <returns>Null if the text is not such a key.</returns>
     public static X25519Recipient? Parse(string text) =>
         Bech32.Decode(text, "age") is { Length: X25519.PointSize } key ? new X25519Recipient(key) : null;
 
     public AgeStanza Wrap(byte[] fileKey)
     {
-        // Of a pair that is used once, and only this half of it stays.
+        // An ephemeral key pair, of which only the public share is kept.
         byte[] secret = RandomNumberGenerator.GetBytes(X25519.ScalarSize), share = new byte[X25519.PointSize];
         X25519.ScalarMultBase(secret, 0, share, 0);
-        byte[] wrapKey = WrapKey(secret, _key, share, _key) ?? throw new AgeException("a recipient's key is one that everybody could open");
+        byte[] wrapKey = WrapKey(secret, _key, share, _key) ?? throw new AgeException("a recipient's key is weak: anyone could decrypt the backup");
         return AgeStanza.Seal(wrapKey, fileKey, Kind, RawBase64.Encode(share));
     }
 
-    /// <returns>The same for both sides; null: the other's key makes every secret the same.</returns>
+    /// <returns>The wrapping key, which both sides derive alike. Null if the peer's key would give the same result for
+    /// every secret.</returns>
     public static byte[]? WrapKey(byte[] secret, byte[] other, byte[] share, byte[] recipient)
     {
         byte[] common = new byte[X25519.PointSize];

@@ -3,7 +3,7 @@ using Cluster.Model.States;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>Which services have to be there first, as <c>depends_on</c> of a Compose file says it.</summary>
+/// <summary>The flags for a service's dependencies, like <c>depends_on</c> in a Compose file.</summary>
 internal sealed class DependencyFlags : SpecFlags
 {
     private readonly ListFlag _services;
@@ -18,6 +18,26 @@ internal sealed class DependencyFlags : SpecFlags
         DependsOn = _services.Apply(flags, spec.DependsOn, _services.Added(flags).Select(Parse), static dependency => dependency.Service),
     };
 
+    /// <summary>Notes each dependency on the health of a service that defines no health check.</summary>
+    public static async Task NoteMissingChecksAsync(
+        DaemonConnection daemon, CliContext context, IEnumerable<ServiceDependency> dependencies, CancellationToken ct)
+    {
+        foreach (ServiceDependency other in dependencies)
+        {
+            if (other.Condition != DependencyCondition.Healthy) continue;
+            if (await NotAContainerHint.FindServiceAsync(daemon, other.Service, ct) is not { } service) continue;
+            if (NoteOf(service.ToModel().Spec) is { } note) await context.Error.WriteLineAsync(note);
+        }
+    }
+
+    private static string? NoteOf(ServiceSpec other) => other.Container.HealthCheck?.Test switch
+    {
+        null or [] => $"note: {other.Name} sets no health check (--health-cmd): "
+            + "unless its image has one, it counts as healthy as soon as it runs",
+        ["NONE", ..] => $"note: the health check of {other.Name} is turned off: it counts as healthy as soon as it runs",
+        _ => null,
+    };
+
     private static ServiceDependency Parse(string text)
     {
         string[] parts = text.Split('=', 2);
@@ -26,7 +46,7 @@ internal sealed class DependencyFlags : SpecFlags
             "started" => DependencyCondition.Started,
             "healthy" => DependencyCondition.Healthy,
             "completed" => DependencyCondition.Completed,
-            _ => throw new CliException($"--depends-on '{text}': after the name can stand =started, =healthy or =completed"),
+            _ => throw new CliException($"--depends-on '{text}': the name can be followed by =started, =healthy or =completed"),
         });
     }
 }

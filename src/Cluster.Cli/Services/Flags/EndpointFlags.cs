@@ -3,7 +3,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>How a service is reached: its networks and published ports.</summary>
+/// <summary>The flags for a service's networks and published ports.</summary>
 internal sealed class EndpointFlags : SpecFlags
 {
     private readonly ListFlag _networks;
@@ -14,7 +14,7 @@ internal sealed class EndpointFlags : SpecFlags
         : base(isUpdate)
     {
         _networks = List(
-            "--network", "Network to be on: NAME, or name=NAME,alias=OTHER-NAME; or bridge (default), host or none", "network", "its name");
+            "--network", "Network to connect to: NAME, or name=NAME,alias=OTHER-NAME; or bridge (default), host or none", "network", "its name");
         _ports = List(
             "--publish",
             "Publish a port on every node: 8080:80, or published=8080,target=80. The long form also takes policy=local (only nodes that run a task "
@@ -23,8 +23,10 @@ internal sealed class EndpointFlags : SpecFlags
             "its port in the container",
             "-p");
         _endpointMode = Text(
-            "--endpoint-mode", "What the service's name stands for: vip, an address of its own (default), or dnsrr, those of its tasks");
+            "--endpoint-mode", "How the service name resolves: vip, one address for all tasks (default), or dnsrr, the tasks' addresses");
     }
+
+    public bool PublishesPorts(ParseResult flags) => _ports.Added(flags).Count > 0;
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
@@ -38,11 +40,13 @@ internal sealed class EndpointFlags : SpecFlags
         };
     }
 
-    /// <summary>A published port leads to one place; what is published anywhere is known by where it leads.</summary>
+    /// <summary>
+    /// A port is identified by its published port, or by its target port if the published one is left open.
+    /// </summary>
     private static string KeyOf(PortSpec port) =>
         port.PublishedPort > 0 ? $"{port.PublishedPort}/{port.Protocol}" : $"to {port.TargetPort}/{port.Protocol}";
 
-    /// <summary>By the port in the container, as in Docker; also as it was published.</summary>
+    /// <summary>Matches by container port, as in Docker, or by the form in which the port was published.</summary>
     private static bool IsCalled(PortSpec port, string name)
     {
         string target = port.TargetPort.ToString(CultureInfo.InvariantCulture);
@@ -64,7 +68,7 @@ internal sealed class EndpointFlags : SpecFlags
         ILookup<bool, string> added = _networks.Added(flags).ToLookup(name => ModeOf(name) is not null);
         ILookup<bool, string> removed = _networks.Removed(flags).ToLookup(name => ModeOf(name) is not null);
         string[] modes = [.. added[true].Distinct(StringComparer.Ordinal)];
-        if (modes.Length > 1) throw new CliException($"--network {modes[0]} and --network {modes[1]} exclude each other");
+        if (modes.Length > 1) throw new CliException($"--network {modes[0]} and --network {modes[1]} cannot be combined");
         if (removed[true].FirstOrDefault(name => name == "bridge" || ModeOf(name) != spec.Network) is { } absent) throw _networks.Missing(absent);
         NetworkMode mode = modes.Length == 1 ? ModeOf(modes[0])!.Value : removed[true].Any() ? NetworkMode.Bridge : spec.Network;
         return (mode, _networks.Apply(

@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>How a container's health is found out; what is not said is as the image says.</summary>
+/// <summary>The health check flags. Unset values come from the image.</summary>
 internal sealed class HealthFlags : SpecFlags
 {
     private const string Nothing = "NONE";
@@ -18,13 +18,13 @@ internal sealed class HealthFlags : SpecFlags
     public HealthFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _command = Text("--health-cmd", "Line for the container's shell that succeeds while it is healthy");
+        _command = Text("--health-cmd", "Shell command that succeeds while the container is healthy");
         _interval = Text("--health-interval", "Time between checks (default: the image's, else 30s)");
-        _timeout = Text("--health-timeout", "A check that takes longer has failed (default: the image's, else 30s)");
-        _retries = Number("--health-retries", "Failed checks in a row that make it unhealthy (default: the image's, else 3)");
+        _timeout = Text("--health-timeout", "Maximum time for one check (default: the image's, else 30s)");
+        _retries = Number("--health-retries", "Consecutive failures needed to report unhealthy (default: the image's, else 3)");
         _startPeriod = Text("--health-start-period", "Time after the start in which failed checks do not count");
         _startInterval = Text("--health-start-interval", "Time between checks in the start period (default: the image's, else 5s)");
-        _no = Switch("--no-healthcheck", "No checks, whatever the image says");
+        _no = Switch("--no-healthcheck", "Disable the image's health check");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
@@ -32,7 +32,7 @@ internal sealed class HealthFlags : SpecFlags
         Option? first = Options.FirstOrDefault(option => IsGiven(flags, option));
         if (first is null) return spec;
         bool isOff = flags.GetValue(_no);
-        if (isOff && first != _no) throw new CliException($"{first.Name} and --no-healthcheck exclude each other");
+        if (isOff && first != _no) throw new CliException($"{first.Name} and --no-healthcheck cannot be combined");
         return spec with
         {
             Container = spec.Container with { HealthCheck = isOff ? new HealthCheck { Test = [Nothing] } : Read(flags, spec.Container.HealthCheck) },
@@ -54,6 +54,6 @@ internal sealed class HealthFlags : SpecFlags
         return check == new HealthCheck() ? null : check;
     }
 
-    /// <summary>0 is Docker's word for "as the image says".</summary>
+    /// <summary>As in Docker, 0 means the image's value.</summary>
     private static TimeSpan? Span(string text) => GoDuration.Parse(text).OrFail() is { Ticks: > 0 } span ? span : null;
 }

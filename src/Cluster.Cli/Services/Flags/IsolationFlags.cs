@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>What the kernel lets the container do.</summary>
+/// <summary>The flags for what the kernel allows the container to do.</summary>
 internal sealed class IsolationFlags : SpecFlags
 {
     private readonly Option<string[]> _capAdd;
@@ -18,7 +18,7 @@ internal sealed class IsolationFlags : SpecFlags
         _capDrop = Texts("--cap-drop", "Linux capability to drop");
         _sysctls = List("--sysctl", "Kernel setting of the container, key=value", "sysctl", "its key");
         _ulimits = List("--ulimit", "Resource limit, name=soft[:hard]", "ulimit", "its name");
-        _oomScore = Number("--oom-score-adj", "How readily the kernel kills it when memory is short (-1000 to 1000)");
+        _oomScore = Number("--oom-score-adj", "OOM score adjustment: how likely the kernel is to kill the container, from -1000 (never) to 1000");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
@@ -40,7 +40,9 @@ internal sealed class IsolationFlags : SpecFlags
         };
     }
 
-    /// <summary>What is added was not dropped any more, and the other way round. Both at once stands as it is given.</summary>
+    /// <summary>
+    /// Adding a capability removes it from the drop list, and vice versa. If both are given at once, both are kept.
+    /// </summary>
     private static ValueList<string> Change(ValueList<string> present, string[] more, string[] opposite) =>
         present.Where(name => !opposite.Any(other => IsSame(name, other)))
             .Concat(more.Where(name => !present.Any(other => IsSame(name, other)))).ToValueList();

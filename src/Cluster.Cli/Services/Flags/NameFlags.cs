@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>The container's own name, and how it finds others by theirs.</summary>
+/// <summary>The flags for the container's host name and name resolution.</summary>
 internal sealed class NameFlags : SpecFlags
 {
     private readonly Option<string> _hostname;
@@ -14,11 +14,13 @@ internal sealed class NameFlags : SpecFlags
     public NameFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _hostname = Text("--hostname", "Host name; {{.Task.Slot}} and its kind are filled in for each task");
-        _hosts = List("--host", "Line of /etc/hosts, name:address", "host entry", "its name");
+        _hostname = Text("--hostname", "Host name; {{.Task.Slot}} and similar placeholders are filled in for each task");
+        _hosts = List("--host", "Add an entry to /etc/hosts, name:address", "host entry", "its name");
         _dns = List("--dns", "DNS server", "DNS server", "its address");
         _dnsOptions = List("--dns-option", "Option of resolv.conf", "DNS option", "as it was given");
-        _dnsSearch = List("--dns-search", "DNS search domain", "DNS search domain", "as it was given");
+        _dnsSearch = List(
+            "--dns-search", "DNS search domain; Alpine images also need --dns-option ndots:1", "DNS search domain",
+            "as it was given");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)

@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>On which nodes the tasks may be, and how they are spread.</summary>
+/// <summary>The flags for which nodes the tasks may run on, and how they are spread.</summary>
 internal sealed class PlacementFlags : SpecFlags
 {
     private readonly ListFlag _constraints;
@@ -12,9 +12,11 @@ internal sealed class PlacementFlags : SpecFlags
     public PlacementFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _constraints = List("--constraint", "Only on nodes such as node.labels.disk==ssd or node.role!=manager", "constraint", "as it was given");
-        _preferences = List("--placement-pref", "Spread over label values: spread=node.labels.rack", "placement preference", "as it was given");
-        _maxPerNode = Number("--replicas-max-per-node", "Most tasks on one node (default: 0, unlimited)");
+        _constraints = List(
+            "--constraint", "Run only on nodes that match, such as node.labels.disk==ssd or node.role!=manager", "constraint", "as it was given");
+        _preferences = List(
+            "--placement-pref", "Spread tasks evenly over the values of a label: spread=node.labels.rack", "placement preference", "as it was given");
+        _maxPerNode = Number("--replicas-max-per-node", "Maximum number of tasks on one node (default: 0, unlimited)");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => spec with

@@ -2,7 +2,9 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>What the container may do of what the node can: Docker's flags of <c>run</c>, which Swarm does not have.</summary>
+/// <summary>
+/// The flags for a container's access to its node. They come from <c>docker run</c>; Swarm does not have them.
+/// </summary>
 internal sealed class PrivilegeFlags : SpecFlags
 {
     private const string Host = "host", Private = "private";
@@ -13,23 +15,26 @@ internal sealed class PrivilegeFlags : SpecFlags
     private readonly Option<string> _pid;
     private readonly Option<string> _ipc;
 
-    /// <param name="isUpdate">For <c>update</c>.</param>
-    /// <param name="ofService">Nodes have to allow it; who runs a container on a machine is root there.</param>
+    /// <param name="isUpdate">Whether the flags are for <c>update</c>.</param>
+    /// <param name="ofService">Whether the flags are for a service, which needs the nodes' permission. A user who runs
+    /// a standalone container is already root there.</param>
     public PrivilegeFlags(bool isUpdate, bool ofService = true)
         : base(isUpdate)
     {
         string privileged = ofService ? " (needs --allow privileged)" : "", devices = ofService ? ", where clusterd runs with --allow devices" : "";
-        _privileged = Switch("--privileged", ofService ? "All of the node, where its clusterd runs with --allow privileged" : "All of this machine");
+        _privileged = Switch("--privileged", ofService
+            ? "Give the container full access to the node, if its clusterd runs with --allow privileged"
+            : "Give the container full access to this machine");
         _devices = List(
             "--device", $"Device{devices}: /dev/fuse, /dev/sda:/dev/disk:r, or nvidia.com/gpu=all", "device",
             "as it was given");
         _security = Texts(
             "--security-opt",
-            "no-new-privileges; seccomp=FILE: a filter of system calls in Docker's JSON in place of the default one; seccomp=unconfined: no filter"
+            "no-new-privileges; seccomp=FILE: a seccomp profile in Docker's JSON format; seccomp=unconfined: no filter"
                 + (ofService ? " (needs --allow privileged, as does a file that allows what the default filter forbids)" : "")
-                + "; apparmor=PROFILE: one that the node has loaded, which Swarm does not know");
-        _pid = Text("--pid", "host: sees the node's processes" + privileged);
-        _ipc = Text("--ipc", "host: shares memory with the node's processes" + privileged);
+                + "; apparmor=PROFILE: a profile loaded on the node (not available in Swarm)");
+        _pid = Text("--pid", "host: share the node's PID namespace" + privileged);
+        _ipc = Text("--ipc", "host: share the node's IPC namespace" + privileged);
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
@@ -53,7 +58,7 @@ internal sealed class PrivilegeFlags : SpecFlags
     }
 
     private static string ReadProfile(string path) => File.Exists(path)
-        ? File.ReadAllText(path)
+        ? InputFile.ReadText(path)
         : throw new CliException($"there is no file '{path}' (--security-opt seccomp=FILE)");
 
     private static bool IsHost(string flag, string text) => text switch

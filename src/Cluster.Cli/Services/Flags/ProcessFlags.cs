@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>What runs in the container, as whom, and how it is asked to stop.</summary>
+/// <summary>The flags for the container's command, its user, and how it is stopped.</summary>
 internal sealed class ProcessFlags : SpecFlags
 {
     private readonly Func<string, string?> _environment;
@@ -25,19 +25,19 @@ internal sealed class ProcessFlags : SpecFlags
     {
         _environment = environment;
         _env = List("--env", "Environment variable, NAME=value, or NAME for this shell's value", "environment variable", "its name", "-e");
-        if (!isUpdate) _envFile = Texts("--env-file", "File of environment variables, one a line");
-        _entrypoint = Text("--entrypoint", "Command in place of the image's entrypoint");
-        if (isUpdate) _args = Text("--args", "Arguments in place of the image's command, as one text");
+        if (!isUpdate) _envFile = Texts("--env-file", "Read environment variables from a file, one per line");
+        _entrypoint = Text("--entrypoint", "Override the image's entrypoint");
+        if (isUpdate) _args = Text("--args", "Override the image's command, given as one string");
         _user = Text("--user", "user[:group], names or numbers", "-u");
-        _groups = List("--group", "Further group of the container's user", "group", "its name or number");
+        _groups = List("--group", "Additional group of the container's user", "group", "its name or number");
         _workdir = Text("--workdir", "Working directory", "-w");
         _tty = Switch("--tty", "Give the container a terminal", "-t");
         _init = Switch("--init", "Run an init in the container that forwards signals and reaps processes");
         _stopSignal = Text("--stop-signal", "Signal that asks the container to stop (default: the image's, else SIGTERM)");
-        _stopGrace = Text("--stop-grace-period", "Time until it is killed (default: 10s)");
+        _stopGrace = Text("--stop-grace-period", "Time between the stop signal and SIGKILL, also for running tasks (default: 10s)");
         _drain = Text(
             "--drain",
-            "Longest wait for connections that others have open to a task, before it is asked to stop; idle ones count; 0s: none (default: 2s)");
+            "How long a task may finish its open connections before it is stopped; 0s: not at all (default: 2s)");
         _labels = List("--container-label", "Label of the container, key=value", "container label", "its key");
     }
 
@@ -68,11 +68,11 @@ internal sealed class ProcessFlags : SpecFlags
 
     private static string NameOf(string variable) => variable.Split('=')[0];
 
-    /// <param name="path">Given as <c>--env-file</c>.</param>
+    /// <param name="path">The value of <c>--env-file</c>.</param>
     public static IEnumerable<string> ReadEnvironment(string path) => ReadEntries("--env-file", path);
 
     public static IEnumerable<string> ReadEntries(string flag, string path) => File.Exists(path)
-        ? EnvironmentSyntax.EntriesOfFile(File.ReadAllLines(path))
+        ? EnvironmentSyntax.EntriesOfFile(TextFileDecoder.Lines(InputFile.ReadText(path)))
         : throw new CliException($"there is no file '{path}' ({flag})");
 
     private ValueList<string> ReadEnvironment(ParseResult flags)

@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>What each task may use of its node, and must find free there; and how much it may log.</summary>
+/// <summary>The flags for each task's resource limits, reservations and logging.</summary>
 internal sealed class ResourceFlags : SpecFlags
 {
     private readonly Option<string> _limitCpu;
@@ -18,14 +18,15 @@ internal sealed class ResourceFlags : SpecFlags
     public ResourceFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _limitCpu = Text("--limit-cpu", "Most CPUs for each task, such as 0.5; 0: all");
-        _limitMemory = Text("--limit-memory", "Most memory for each task, such as 64m; 0: all");
+        _limitCpu = Text("--limit-cpu", "Maximum CPUs for each task, such as 0.5 (default: 0, unlimited)");
+        _limitMemory = Text("--limit-memory", "Maximum memory for each task, such as 64m (default: 0, unlimited)");
         _swap = Text("--memory-swap", "Swap for each task beyond --limit-memory, such as 64m; -1: unlimited (default: none)");
-        _limitPids = LongNumber("--limit-pids", "Most processes in each task (default: 0, unlimited)");
+        _limitPids = LongNumber("--limit-pids", "Maximum number of processes in each task (default: 0, unlimited)");
         _reserveCpu = Text("--reserve-cpu", "CPUs that a node must have free for each task");
         _reserveMemory = Text("--reserve-memory", "Memory that a node must have free for each task");
         _generic = List(
-            "--generic-resource", "What a node must have free for each task of what its clusterd was told that it has: gpu=2", "generic resource",
+            "--generic-resource", "Resources that a node must have free for each task, such as gpu=2; 'clusterd --generic-resource' declares them",
+            "generic resource",
             "its kind");
         _logDriver = Text("--log-driver", "json-file (default), local, journald, syslog or none");
         _logOptions = Texts(
@@ -60,7 +61,9 @@ internal sealed class ResourceFlags : SpecFlags
 
     private static long Bytes(string text) => ByteSize.Parse(text).OrFail();
 
-    /// <summary>A driver that is named has these options only; without one they are put over those that are there.</summary>
+    /// <summary>
+    /// If a driver is named, it gets only the given options. Otherwise they are merged into the existing ones.
+    /// </summary>
     private LogDriver? ReadLogDriver(ParseResult flags, LogDriver? present)
     {
         if (!IsGiven(flags, _logDriver) && !IsGiven(flags, _logOptions)) return present;

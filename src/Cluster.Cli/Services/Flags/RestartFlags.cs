@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>What follows a task that has ended.</summary>
+/// <summary>The restart policy flags.</summary>
 internal sealed class RestartFlags : SpecFlags
 {
     private readonly Option<string> _condition;
@@ -13,10 +13,10 @@ internal sealed class RestartFlags : SpecFlags
     public RestartFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _condition = Text("--restart-condition", "When to replace an ended task: any (default), on-failure or none");
+        _condition = Text("--restart-condition", "When to replace a task that has exited: any (default), on-failure or none");
         _delay = Text("--restart-delay", "Time before a replacement starts (default: 5s); doubled each time that one fails within 10s, up to 5m");
-        _attempts = Number("--restart-max-attempts", "Most replacements within the window (default: unlimited)");
-        _window = Text("--restart-window", "Time in which attempts count (default: all time)");
+        _attempts = Number("--restart-max-attempts", "Maximum number of replacements within the window (default: unlimited)");
+        _window = Text("--restart-window", "Time window in which restart attempts are counted (default: unlimited)");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => spec with

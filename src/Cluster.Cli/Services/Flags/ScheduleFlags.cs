@@ -2,7 +2,7 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>When a job runs by itself.</summary>
+/// <summary>Defines the cron schedule of a job.</summary>
 internal sealed class ScheduleFlags : SpecFlags
 {
     private readonly Option<string> _schedule;
@@ -16,10 +16,10 @@ internal sealed class ScheduleFlags : SpecFlags
         _schedule = Text(
             "--schedule",
             "When the job runs: minute, hour, day of the month, month, day of the week, such as '0 3 * * *', or a word such as @daily"
-                + (isUpdate ? "; '': only when it is asked to" : ""));
-        _timeZone = Text("--timezone", "Whose clock the schedule goes by, such as Europe/Berlin (default: UTC)");
-        _overlap = Text("--overlap", "When the run before still goes on: skip the new one (default), or replace the old one");
-        _missed = Text("--missed", "When no manager led at the time: run as soon as one does (default), or skip");
+                + (isUpdate ? "; '': only on request" : ""));
+        _timeZone = Text("--timezone", "Time zone of the schedule, such as Europe/Berlin (default: UTC)");
+        _overlap = Text("--overlap", "If the previous run is still active: skip the new one (default), or replace the old one");
+        _missed = Text("--missed", "If a run was missed because the cluster had no leader: run later (default), or skip");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)

@@ -3,15 +3,15 @@ using Cluster.Model.States;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary>What the container finds in its file system beside its image: mounts, secrets and configs.</summary>
-internal sealed class FileFlags : SpecFlags
+/// <summary>The flags that add to the container's file system: mounts, secrets and configs.</summary>
+internal sealed class SecretFlags : SpecFlags
 {
     private readonly ListFlag _mounts;
     private readonly ListFlag _secrets;
     private readonly ListFlag _configs;
     private readonly Option<bool> _readOnly;
 
-    public FileFlags(bool isUpdate)
+    public SecretFlags(bool isUpdate)
         : base(isUpdate)
     {
         _mounts = List("--mount", "type=bind|volume|tmpfs|image,source=...,target=/path[,readonly]", "mount", "its target");
@@ -29,21 +29,21 @@ internal sealed class FileFlags : SpecFlags
             {
                 Mounts = _mounts.Apply(
                     flags, container.Mounts, _mounts.Added(flags).Select(text => MountSyntax.Parse(text).OrFail()), mount => mount.Target),
-                Files = [.. Change(flags, _secrets, container, FileKind.Secret), .. Change(flags, _configs, container, FileKind.Config)],
+                Secrets = [.. Change(flags, _secrets, container, SecretKind.Secret), .. Change(flags, _configs, container, SecretKind.Config)],
                 ReadOnlyRoot = IsGiven(flags, _readOnly) ? flags.GetValue(_readOnly) : container.ReadOnlyRoot,
             },
         };
     }
 
-    /// <summary>Of the mounts that the flags add.</summary>
+    /// <summary>Returns the images of the mounts that the flags add.</summary>
     public IEnumerable<string> MountedImages(ParseResult flags) => _mounts.Added(flags).Select(static text => MountSyntax.Parse(text).OrFail())
         .Where(static mount => mount.Type == MountType.Image).Select(static mount => mount.Source);
 
-    /// <summary>Another one with the same target takes the place of what is there: that is how a secret is exchanged.</summary>
-    private static ValueList<FileReference> Change(ParseResult flags, ListFlag flag, ContainerSpec container, FileKind kind) => flag.Apply(
+    /// <summary>A new reference replaces one with the same target, which is how a secret is rotated.</summary>
+    private static ValueList<SecretReference> Change(ParseResult flags, ListFlag flag, ContainerSpec container, SecretKind kind) => flag.Apply(
         flags,
-        container.Files.Where(file => file.Kind == kind).ToValueList(),
-        flag.Added(flags).Select(text => FileReferenceSyntax.Parse(kind, text).OrFail()),
+        container.Secrets.Where(file => file.Kind == kind).ToValueList(),
+        flag.Added(flags).Select(text => SecretReferenceSyntax.Parse(kind, text).OrFail()),
         file => file.Target,
         (file, name) => file.Name == name || (!file.Id.IsNone && file.Id.ToString().StartsWith(name, StringComparison.Ordinal)));
 }

@@ -1,10 +1,13 @@
 using System.Globalization;
 using Cluster.Model;
 using Cluster.Model.Specs;
+using Cluster.Model.States;
 
 namespace Cluster.Cli.Services.Flags;
 
-/// <summary><c>--update-*</c> and <c>--rollback-*</c>: how tasks are exchanged when the service changes, and when it goes back.</summary>
+/// <summary>
+/// <c>--update-*</c> and <c>--rollback-*</c>: the flags for how tasks are replaced in an update and in a rollback.
+/// </summary>
 internal sealed class UpdatePolicyFlags : SpecFlags
 {
     private readonly Func<ServiceSpec, UpdatePolicy> _get;
@@ -22,13 +25,13 @@ internal sealed class UpdatePolicyFlags : SpecFlags
         : base(isUpdate)
     {
         (_get, _set) = (get, set);
-        _parallelism = Number(prefix + "parallelism", "Tasks that are exchanged at the same time (default: 1; 0: all)");
-        _delay = Text(prefix + "delay", "Time between one exchanged task and the next (default: 0s)");
+        _parallelism = Number(prefix + "parallelism", "How many tasks to replace at the same time (default: 1; 0: all)");
+        _delay = Text(prefix + "delay", "Pause between two replaced tasks (default: 0s)");
         _order = Text(prefix + "order", "stop-first (default), or start-first: the old task stays until the new one runs");
-        _monitor = Text(prefix + "monitor", "A new task that ends within this time after it began to run has failed (default: 5s)");
-        _failureAction = Text(prefix + "failure-action", $"When too many have failed: {actions}");
-        _maxFailureRatio = Text(prefix + "max-failure-ratio", "Part of the tasks that may fail, from 0 (default) to 1");
-        _progressDeadline = Text(prefix + "progress-deadline", "A new task that has not come to run within this time has failed (default: 10m)");
+        _monitor = Text(prefix + "monitor", "A new task counts as failed if it exits within this time after starting (default: 5s)");
+        _failureAction = Text(prefix + "failure-action", $"Action when too many tasks fail: {actions}");
+        _maxFailureRatio = Text(prefix + "max-failure-ratio", "Fraction of tasks that may fail, from 0 (default) to 1");
+        _progressDeadline = Text(prefix + "progress-deadline", "A new task counts as failed if it is not running within this time (default: 10m)");
     }
 
     public static UpdatePolicyFlags ForUpdates(bool isUpdate) =>
@@ -40,7 +43,7 @@ internal sealed class UpdatePolicyFlags : SpecFlags
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
         UpdatePolicy present = _get(spec);
-        return _set(spec, new UpdatePolicy
+        return _set(spec, present with
         {
             Parallelism = NumberOr(flags, _parallelism, present.Parallelism),
             Delay = Read(flags, _delay, present.Delay, GoDuration.Parse),
@@ -56,10 +59,48 @@ internal sealed class UpdatePolicyFlags : SpecFlags
     private static Result<double> Ratio(string text) =>
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double ratio)
             ? ratio
-            : Refusal.Invalid($"'{text}' is not a number from 0 to 1");
+            : ClusterError.Invalid($"'{text}' is not a number from 0 to 1");
 
-    /// <summary>Fourteen flags have the same values: the refusal says which one it was.</summary>
-    private static T Read<T>(ParseResult flags, Option<string> option, T present, Func<string, Result<T>> parse) => ValueOr(
-        flags, option, present,
-        text => parse(text) is { Refusal: { } refusal } ? throw new CliException($"{option.Name}: {refusal.Message}") : parse(text).Value);
+    /// <summary>Many flags take the same kinds of values, so the error names the flag.</summary>
+    internal static T Read<T>(ParseResult flags, Option<string> option, T present, Func<string, Result<T>> parse) =>
+        ValueOr(flags, option, present, text => parse(text) is { Error: { } error }
+            ? throw new CliException($"{option.Name}: {error.Message}")
+            : parse(text).Value);
+}
+
+/// <summary>The flags of canary and blue-green updates.</summary>
+internal sealed class UpdateStrategyFlags : SpecFlags
+{
+    private readonly Option<string> _strategy, _steps, _pause;
+
+    public UpdateStrategyFlags(bool isUpdate)
+        : base(isUpdate)
+    {
+        _strategy = Text(
+            "--update-strategy",
+            "rolling (default); canary: new tasks get a growing share of requests; blue-green: one switch");
+        _steps = Text("--update-steps", "A canary's shares of the requests (default: 5%,25%,100%)");
+        _pause = Text(
+            "--update-pause",
+            "Time at each step of a canary, or how long blue-green keeps the old tasks (default: 5m)");
+    }
+
+    /// <summary>Another strategy drops the settings that it does not have.</summary>
+    public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
+    {
+        UpdatePolicy present = spec.Update;
+        UpdateStrategy strategy = UpdatePolicyFlags.Read(flags, _strategy, present.Strategy, PolicyNames.ParseStrategy);
+        ValueList<int> steps = strategy == UpdateStrategy.Canary ? present.Steps : [];
+        return spec with
+        {
+            Update = present with
+            {
+                Strategy = strategy,
+                Steps = UpdatePolicyFlags.Read(flags, _steps, steps, PolicyNames.ParseSteps),
+                Pause = IsGiven(flags, _pause) ? UpdatePolicyFlags.Read(flags, _pause, TimeSpan.Zero, GoDuration.Parse)
+                    : strategy == UpdateStrategy.Rolling ? null
+                    : present.Pause,
+            },
+        };
+    }
 }

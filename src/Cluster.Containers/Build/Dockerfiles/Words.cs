@@ -1,13 +1,21 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Cluster.Containers.Build.Dockerfiles;
 
-/// <summary>Words of instructions: quotes, escapes and variables, as in a shell that knows no more than these.</summary>
-/// <param name="escape">What takes its meaning from the next character.</param>
-/// <param name="valueOf">Of a variable; null: there is none.</param>
+/// <summary>
+/// Splits and expands the words of instructions, like a shell that knows only quotes, escapes and variables.
+/// </summary>
+/// <param name="escape">The character that makes the next one literal.</param>
+/// <param name="valueOf">Returns a variable's value, or null if it is unset.</param>
 internal sealed class Words(char escape, Func<string, string?> valueOf)
 {
-    /// <summary>Where blanks are, unless they are quoted. Quotes and variables stay.</summary>
+    /// <summary>The operations that may follow a name in braces, each before its own prefixes.</summary>
+    private static readonly string[] Operations = [":-", ":+", ":?", "-", "+", "?", "##", "#", "%%", "%", "//", "/"];
+
+    private static readonly TimeSpan PatternTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Splits at unquoted whitespace, leaving quotes and variables in place.</summary>
     public IReadOnlyList<string> Split(string text)
     {
         List<string> words = [];
@@ -33,7 +41,10 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
         return words;
     }
 
-    /// <summary><c>a=1 b="two words"</c>, or the old form for one, <c>a 1</c>. None sees what another says.</summary>
+    /// <summary>
+    /// Parses <c>a=1 b="two words"</c>, or the legacy form for one pair, <c>a 1</c>. A pair does not see the values of
+    /// the others.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Pairs(Instruction instruction)
     {
         IReadOnlyList<string> words = Split(instruction.Text);
@@ -52,21 +63,37 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
         })];
     }
 
-    /// <summary>Without its quotes, and with values in the place of variables.</summary>
+    /// <summary>Removes quotes and substitutes variables.</summary>
     public string Expand(string text)
     {
         int at = 0;
-        return Expand(text, ref at, end: '\0');
+        return Expand(text, ref at, ends: "");
     }
 
-    private string Expand(string text, ref int at, char end)
+    /// <summary>
+    /// Expands the variables of a here-document. Quotes stay, and so do backslashes but before $ and \.
+    /// </summary>
+    public string ExpandDocument(string text)
+    {
+        StringBuilder result = new();
+        for (int at = 0; at < text.Length; at++)
+        {
+            if (text.AsSpan(at) is ['\\', '$' or '\\', ..]) result.Append(text[++at]);
+            else if (text[at] == '$') result.Append(Variable(text, ref at));
+            else result.Append(text[at]);
+        }
+
+        return result.ToString();
+    }
+
+    private string Expand(string text, ref int at, string ends)
     {
         StringBuilder result = new();
         char quote = '\0';
         for (; at < text.Length; at++)
         {
             char c = text[at];
-            if (c == end && quote == '\0') return result.ToString();
+            if (ends.Contains(c) && quote == '\0') return result.ToString();
             if (c == quote) quote = '\0';
             else if (quote == '\0' && c is '\'' or '"') quote = c;
             else if (quote == '\'') result.Append(c);
@@ -76,11 +103,12 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
             else result.Append(text[++at]);
         }
 
-        return quote == '\0' && end == '\0' ? result.ToString()
-            : throw Wrong($"unexpected end of statement while looking for matching {(quote == '\0' ? end : quote)} in '{text}'");
+        return quote == '\0' && ends.Length == 0 ? result.ToString()
+            : throw Wrong("unexpected end of statement while looking for matching "
+                + $"{(quote == '\0' ? ends[^1] : quote)} in '{text}'");
     }
 
-    /// <param name="at">Of the dollar; in the end of the last character that belongs to it.</param>
+    /// <param name="at">The index of the dollar sign; on return, that of the variable's last character.</param>
     private string Variable(string text, ref int at)
     {
         bool isBraced = at + 1 < text.Length && text[at + 1] == '{';
@@ -91,18 +119,43 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
         string? value = valueOf(name);
         at = after - 1;
         if (!isBraced) return value ?? "";
-        string operation = text[after..] switch { ['}', ..] => "", [':', '-' or '+' or '?', ..] => text.Substring(after, 2), _ => "unknown" };
+        string? operation = text.AsSpan(after) is ['}', ..] ? ""
+            : Array.Find(Operations, known => text.AsSpan(after).StartsWith(known, StringComparison.Ordinal));
+        if (name.Length == 0 || operation is null)
+            throw Wrong($"unsupported modifier in substitution '{text}': "
+                + $"after the name write }} or one of {string.Join(' ', Operations)}");
         at = after + operation.Length;
-        if (name.Length == 0 || operation == "unknown")
-            throw Wrong($"unsupported modifier in substitution '{text}': write ${{name}}, ${{name:-word}}, ${{name:+word}} or ${{name:?word}}");
-        string word = operation.Length == 0 ? "" : Expand(text, ref at, end: '}');
-        return operation switch
+        string word = operation.Length == 0 ? "" : Expand(text, ref at, ends: operation[0] == '/' ? "/}" : "}");
+        string replacement = "";
+        if (text[at] == '/')
         {
-            ":-" => string.IsNullOrEmpty(value) ? word : value,
-            ":+" => string.IsNullOrEmpty(value) ? "" : word,
-            ":?" when string.IsNullOrEmpty(value) => throw Wrong($"{name}: {(word.Length > 0 ? word : "is not set")}"),
-            _ => value ?? "",
+            at++;
+            replacement = Expand(text, ref at, ends: "}");
+        }
+
+        bool isSet = operation is [':', _] ? !string.IsNullOrEmpty(value) : value is not null;
+        value ??= "";
+        return operation.TrimStart(':') switch
+        {
+            "-" => isSet ? value : word,
+            "+" => isSet ? word : "",
+            "?" when !isSet => throw Wrong($"{name}: {(word.Length > 0 ? word : "is not set")}"),
+            "#" or "##" => Pattern("^", word, "", operation).Replace(value, "", 1),
+            "%" or "%%" => Pattern("", word, @"\z", operation).Replace(value, "", 1),
+            "/" or "//" when word.Length > 0 =>
+                Pattern("", word, "", operation).Replace(value, _ => replacement, operation == "/" ? 1 : -1),
+            _ => value,
         };
+    }
+
+    /// <summary>A pattern of the shell. A single # or % takes the shortest match, and the others the longest.</summary>
+    private static Regex Pattern(string before, string pattern, string after, string operation)
+    {
+        string any = operation is "#" or "%" ? ".*?" : ".*";
+        string body =
+            string.Concat(pattern.Select(c => c switch { '*' => any, '?' => ".", _ => Regex.Escape($"{c}") }));
+        RegexOptions direction = operation[0] == '%' ? RegexOptions.RightToLeft : RegexOptions.None;
+        return new Regex(before + body + after, RegexOptions.Singleline | direction, PatternTimeout);
     }
 
     private static RuntimeException Wrong(string message) => new(message, IsTemporary: false);

@@ -1,13 +1,15 @@
 using System.Formats.Tar;
-using System.IO.Compression;
 using Cluster.Containers.Archives;
 using Cluster.Containers.Images;
+using Cluster.Model;
+using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Build.Files;
 
 /// <summary>
-/// The files of a tar archive, by their paths in it, such as <c>app/main.c</c>. They are never unpacked on this machine, so that no name and no link
-/// among them leads anywhere but to others of them. What the archive takes on the disk goes with the process, whatever ends that.
+/// Indexes the files of a tar archive by path, such as <c>app/main.c</c>. The files are never extracted on this
+/// machine, so no name or link can point outside the archive. The archive's disk space is freed when the process exits,
+/// however it exits.
 /// </summary>
 internal sealed class ArchiveTree : IDisposable
 {
@@ -19,26 +21,23 @@ internal sealed class ArchiveTree : IDisposable
 
     private ArchiveTree(Stream? owned) => _owned = owned;
 
-    /// <summary>A tar archive, plain or packed; null: it is something else.</summary>
-    /// <param name="content">With what is to be read, from its beginning.</param>
-    /// <param name="directory">Where packed ones are unpacked.</param>
-    /// <param name="isOwned">The stream ends with the tree.</param>
+    /// <summary>Reads a plain or compressed tar archive. Returns null if the content is not one.</summary>
+    /// <param name="content">The content, which is read from its beginning.</param>
+    /// <param name="directory">The directory in which compressed archives are decompressed.</param>
+    /// <param name="isOwned">The stream is disposed with the tree.</param>
     public static ArchiveTree? TryRead(Stream content, string directory, bool isOwned)
     {
-        Span<byte> start = stackalloc byte[6];
+        Span<byte> start = stackalloc byte[PackedArchive.MagicBytes];
         content.Position = 0;
         content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         content.Position = 0;
-        if (start.StartsWith("BZh"u8) || start.StartsWith((ReadOnlySpan<byte>)[0xfd, .. "7zXZ"u8]))
-            throw new RuntimeException("archives can be packed by gzip only here: pack it anew, or COPY it and RUN tar", IsTemporary: false);
-        if (!start.StartsWith((ReadOnlySpan<byte>)[0x1f, 0x8b])) return TryReadPlain(content, isOwned);
+        if (PackedArchive.FormatOf(start) is not { } format) return TryReadPlain(content, isOwned);
 
         FileStream unpacked = TemporaryFile.Open(directory);
         ArchiveTree? tree = null;
         try
         {
-            using GZipStream plain = new(content, CompressionMode.Decompress, leaveOpen: !isOwned);
-            DiskRoom.Fill(unpacked, plain, DiskRoom.Of(directory));
+            using (isOwned ? content : null) PackedArchive.Unpack(format, content, unpacked, DiskBudget.Of(directory));
             return tree = TryReadPlain(unpacked, isOwned: true); // packed once: there are files that unpack to themselves
         }
         catch (InvalidDataException e)
@@ -51,14 +50,29 @@ internal sealed class ArchiveTree : IDisposable
         }
     }
 
-    /// <summary>From its beginning; null: it is no file.</summary>
+    /// <summary>A tree of one file, which owns the stream.</summary>
+    public static ArchiveTree OfFile(string name, Stream content, UnixFileMode mode, DateTimeOffset modifiedAt)
+    {
+        ArchiveTree tree = new(content);
+        tree._entries[name] = new PaxTarEntry(TarEntryType.RegularFile, name)
+        {
+            DataStream = content, Mode = mode,
+            ModificationTime = modifiedAt < DateTimeOffset.UnixEpoch ? DateTimeOffset.UnixEpoch : modifiedAt,
+        };
+        return tree;
+    }
+
+    /// <summary>Whether a path leads to a file or a directory.</summary>
+    public bool Has(string path) => Resolve(path) is not null;
+
+    /// <summary>Returns the entry's content from its beginning, or null if it is not a file.</summary>
     public static Stream? Open(TarEntry? entry)
     {
         if (entry?.DataStream is { } content) content.Position = 0;
         return entry?.DataStream;
     }
 
-    /// <summary>Directories stay as long as something stays in them.</summary>
+    /// <summary>A directory is kept as long as anything in it is kept.</summary>
     public void Remove(Func<string, bool> isUnwanted)
     {
         HashSet<string> kept = new(StringComparer.Ordinal);
@@ -69,18 +83,20 @@ internal sealed class ArchiveTree : IDisposable
         }
     }
 
-    /// <summary>What is there, by way of links, as far as they lead to something; null: nothing.</summary>
+    /// <summary>Returns the entry at the path, following links if they resolve. Null if there is none.</summary>
     public TarEntry? Find(string path) => _entries.GetValueOrDefault(Resolve(path) ?? path);
 
-    /// <summary>The files that a pattern or a path means, by the names that it gives them.</summary>
+    /// <summary>Returns the paths that match a pattern or a plain path.</summary>
     public IReadOnlyList<string> Match(string pattern)
     {
         if (!PathPattern.IsIn(pattern)) return Resolve(pattern) is null ? [] : [pattern];
-        System.Text.RegularExpressions.Regex regex = PathPattern.Parse(pattern);
+        System.Text.RegularExpressions.Regex regex = PathPattern.Parse(pattern).OrReject();
         return [.. _entries.Keys.Where(path => regex.IsMatch(path))];
     }
 
-    /// <summary>A directory's content, parents first, by paths from there on; none: it is no directory.</summary>
+    /// <summary>
+    /// Returns a directory's contents with relative paths, parents first. Empty if the path is not a directory.
+    /// </summary>
     public IEnumerable<(string Path, TarEntry Entry)> Below(string path)
     {
         string prefix = Resolve(path) is { Length: > 0 } real ? real + "/" : "";
@@ -88,7 +104,7 @@ internal sealed class ArchiveTree : IDisposable
             .Select(entry => (entry.Key[prefix.Length..], entry.Value));
     }
 
-    /// <summary>Whether it is a directory, by way of links.</summary>
+    /// <summary>Returns whether the path is a directory, following links.</summary>
     public bool IsDirectory(string path) => Resolve(path) is { } real && (real.Length == 0 || _entries[real].EntryType == TarEntryType.Directory);
 
     public void Dispose() => _owned?.Dispose();
@@ -126,7 +142,7 @@ internal sealed class ArchiveTree : IDisposable
             _entries.TryAdd(string.Join('/', parts, 0, i), new PaxTarEntry(TarEntryType.Directory, "directory") { Mode = UsualMode });
         if (parts.Length == 0) return;
 
-        // Another name of a file is that file, also where only one of them is copied.
+        // A hard link is treated as its target file, even if only one of the two is copied.
         string path = string.Join('/', parts);
         if (entry.EntryType != TarEntryType.HardLink) _entries[path] = entry;
         else if (Find(entry.LinkName) is { } same) _entries[path] = same;

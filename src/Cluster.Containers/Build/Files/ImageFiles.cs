@@ -1,24 +1,29 @@
 using System.Formats.Tar;
 using Cluster.Containers.Mounts;
+using Cluster.Model.Parsing;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Build.Files;
 
 /// <summary>
-/// An image's files, in the mount namespace in which they are mounted, and nowhere else. Paths are resolved inside the image's root: what an image
-/// says leads to no file of the machine.
+/// Reads an image's files, and works only in the mount namespace in which they are mounted. Paths are resolved inside
+/// the image's root, so nothing in the image can point to a host file.
 /// </summary>
-/// <param name="root">Of the image.</param>
+/// <param name="root">The image's root directory.</param>
 internal sealed class ImageFiles(SafeFileHandle root)
 {
     private readonly string _mountPoint = PathOf(root);
 
     public ImageView View => new(Look, UserLookup.ReadFrom(root));
 
-    /// <summary>Writes what is at these paths into an archive, by these names. With patterns: the directory in which they begin.</summary>
+    /// <summary>
+    /// Archives the files at these paths under the same names. For a pattern, it archives the directory in which the
+    /// pattern begins.
+    /// </summary>
     public void Pack(IEnumerable<string> paths, Stream archive)
     {
         using TarWriter tar = new(archive, TarEntryFormat.Pax, leaveOpen: true);
+        tar.WriteEntry(new PaxTarEntry(TarEntryType.Directory, "./")); // a pattern may match nothing
         foreach (string path in paths.Select(WithoutPattern).Distinct(StringComparer.Ordinal))
             if (Look(path) is { } place) Pack(Path.Combine(_mountPoint, place.Path), path, tar);
     }
@@ -32,7 +37,7 @@ internal sealed class ImageFiles(SafeFileHandle root)
         return new ImagePlace(PathOf(file)[_mountPoint.Length..].TrimStart('/'), isDirectory, mode, uid, gid);
     }
 
-    /// <summary>Nothing in an image changes: what is no link now is none when its files are opened.</summary>
+    /// <summary>An image never changes, so a path that is not a link now will not be one when it is opened.</summary>
     private static void Pack(string file, string name, TarWriter tar)
     {
         FileInfo info = new(file);

@@ -1,37 +1,45 @@
 using System.Formats.Tar;
 using System.Globalization;
+using Cluster.Containers.Build.Dockerfiles;
 
 namespace Cluster.Containers.Build.Files;
 
 /// <summary>
-/// Writes a layer that brings files into an image: each to where the image's links lead, with the directories above it as the image has them. Pure,
-/// but for the look into the image.
+/// Writes a layer that copies files into an image. Targets follow the image's links, and parent directories keep the
+/// attributes that they have in the image. Pure, except for reading the image.
 /// </summary>
-/// <param name="layer">The archive.</param>
-/// <param name="look">Into the image below; null: nothing is there.</param>
+/// <param name="layer">The output archive.</param>
+/// <param name="look">Describes a path in the image below. Returns null if it does not exist.</param>
 internal sealed class LayerWriter(Stream layer, Func<string, ImagePlace?> look) : IDisposable
 {
     private const UnixFileMode NewDirectory = (UnixFileMode)0b111_101_101;
 
     private readonly TarWriter _tar = new(layer, TarEntryFormat.Pax, leaveOpen: true);
 
-    /// <summary>Where directories are that a path names; all of them are written.</summary>
+    /// <summary>Maps each directory path to its real location. All of these directories have been written.</summary>
     private readonly Dictionary<string, string> _directories = new(StringComparer.Ordinal) { [""] = "" };
 
-    /// <summary>Of directories that are in the layer for what is in them.</summary>
+    /// <summary>The timestamp for directories that are in the layer only as parents.</summary>
     public required DateTimeOffset Now { get; init; }
 
-    /// <summary>Of what is written next; null: as the files have it.</summary>
+    /// <summary>The owner for the next entries. Null keeps the files' own.</summary>
     public (int Uid, int Gid)? Owner { get; set; }
 
-    /// <summary>Of files and directories that are copied; null: as they have it.</summary>
-    public UnixFileMode? Mode { get; init; }
+    /// <summary>The mode for copied files and directories. Null keeps their own.</summary>
+    public ModeChange? Mode { get; init; }
 
-    /// <summary>A file, or what is in a directory.</summary>
-    /// <param name="files">Where it is.</param>
-    /// <param name="source">Its path there.</param>
-    /// <param name="target">In the image, without the first slash. Files go into it when it is a directory.</param>
-    /// <param name="isDirectory">It is to be one, whether it is there or not.</param>
+    /// <summary>Chooses files to leave out, by their paths below the directory that is copied next.</summary>
+    public Func<string, bool> Skips { get; set; } = static _ => false;
+
+    /// <summary>Devices and pipes are left out.</summary>
+    public bool SkipsDevices { get; init; }
+
+    /// <summary>Copies a file, or the contents of a directory.</summary>
+    /// <param name="files">The tree that contains the source.</param>
+    /// <param name="source">The source's path in that tree.</param>
+    /// <param name="target">The path in the image, without the leading slash. If it is a directory, files are copied
+    /// into it.</param>
+    /// <param name="isDirectory">The target is a directory, whether or not it exists.</param>
     public void Copy(ArchiveTree files, string source, string target, bool isDirectory)
     {
         if (files.IsDirectory(source))
@@ -45,24 +53,50 @@ internal sealed class LayerWriter(Stream layer, Func<string, ImagePlace?> look) 
         else Write(files.Find(source)!, there is { } link ? Join(Directory(ParentOf(link.Path)), NameOf(link.Path)) : PlaceOf(target));
     }
 
-    /// <summary>All that is in a directory.</summary>
+    /// <summary>Copies all contents of a directory.</summary>
     public void CopyAll(ArchiveTree files, string source, string target)
     {
         Directory(target);
         foreach ((string path, TarEntry entry) in files.Below(source))
         {
+            bool isDevice =
+                entry.EntryType is TarEntryType.CharacterDevice or TarEntryType.BlockDevice or TarEntryType.Fifo;
+            if (Skips(path) || (SkipsDevices && isDevice)) continue;
             if (entry.EntryType == TarEntryType.Directory) Directory(Join(target, path), entry);
             else Write(entry, PlaceOf(Join(target, path)));
         }
+    }
+
+    /// <summary>
+    /// Copies a file or directory to a path below the target; the directories of that path are copied too.
+    /// </summary>
+    /// <param name="name">The end of <paramref name="source"/> that is kept.</param>
+    public void CopyWithParents(ArchiveTree files, string source, string target, string name)
+    {
+        string[] parts = name.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        for (int count = 1; count <= parts.Length; count++)
+        {
+            string path = string.Join('/', parts, 0, count), there = source[..^name.Length] + path;
+            if (files.IsDirectory(there)) Directory(Join(target, path), files.Find(there));
+        }
+
+        Copy(files, source, Join(target, name), isDirectory: false);
+    }
+
+    /// <summary>Writes a directory and its parents. The layer is a readable archive then, even for the root.</summary>
+    public void MakeDirectory(string path)
+    {
+        if (path.Length > 0) Directory(path);
+        else layer.Write(new byte[1024]); // the end of an archive, which the writer leaves out without an entry
     }
 
     public void Dispose() => _tar.Dispose();
 
     private string PlaceOf(string path) => Join(Directory(ParentOf(path)), NameOf(path));
 
-    /// <summary>Makes sure that it is there, and says where.</summary>
-    /// <param name="path">It.</param>
-    /// <param name="copied">Null: nobody says how it is to be.</param>
+    /// <summary>Ensures that a directory exists, and returns its real path.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="copied">The source entry that supplies its attributes. Null if there is none.</param>
     private string Directory(string path, TarEntry? copied = null)
     {
         if (_directories.TryGetValue(path, out string? known)) return known;
@@ -97,7 +131,8 @@ internal sealed class LayerWriter(Stream layer, Func<string, ImagePlace?> look) 
         return new PaxTarEntry(type, path, [KeyValuePair.Create("atime", seconds), KeyValuePair.Create("ctime", seconds)])
         {
             ModificationTime = at,
-            Mode = like is null ? NewDirectory : type == TarEntryType.SymbolicLink ? like.Mode : Mode ?? like.Mode,
+            Mode = like is null ? NewDirectory : type == TarEntryType.SymbolicLink ? like.Mode
+                : Mode?.Apply(like.Mode, type == TarEntryType.Directory) ?? like.Mode,
             Uid = Owner?.Uid ?? like?.Uid ?? 0,
             Gid = Owner?.Gid ?? like?.Gid ?? 0,
         };

@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 
 namespace Cluster.Containers.Build.Files;
 
-/// <summary>A file without a name: nobody else finds it, and its blocks are free when it is closed, or the process has ended.</summary>
+/// <summary>
+/// Opens an unlinked file: no other process can find it, and its space is freed when it is closed or the process exits.
+/// </summary>
 internal static class TemporaryFile
 {
     private const int BufferBytes = 128 << 10;

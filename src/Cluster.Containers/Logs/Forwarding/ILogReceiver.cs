@@ -1,8 +1,11 @@
 namespace Cluster.Containers.Logs.Forwarding;
 
-/// <summary>Takes a task's lines. One call at a time; after a failure the same line comes again, maybe to another instance.</summary>
+/// <summary>
+/// Receives a task's log lines, one call at a time. After a failure the same line is sent again, possibly to another
+/// instance.
+/// </summary>
 internal interface ILogReceiver : IDisposable
 {
-    /// <exception cref="System.Net.Sockets.SocketException">It cannot be reached now.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">The receiver is currently unreachable.</exception>
     ValueTask SendAsync(ContainerLogLine line, CancellationToken ct);
 }

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace Cluster.Containers.Logs.Forwarding;
 
-/// <summary>A line in the journal's own protocol: fields that end with a line end (systemd.io/JOURNAL_NATIVE_PROTOCOL).</summary>
+/// <summary>
+/// Encodes a log line in the journal's native protocol: newline-terminated fields (systemd.io/JOURNAL_NATIVE_PROTOCOL).
+/// </summary>
 internal static class JournalEntry
 {
     public static byte[] Encode(LogTarget target, ContainerLogLine line)
@@ -17,11 +19,14 @@ internal static class JournalEntry
         entry.WriteByte((byte)'\n');
         return entry.ToArray();
 
-        // A line end would begin another field.
+        // A newline would start another field.
         void Add(string name, string value) => entry.Write(Encoding.UTF8.GetBytes($"{name}={value.ReplaceLineEndings(" ")}\n"));
     }
 
-    /// <summary>Capitals, digits and underscores, and none of the last at the front: the journal drops other fields.</summary>
+    /// <summary>
+    /// Field names have only capitals, digits and underscores, and no leading underscore; the journal drops other
+    /// fields.
+    /// </summary>
     public static string FieldName(string text) =>
         string.Concat(text.ToUpperInvariant().Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_')).TrimStart('_');
 }

@@ -5,8 +5,9 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Containers.Logs.Forwarding;
 
 /// <summary>
-/// Sends a task's stored lines to its target, in their order, until the task has ended and all are sent. While the target
-/// cannot be reached they wait in the log, as long as its limit keeps them. What is lost on the way, as datagrams are, nobody tells.
+/// Sends a task's stored log lines to its target, in order, until the task has ended and all are sent. While the target
+/// is unreachable, lines wait in the log for as long as its size limit keeps them. Losses in transit, as with
+/// datagrams, are not reported.
 /// </summary>
 internal sealed partial class LogForwarder(
     TaskId taskId, LogDirectory directory, LogTarget target, Func<ILogReceiver> connect, Func<LogTail?> tail, TimeProvider timeProvider,
@@ -14,10 +15,12 @@ internal sealed partial class LogForwarder(
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1), LongestPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>Between two words about a target that cannot be reached: one may take a line now and then.</summary>
+    /// <summary>
+    /// The minimum interval between warnings about an unreachable target, which may accept a line now and then.
+    /// </summary>
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(10);
 
-    /// <summary>Lines between two notes of how far it is, while there are more.</summary>
+    /// <summary>The number of lines between checkpoints of the position, while more lines are waiting.</summary>
     private const int LinesPerNote = 1000;
 
     private long _toldAt;

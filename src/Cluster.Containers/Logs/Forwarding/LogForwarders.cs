@@ -3,25 +3,25 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Containers.Logs.Forwarding;
 
-/// <summary>The forwarders of all tasks whose lines go elsewhere, too: one for each that has a target beside its log.</summary>
-internal sealed class LogForwarders(LogKeeper logs, string hostname, TimeProvider timeProvider, ILogger<LogForwarder> logger) : IDisposable
+/// <summary>Runs one log forwarder for each task that has a target in addition to its local log.</summary>
+internal sealed class LogForwarders(LogCollector logs, string hostname, TimeProvider timeProvider, ILogger<LogForwarder> logger) : IDisposable
 {
-    /// <summary>For the last lines of a task that is removed.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    /// <summary>How long to wait for the last lines of a task that is being removed.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<TaskId, Lazy<(Task Running, CancellationTokenSource Life)>> _forwarders = new();
 
-    /// <exception cref="RuntimeException">The container's lines are to go where this node cannot send them.</exception>
+    /// <exception cref="RuntimeException">This node cannot send to the container's log target.</exception>
     public void Check(ContainerPlan plan)
     {
         if (LogTarget.Of(plan, [], hostname) is { } target && SocketReceiver.Missing(target) is { } reason)
             throw new RuntimeException(reason, IsTemporary: false);
     }
 
-    /// <summary>The task's log is kept from now on.</summary>
-    /// <param name="plan">Of the container.</param>
-    /// <param name="environment">All that its first process has.</param>
-    /// <param name="isNewRun">And not another attempt at the same.</param>
+    /// <summary>Starts forwarding the task's log, if it has a target.</summary>
+    /// <param name="plan">The container's plan.</param>
+    /// <param name="environment">The complete environment of its first process.</param>
+    /// <param name="isNewRun">This is a new run, not a retry of the same one.</param>
     public void Begin(ContainerPlan plan, IEnumerable<string> environment, bool isNewRun)
     {
         if (LogTarget.Of(plan, environment, hostname) is not { } target) return;
@@ -30,7 +30,7 @@ internal sealed class LogForwarders(LogKeeper logs, string hostname, TimeProvide
             plan.TaskId, id => new(() => Start(id, target)), (id, before) => isNewRun ? new(() => Start(id, target, before.Value)) : before).Value;
     }
 
-    /// <summary>Goes on after a restart, when all that runs is looked at again.</summary>
+    /// <summary>Resumes forwarding after a restart. Call it once all running tasks are being collected again.</summary>
     public void Resume()
     {
         foreach (string name in logs.Names())
@@ -38,12 +38,12 @@ internal sealed class LogForwarders(LogKeeper logs, string hostname, TimeProvide
                 _ = _forwarders.GetOrAdd(taskId, id => new(() => Start(id, target))).Value;
     }
 
-    /// <summary>What has not been sent in a moment will not be.</summary>
+    /// <summary>Stops forwarding. Lines that are not sent within a short timeout are dropped.</summary>
     public async Task EndAsync(TaskId taskId)
     {
         if (!_forwarders.TryRemove(taskId, out Lazy<(Task, CancellationTokenSource)>? forwarder)) return;
         (Task running, CancellationTokenSource life) = forwarder.Value;
-        if (logs.Running(taskId) is null) await Task.WhenAny(running, Task.Delay(Patience, timeProvider));
+        if (logs.Running(taskId) is null) await Task.WhenAny(running, Task.Delay(Timeout, timeProvider));
         await life.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         life.Dispose();
@@ -54,9 +54,10 @@ internal sealed class LogForwarders(LogKeeper logs, string hostname, TimeProvide
         foreach (Lazy<(Task Running, CancellationTokenSource Life)> forwarder in _forwarders.Values) forwarder.Value.Life.Cancel();
     }
 
-    /// <param name="taskId">Whose lines.</param>
-    /// <param name="target">Where they go.</param>
-    /// <param name="before">That of the run before, which may have lines left, and takes the note of the target away when it ends.</param>
+    /// <param name="taskId">The task.</param>
+    /// <param name="target">The destination of its lines.</param>
+    /// <param name="before">The previous run's forwarder. It may have lines left, and deletes the target file when it
+    /// ends.</param>
     private (Task Running, CancellationTokenSource Life) Start(
         TaskId taskId, LogTarget target, (Task Running, CancellationTokenSource Life)? before = null)
     {

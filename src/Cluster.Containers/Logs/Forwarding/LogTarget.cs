@@ -5,25 +5,25 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Logs.Forwarding;
 
 /// <summary>
-/// Where a task's lines go beside the copy on this node, and what each says of its container. A file beside the log, as long as there is something to
-/// send: whoever comes after this process goes on with it.
+/// The destination of a task's log lines besides the local copy, and the container details sent with each line. It is
+/// stored in a file next to the log while there is something to send, so that the next process can continue.
 /// </summary>
 /// <param name="Driver"><c>journald</c> or <c>syslog</c>.</param>
-/// <param name="Options">The driver's, as the service has them.</param>
-/// <param name="Tag">Filled in.</param>
-/// <param name="Fields">Further ones for a journal, by their names there.</param>
+/// <param name="Options">The driver's options from the service.</param>
+/// <param name="Tag">The expanded tag.</param>
+/// <param name="Fields">Additional journal fields, by their journal names.</param>
 internal sealed record LogTarget(string Driver, Dictionary<string, string> Options, string Tag, Dictionary<string, string> Fields)
 {
-    /// <summary>As Docker shows the id of a container.</summary>
+    /// <summary>The length of Docker's short container ids.</summary>
     private const int ShortIdLength = 12;
 
-    /// <summary>What the journal takes for its own, or for something about another program.</summary>
+    /// <summary>Field prefixes that the journal interprets itself, or as describing another program.</summary>
     private static readonly string[] Reserved = ["MESSAGE", "PRIORITY", "SYSLOG_", "OBJECT_", "CODE_", "COREDUMP_", "UNIT", "USER_UNIT"];
 
-    /// <param name="plan">Of the container.</param>
-    /// <param name="environment">All that its first process has.</param>
-    /// <param name="hostname">The node's.</param>
-    /// <returns>Null: the lines stay here.</returns>
+    /// <param name="plan">The container's plan.</param>
+    /// <param name="environment">The complete environment of its first process.</param>
+    /// <param name="hostname">The node's host name.</param>
+    /// <returns>Null if the lines are not forwarded.</returns>
     public static LogTarget? Of(ContainerPlan plan, IEnumerable<string> environment, string hostname)
     {
         if (plan.LogDriver is not { Name: LogDriver.Journald or LogDriver.Syslog } driver) return null;
@@ -54,14 +54,14 @@ internal sealed record LogTarget(string Driver, Dictionary<string, string> Optio
         return new LogTarget(driver.Name, driver.Options.Items.ToDictionary(StringComparer.Ordinal), tag, fields);
     }
 
-    /// <summary>Its name says that it is whole.</summary>
+    /// <summary>Writes and renames the file, so that it is always complete under its final name.</summary>
     public void Write(LogDirectory directory)
     {
         File.WriteAllBytes(directory.Target + ".new", JsonSerializer.SerializeToUtf8Bytes(this, LogTargetContext.Default.LogTarget));
         File.Move(directory.Target + ".new", directory.Target, overwrite: true);
     }
 
-    /// <summary>Null: there is none, or nothing is left to send.</summary>
+    /// <summary>Returns null if there is no target, or nothing is left to send.</summary>
     public static LogTarget? Read(LogDirectory directory)
     {
         try

@@ -3,7 +3,7 @@ using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Logs.Forwarding;
 
-/// <summary>A journal or a syslog server behind a socket, which is opened with the first line.</summary>
+/// <summary>Sends log lines to a journal or syslog server over a socket, which is opened for the first line.</summary>
 internal sealed class SocketReceiver(SyslogAddress address, Func<ContainerLogLine, byte[]> encode) : ILogReceiver
 {
     private static readonly SyslogAddress Journal = new(SyslogTransport.LocalDatagrams, "/run/systemd/journal/socket", 0);
@@ -11,17 +11,19 @@ internal sealed class SocketReceiver(SyslogAddress address, Func<ContainerLogLin
 
     private Socket? _socket;
 
-    public static SocketReceiver Of(LogTarget target, string hostname)
+    public static ILogReceiver Of(LogTarget target, string hostname)
     {
         if (target.Driver == LogDriver.Journald) return new SocketReceiver(Journal, line => JournalEntry.Encode(target, line));
         SyslogAddress address = AddressOf(target);
+        if (address.Transport == SyslogTransport.Tls) return new TlsReceiver(address, target, hostname);
         return new SocketReceiver(address, line => SyslogMessage.Encode(target, line, hostname, isLocal: address.Port == 0));
     }
 
-    /// <summary>Null: the lines can be sent, as far as this node can tell.</summary>
+    /// <summary>Returns why the lines cannot be sent, or null if this node sees no obstacle.</summary>
     public static string? Missing(LogTarget target)
     {
         SyslogAddress address = target.Driver == LogDriver.Journald ? Journal : AddressOf(target);
+        if (address.Transport == SyslogTransport.Tls) return TlsReceiver.Missing(target);
         return address.Port > 0 || File.Exists(address.Place) ? null : $"log driver {target.Driver}: there is no {address.Place} on this node";
     }
 
@@ -31,7 +33,7 @@ internal sealed class SocketReceiver(SyslogAddress address, Func<ContainerLogLin
         byte[] message = encode(line);
         if (_socket.SocketType == SocketType.Stream)
         {
-            // A server has nothing to say: what can be read is that it has closed the connection.
+            // A server never sends data, so a readable socket means that it has closed the connection.
             if (_socket.Poll(TimeSpan.Zero, SelectMode.SelectRead)) throw new SocketException((int)SocketError.ConnectionReset);
             message = [.. message, .. LineEnd];
         }

@@ -5,16 +5,17 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Logs.Forwarding;
 
 /// <summary>
-/// A line as syslog servers take it: in the old form (RFC 3164), with the host's name for a server elsewhere, or in the new one (RFC 5424).
+/// Encodes a log line for syslog: in the old format (RFC 3164), with the host name for a remote server, or in the new
+/// one (RFC 5424).
 /// </summary>
 internal static class SyslogMessage
 {
     private const int Information = 6, Error = 3;
 
-    /// <summary>Of a tag in the new form.</summary>
+    /// <summary>The maximum tag length in the new format.</summary>
     private const int MaxNameLength = 48;
 
-    /// <summary>A journal has the same numbers.</summary>
+    /// <summary>The journal uses the same numbers.</summary>
     public static int SeverityOf(ContainerLogLine line) => line.Stream == ContainerStream.Stderr ? Error : Information;
 
     public static byte[] Encode(LogTarget target, ContainerLogLine line, string hostname, bool isLocal)
@@ -33,7 +34,7 @@ internal static class SyslogMessage
             CultureInfo.InvariantCulture, $"<{priority}>1 {line.At.UtcDateTime.ToString(time, CultureInfo.InvariantCulture)} {hostname} {Word()} "
                 + $"{Environment.ProcessId} - - ");
 
-        // The old form has the local time, and a blank before a day with one digit.
+        // The old format uses local time, and pads a one-digit day with a space.
         string Old()
         {
             DateTimeOffset at = line.At.ToLocalTime();

@@ -1,17 +1,19 @@
 using Cluster.Model.Hashing;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
-/// <summary>One thing that a node is to hold. Its kind is declared here, and written by Cluster.Api's AssignmentCodec.</summary>
-/// <param name="Digest">Another one when the content is another.</param>
-/// <param name="Content">Of the type that belongs to the kind.</param>
+/// <summary>
+/// One item of a node's assignments. Its kind is declared here and encoded by Cluster.Api's AssignmentCodec.
+/// </summary>
+/// <param name="Digest">Changes whenever the content changes.</param>
+/// <param name="Content">An object of the type that belongs to the kind.</param>
 public sealed record AssignmentItem(AssignmentKey Key, UInt128 Digest, object Content)
 {
     public static AssignmentItem Of(TaskTemplate template) => new(AssignmentKey.Of(template.Id), AssignmentDigest.Of(template), template);
 
     public static AssignmentItem Of(TaskAssignment task) => new(AssignmentKey.Of(task.TaskId), AssignmentDigest.Of(task), task);
 
-    public static AssignmentItem Of(FileRecord file) => new(AssignmentKey.Of(file.Id), AssignmentDigest.Of(file), file);
+    public static AssignmentItem Of(SecretRecord file) => new(AssignmentKey.Of(file.Id), AssignmentDigest.Of(file), file);
 
     public static AssignmentItem Of(NodeEndpoint node) => new(AssignmentKey.Of(node.Id), AssignmentDigest.Of(node), node);
 
@@ -26,6 +28,9 @@ public sealed record AssignmentItem(AssignmentKey Key, UInt128 Digest, object Co
     public static AssignmentItem Of(ContainerAttachment container) =>
         new(new(AssignmentKind.Attachment, container.Id.Value), AssignmentDigest.Of(container), container);
 
-    /// <summary>Without the content, which may be a secret.</summary>
+    public static AssignmentItem Of(VolumeAssignment volume) =>
+        new(new(AssignmentKind.Volume, volume.Id.Value), AssignmentDigest.Of(volume), volume);
+
+    /// <summary>Omits the content, which may be a secret.</summary>
     public override string ToString() => Key.ToString();
 }

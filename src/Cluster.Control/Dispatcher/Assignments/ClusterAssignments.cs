@@ -1,18 +1,21 @@
 using System.Collections.Immutable;
-using Cluster.Control.Dispatch;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
 /// <summary>
-/// What every node is to hold, at one committed version. Whoever hears of commits makes the next one with <see cref="After"/>; sessions read it on
-/// any thread. A function of the rows: a fresh one says the same.
+/// The assignments of all nodes at one committed version. The receiver of commits derives the next instance with
+/// <see cref="After"/>; sessions read it on any thread. It is a function of the records, so an instance built from
+/// scratch gives the same result.
 /// </summary>
 public sealed class ClusterAssignments
 {
     private readonly StoreView _view;
     private readonly EndpointDirectory _endpoints;
 
-    /// <summary>When what is for a node alone last changed; absent: not since <see cref="_beganAt"/>.</summary>
+    /// <summary>
+    /// The version at which each node's own items last changed. A node is absent if they have not changed since
+    /// <see cref="_beganAt"/>.
+    /// </summary>
     private readonly ImmutableDictionary<NodeId, ulong> _changedAt;
 
     private readonly ulong _beganAt;
@@ -20,39 +23,49 @@ public sealed class ClusterAssignments
     private ClusterAssignments(StoreView view, EndpointDirectory endpoints, ImmutableDictionary<NodeId, ulong> changedAt, ulong beganAt) =>
         (_view, _endpoints, _changedAt, _beganAt) = (view, endpoints, changedAt, beganAt);
 
-    /// <summary>From nothing, as after a start or a restored snapshot.</summary>
+    /// <summary>Builds the assignments from scratch, as after a start or a snapshot restore.</summary>
     public static ClusterAssignments Of(StoreView view)
     {
         IEnumerable<Change> rows = view.Nodes.Select(static row => Change.Of(null, row))
             .Concat(view.Networks.Select(static row => Change.Of(null, row)))
             .Concat(view.Services.Select(static row => Change.Of(null, row)));
         if (view.Networks.Any()) rows = rows.Concat(view.Tasks.Select(static row => Change.Of(null, row))); // else no task has an address
-        return new(view, EndpointDirectory.Empty.After(view, rows, new Audience()), ImmutableDictionary<NodeId, ulong>.Empty, view.Version);
+        return new(view, EndpointDirectory.Empty.After(view, rows, new AffectedNodes()), ImmutableDictionary<NodeId, ulong>.Empty, view.Version);
     }
 
-    /// <param name="view">The state with the changes; it may be beyond them, if those that it has too follow before anybody looks.</param>
-    /// <param name="changes">Committed since this one was made.</param>
-    /// <param name="concerned">Gets the nodes whose set may differ.</param>
+    /// <param name="view">The state that includes the changes. It may be newer, if the additional changes are also
+    /// applied before the result is read.</param>
+    /// <param name="changes">The changes committed since this instance was created.</param>
+    /// <param name="concerned">Receives the nodes whose set may have changed.</param>
     public ClusterAssignments After(StoreView view, IReadOnlyList<Change> changes, SortedSet<NodeId> concerned)
     {
-        Audience audience = new();
-        EndpointDirectory endpoints = _endpoints.After(view, changes, audience);
+        AffectedNodes affected = new();
+        EndpointDirectory endpoints = _endpoints.After(view, changes, affected);
         SortedSet<NodeId> nodes = [];
         foreach (Change change in changes) NodeItems.AddConcerned(view, change, nodes);
         ImmutableDictionary<NodeId, ulong> changedAt = _changedAt.SetItems(nodes.Select(node => KeyValuePair.Create(node, view.Version)))
             .RemoveRange(changes.Where(static change => change is { IsDeletion: true, Before: NodeRecord })
                 .Select(static change => ((NodeRecord)change.Before!).Id));
         concerned.UnionWith(nodes);
-        if (audience.IsEverybody) concerned.UnionWith(view.Nodes.Select(static node => node.Id));
-        else if (audience.Networks.Count > 0) concerned.UnionWith(endpoints.NodesOn(audience.Networks));
+        if (affected.IsEverybody) concerned.UnionWith(view.Nodes.Select(static node => node.Id));
+        else if (affected.Networks.Count > 0) concerned.UnionWith(endpoints.NodesOn(affected.Networks));
         return new(view, endpoints, changedAt, _beganAt);
     }
 
-    /// <param name="held">One that was made before for the node: what has not changed since is taken from it.</param>
+    /// <param name="held">An earlier set of the node, whose unchanged parts are reused.</param>
     public AssignmentSet Of(NodeId node, AssignmentSet? held = null)
     {
         ulong changedAt = Math.Max(_beganAt, _changedAt.GetValueOrDefault(node));
         NodeItems own = held is not null && held.Own.Version >= changedAt ? held.Own : NodeItems.Build(_view, node);
         return new(new(_view.Incarnation, _view.Version), own, _endpoints.Of(own.Networks));
     }
+}
+
+/// <summary>The set of nodes that a batch of changes affects.</summary>
+internal sealed class AffectedNodes
+{
+    public bool IsEverybody { get; set; }
+
+    /// <summary>Every node on one of these networks is affected.</summary>
+    public SortedSet<NetworkId> Networks { get; } = [];
 }

@@ -1,6 +1,9 @@
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
-/// <summary>What changes of rows make of nodes, networks, services and tasks as others find them; null: gone.</summary>
+/// <summary>
+/// Translates record changes into changed service discovery items for nodes, networks, services and tasks. A null item
+/// was removed.
+/// </summary>
 internal sealed class EndpointChanges(StoreView view)
 {
     public SortedDictionary<AssignmentKey, AssignmentItem?> Nodes { get; } = [];
@@ -13,6 +16,11 @@ internal sealed class EndpointChanges(StoreView view)
 
     public void Add(Change change)
     {
+        if (change.Row is ServiceRecord owner
+            && (EndpointItems.MayChangeHostnames(change.Before as ServiceRecord, change.After as ServiceRecord)
+                || TaskTraffic.MayDiffer(change.Before as ServiceRecord, change.After as ServiceRecord)))
+            foreach (TaskRecord task in view.TasksOfService(owner.Id)) Add(task);
+
         switch (change.Row)
         {
             case NetworkRecord network:
@@ -39,7 +47,9 @@ internal sealed class EndpointChanges(StoreView view)
         if (!task.Addresses.IsEmpty) Of(task.ServiceId)[new(AssignmentKind.Endpoint, task.Id.Value)] = EndpointItems.Of(view, task.Id);
     }
 
-    /// <summary>One that another node has meanwhile, since its machine has joined anew, is not gone.</summary>
+    /// <summary>
+    /// A container is not removed if another node has it by now, because its machine has joined again.
+    /// </summary>
     private void Add(NodeId node, TaskId container)
     {
         SortedDictionary<AssignmentKey, AssignmentItem?> items = Of(new ServiceId(container.Value));

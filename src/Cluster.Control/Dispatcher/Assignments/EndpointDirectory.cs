@@ -1,25 +1,30 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
 /// <summary>
-/// All nodes and networks of the cluster and who is found on them, at one version. Each item is made once, when a row that it comes from has changed.
-/// Never changes itself; may be read on any thread.
+/// All nodes and networks of the cluster and the endpoints on them, at one version. Each item is built once, when one
+/// of its source records changes. The directory is immutable and may be read on any thread.
 /// </summary>
 internal sealed class EndpointDirectory
 {
-    public static readonly EndpointDirectory Empty = new(ItemGroup.Empty, ItemGroup.Empty, ImmutableSortedDictionary<ServiceId, EndpointGroup>.Empty);
+    public static readonly EndpointDirectory Empty =
+        new(ItemGroup.Empty, ItemGroup.Empty, ItemGroup.Empty, ImmutableSortedDictionary<ServiceId,
+            EndpointGroup>.Empty);
 
     private readonly ItemGroup _nodes;
     private readonly ItemGroup _networks;
+    private readonly ItemGroup _routes;
     private readonly ImmutableSortedDictionary<ServiceId, EndpointGroup> _services;
     private readonly ConcurrentDictionary<ValueList<NetworkId>, EndpointSet> _sets = new();
 
-    private EndpointDirectory(ItemGroup nodes, ItemGroup networks, ImmutableSortedDictionary<ServiceId, EndpointGroup> services) =>
-        (_nodes, _networks, _services) = (nodes, networks, services);
+    private EndpointDirectory(
+        ItemGroup nodes, ItemGroup networks, ItemGroup routes, ImmutableSortedDictionary<ServiceId,
+        EndpointGroup> services) =>
+        (_nodes, _networks, _routes, _services) = (nodes, networks, routes, services);
 
-    /// <summary>What a node on these networks is told, in the order of their ids.</summary>
+    /// <summary>Returns the items for a node on these networks, which are given in id order.</summary>
     public EndpointSet Of(ValueList<NetworkId> networks) => _sets.GetOrAdd(networks, Collect);
 
     public IEnumerable<NodeId> NodesOn(SortedSet<NetworkId> networks) =>
@@ -30,21 +35,32 @@ internal sealed class EndpointDirectory
         where task is not null && task.Addresses.Any(address => networks.Contains(address.NetworkId))
         select task.NodeId;
 
-    /// <param name="view">The state with the changes.</param>
-    /// <param name="changes">Since this one was made.</param>
-    /// <param name="audience">Is told whom it concerns.</param>
-    /// <returns>The same one when nothing of it has changed.</returns>
-    public EndpointDirectory After(StoreView view, IEnumerable<Change> changes, Audience audience)
+    /// <param name="view">The state that includes the changes.</param>
+    /// <param name="changes">The changes since this instance was created.</param>
+    /// <param name="affected">Receives the affected nodes.</param>
+    /// <returns>The same instance if nothing in it has changed.</returns>
+    public EndpointDirectory After(StoreView view, IEnumerable<Change> changes, AffectedNodes affected)
     {
         EndpointChanges touched = new(view);
-        foreach (Change change in changes) touched.Add(change);
-        if (touched.IsEmpty) return this;
+        bool mayRoutesChange = false;
+        foreach (Change change in changes)
+        {
+            touched.Add(change);
+            mayRoutesChange = mayRoutesChange || RouteItems.MayChange(view, change, _routes);
+        }
+
+        ItemGroup routes = mayRoutesChange && RouteItems.Build(view) is var built && built.Digest != _routes.Digest
+            ? built
+            : _routes;
+        bool hasOtherRoutes = !ReferenceEquals(routes, _routes);
+        affected.IsEverybody |= hasOtherRoutes;
+        if (touched.IsEmpty && !hasOtherRoutes) return this;
 
         ItemGroup nodes = _nodes.With(touched.Nodes), networks = _networks.With(touched.Networks);
-        Tell(audience, networks);
-        if (!ReferenceEquals(nodes, _nodes)) TellAll(audience, networks); // whoever is on a network hears from all nodes
+        Tell(affected, networks);
+        if (!ReferenceEquals(nodes, _nodes)) TellAll(affected, networks); // whoever is on a network hears from all nodes
         ImmutableSortedDictionary<ServiceId, EndpointGroup>.Builder services = _services.ToBuilder();
-        bool isOther = !ReferenceEquals(nodes, _nodes) || !ReferenceEquals(networks, _networks);
+        bool isOther = hasOtherRoutes || !ReferenceEquals(nodes, _nodes) || !ReferenceEquals(networks, _networks);
         foreach ((ServiceId id, SortedDictionary<AssignmentKey, AssignmentItem?> changed) in touched.Services)
         {
             EndpointGroup before = _services.GetValueOrDefault(id, EndpointGroup.Empty);
@@ -53,30 +69,30 @@ internal sealed class EndpointDirectory
             EndpointGroup after = new(items);
             if (items.Items.IsEmpty) services.Remove(id);
             else services[id] = after;
-            audience.IsEverybody |= before.IsPublished || after.IsPublished;
-            audience.Networks.UnionWith(before.Networks.Concat(after.Networks));
+            affected.IsEverybody |= before.IsPublished || after.IsPublished;
+            affected.Networks.UnionWith(before.Networks.Concat(after.Networks));
             isOther = true;
         }
 
-        return isOther ? new(nodes, networks, services.ToImmutable()) : this;
+        return isOther ? new(nodes, networks, routes, services.ToImmutable()) : this;
     }
 
-    private void Tell(Audience audience, ItemGroup networks)
+    private void Tell(AffectedNodes affected, ItemGroup networks)
     {
         ItemDifference difference = new();
         difference.Add(_networks, networks);
-        foreach (AssignmentKey key in difference.Put.Select(static item => item.Key).Concat(difference.Removed)) Tell(audience, key);
+        foreach (AssignmentKey key in difference.Put.Select(static item => item.Key).Concat(difference.Removed)) Tell(affected, key);
     }
 
-    private static void TellAll(Audience audience, ItemGroup networks)
+    private static void TellAll(AffectedNodes affected, ItemGroup networks)
     {
-        foreach (AssignmentItem network in networks.Items) Tell(audience, network.Key);
+        foreach (AssignmentItem network in networks.Items) Tell(affected, network.Key);
     }
 
-    private static void Tell(Audience audience, AssignmentKey network)
+    private static void Tell(AffectedNodes affected, AssignmentKey network)
     {
-        if (IsIngress(network)) audience.IsEverybody = true;
-        else audience.Networks.Add(new NetworkId(network.Id));
+        if (IsIngress(network)) affected.IsEverybody = true;
+        else affected.Networks.Add(new NetworkId(network.Id));
     }
 
     private static bool IsIngress(AssignmentKey network) => network.Id == NetworkRecord.IngressId.Value;
@@ -90,6 +106,7 @@ internal sealed class EndpointDirectory
             .. _services.Where(service => service.Value.IsPublished || service.Value.IsOnAnyOf(networks))
                 .Select(static service => (service.Key.Value, service.Value.Items)),
         ];
+        if (!_routes.Items.IsEmpty) groups = groups.Add((EndpointSet.RoutesId, _routes));
         if (!own.Items.IsEmpty) return new(groups.Add((EndpointSet.NodesId, _nodes)));
         return groups.Length == 1 ? EndpointSet.Empty : new(groups);
     }

@@ -1,13 +1,16 @@
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
-/// <summary>A service as others find it, with its tasks, and who is told: every node when it publishes ports, else those on its networks.</summary>
+/// <summary>
+/// The endpoints of a service and its tasks. They are sent to every node if the service publishes ports, and otherwise
+/// to the nodes on its networks.
+/// </summary>
 internal sealed class EndpointGroup
 {
     public static readonly EndpointGroup Empty = new(ItemGroup.Empty);
 
     private readonly List<NetworkId> _networks = [];
 
-    /// <param name="items">The service's and its tasks' items; one of them may be missing.</param>
+    /// <param name="items">The items of the service and of its tasks; either may be missing.</param>
     public EndpointGroup(ItemGroup items)
     {
         Items = items;
@@ -35,10 +38,12 @@ internal sealed class EndpointGroup
 
     public ItemGroup Items { get; }
 
-    /// <summary>Or was, and connections by every node to its last tasks may go on.</summary>
+    /// <summary>
+    /// Whether the service publishes ports, or did so and nodes may still have connections to its remaining tasks.
+    /// </summary>
     public bool IsPublished { get; }
 
-    /// <summary>Also those of tasks of an earlier spec.</summary>
+    /// <summary>The service's networks, including those of tasks with an earlier spec.</summary>
     public IReadOnlyList<NetworkId> Networks => _networks;
 
     public bool IsOnAnyOf(ValueList<NetworkId> networks)

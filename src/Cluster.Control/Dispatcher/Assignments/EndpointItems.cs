@@ -1,8 +1,13 @@
 using Cluster.Model.Addresses;
+using Cluster.Model.Templates;
+using Cluster.Model.Validation;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
-/// <summary>What the rows say of networks and of who is found there; null: nothing.</summary>
+/// <summary>
+/// Builds the assignment items for networks and their endpoints from the records. Each builder returns null if there is
+/// no item.
+/// </summary>
 internal static class EndpointItems
 {
     public static AssignmentItem? Of(StoreView view, NetworkId id) => view.GetNetwork(id) is { } network
@@ -29,21 +34,32 @@ internal static class EndpointItems
     public static AssignmentItem? Of(StoreView view, TaskId id) =>
         EndpointOf(view, view.GetTask(id)) is { } endpoint ? AssignmentItem.Of(endpoint) : null;
 
-    /// <summary>Whether the service is found otherwise: how far its update is, say, concerns nobody else.</summary>
+    /// <summary>
+    /// Whether the service's endpoint has changed. Other changes, such as update progress, do not matter to other
+    /// nodes.
+    /// </summary>
     public static bool IsFoundOtherwise(ServiceRecord? before, ServiceRecord? after) => EndpointOf(before) != EndpointOf(after);
 
-    /// <summary>Whether the task is found otherwise, on a node that is as it was. Most reports of a task change nothing for others.</summary>
+    /// <summary>Whether placeholders in the host names of the service's tasks may have other values now.</summary>
+    public static bool MayChangeHostnames(ServiceRecord? before, ServiceRecord? after) =>
+        before?.Spec.Name != after?.Spec.Name || before?.Spec.Labels != after?.Spec.Labels;
+
+    /// <summary>
+    /// Whether the task's endpoint has changed, assuming that its node has not. Most status updates do not change it.
+    /// </summary>
     public static bool IsFoundOtherwise(StoreView view, TaskRecord? before, TaskRecord? after) => EndpointOf(view, before) != EndpointOf(view, after);
 
-    /// <summary>Whether the node or its tasks are found otherwise.</summary>
+    /// <summary>Whether the endpoints of the node or its tasks have changed.</summary>
     public static bool IsFoundOtherwise(NodeRecord? before, NodeRecord? after) =>
         before is null || after is null || before.DataPathAddress != after.DataPathAddress
-            || before.Status.Address != after.Status.Address
+            || before.Status.Address != after.Status.Address || before.Spec.Name != after.Spec.Name
+            || before.Description.Os != after.Description.Os
+            || before.Description.Architecture != after.Description.Architecture
             || before.Status.State == NodeState.Down != (after.Status.State == NodeState.Down)
             || before.Description.TunnelKeys != after.Description.TunnelKeys || before.Description.Attachments != after.Description.Attachments;
 
     /// <summary>
-    /// A container that somebody runs on the node is found like a service with one task and without an address of its own: by its name and aliases.
+    /// A standalone container is discovered by its name and aliases, like a service with one task and no virtual IP.
     /// </summary>
     public static (AssignmentItem Service, AssignmentItem Task)? Of(StoreView view, NodeId id, TaskId container)
     {
@@ -77,15 +93,23 @@ internal static class EndpointItems
             Name = service.Spec.Name,
             Networks = service.Spec.Networks,
             Addresses = service.Addresses,
-            PublishedPorts = service.PublishedPorts,
+
+            // In the order in which agents decode them.
+            PublishedPorts = [.. service.PublishedPorts.OrderBy(static port => port.IsLoopbackOnly)],
         };
     }
 
-    /// <summary>A task is found from when it has a node until it has ended, which gives back its addresses.</summary>
+    /// <summary>
+    /// A task has an endpoint from its assignment to a node until it terminates, which releases its addresses.
+    /// </summary>
     private static TaskEndpoint? EndpointOf(StoreView view, TaskRecord? task)
     {
         if (task is not { NodeId.IsNone: false, Addresses.IsEmpty: false } || task.Status.State < TaskState.Assigned || !task.IsLive()) return null;
         NodeRecord? node = view.GetNode(task.NodeId);
+        TaskTraffic traffic = task.DesiredState == TaskState.Running && node is { Status.State: not NodeState.Down }
+            ? TaskTraffic.Of(view.GetService(task.ServiceId), task)
+            : TaskTraffic.None;
+        bool works = task.Status is { State: TaskState.Running, IsUnhealthy: false };
         return new()
         {
             Id = task.Id,
@@ -94,9 +118,22 @@ internal static class EndpointItems
             NodeId = task.NodeId,
             NodeAddress = node is null ? default : node.DataPathAddress,
             Addresses = task.Addresses,
-            TakesConnections = task is { Status: { State: TaskState.Running, IsUnhealthy: false }, DesiredState: TaskState.Running }
-                && node is { Status.State: not NodeState.Down },
-            IsOpening = task is { Status.IsOpening: true, DesiredState: TaskState.Running } && node is { Status.State: not NodeState.Down },
+            TakesConnections = works && traffic.TakesConnections,
+            IsOnlyRouted = works && traffic is { TakesConnections: false, TakesRequests: true },
+            CanaryShare = works ? traffic.CanaryShare : 0,
+            IsOpening = task.Status.IsOpening && traffic.TakesConnections,
+            Hostname = HostnameOf(view, task, node),
         };
+    }
+
+    private static string HostnameOf(StoreView view, TaskRecord task, NodeRecord? node)
+    {
+        if (view.GetTemplate(task.Template)?.Container.Hostname is not { } hostname) return "";
+        if (!hostname.Contains(TextRules.Placeholder, StringComparison.Ordinal)) return hostname;
+        if (node is null || view.GetService(task.ServiceId) is not { } service) return "";
+        PlaceholderValues values = new(
+            task.Id, task.SlotNode.IsNone ? task.Slot : 0, service.Id, service.Spec.Name, service.Spec.Labels,
+            node.Id, node.Spec.Name, node.Description.Os, node.Description.Architecture);
+        return values.ExpandHostname(hostname);
     }
 }

@@ -1,20 +1,23 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
 /// <summary>
-/// Some networks and all that is found on them and on the ports of every node: one group for the networks, one for each
-/// service, and one for all nodes. There is one such set for all nodes that are on the same networks, and the way from an
-/// earlier one is worked out once for all their sessions.
+/// The endpoints on a set of networks and behind the ingress ports: one group for the networks, one per service, and
+/// one for all nodes. Nodes on the same networks share one instance, and the difference from an earlier instance is
+/// computed once for all their sessions.
 /// </summary>
 internal sealed class EndpointSet(ImmutableArray<(UInt128 Id, ItemGroup Group)> groups)
 {
-    /// <summary>Stands before those of services.</summary>
+    /// <summary>Sorts before the ids of services.</summary>
     public static readonly UInt128 NetworksId = UInt128.Zero;
 
-    /// <summary>Stands after those of services.</summary>
+    /// <summary>Sorts after the ids of services.</summary>
     public static readonly UInt128 NodesId = UInt128.MaxValue;
+
+    /// <summary>Sorts between the ids of services and <see cref="NodesId"/>.</summary>
+    public static readonly UInt128 RoutesId = UInt128.MaxValue - 1;
 
     public static readonly EndpointSet Empty = new([]);
 

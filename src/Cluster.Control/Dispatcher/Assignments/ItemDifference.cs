@@ -1,11 +1,11 @@
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
-/// <summary>How to get from some groups to others.</summary>
+/// <summary>The difference between two sets of item groups.</summary>
 internal sealed class ItemDifference
 {
     public static readonly ItemDifference None = new();
 
-    /// <summary>New or changed.</summary>
+    /// <summary>New or changed items.</summary>
     public List<AssignmentItem> Put { get; } = [];
 
     public List<AssignmentKey> Removed { get; } = [];

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
-/// <summary>Items that change together, by key. Never changes itself: where many nodes hold the same group, it is there once.</summary>
+/// <summary>
+/// Items that change together, sorted by key. The group is immutable, so many nodes can share one instance.
+/// </summary>
 internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items)
 {
     public static readonly ItemGroup Empty = new([]);
@@ -11,7 +13,9 @@ internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items)
 
     public UInt128 Digest { get; } = Sum(items);
 
-    /// <summary>The group with these items put, or gone (null); the same one when nothing differs.</summary>
+    /// <summary>
+    /// Returns the group with these items stored, or removed where null. Returns the same instance if nothing changes.
+    /// </summary>
     public ItemGroup With(SortedDictionary<AssignmentKey, AssignmentItem?> changes)
     {
         ImmutableArray<AssignmentItem>.Builder next = ImmutableArray.CreateBuilder<AssignmentItem>(items.Length + changes.Count);
@@ -33,7 +37,7 @@ internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items)
         return new(next.DrainToImmutable());
     }
 
-    /// <summary>Where the key is, or would be.</summary>
+    /// <summary>Returns the index of the key, or its insertion point.</summary>
     private int Find(AssignmentKey key, int from)
     {
         int to = items.Length;

@@ -1,13 +1,14 @@
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
 /// <summary>
-/// What is for one node alone: its tasks with their templates, the secrets and configs of those that have not ended, and what other containers of it
-/// have on networks. A task is there from
-/// Assigned on until its row is deleted, or until it is to be removed and has ended: from then on the node may forget it.
+/// The assignments of a single node: its tasks with their templates, the secrets and configs of its non-terminal tasks,
+/// and the network attachments of its standalone containers. A task is included from Assigned until its record is
+/// deleted, or until it is both marked for removal and terminal. After that the node may forget it.
 /// </summary>
-/// <param name="Items">By key.</param>
-/// <param name="Networks">That tasks of the node are on, in the order of their ids; without the ingress network, on which every node is.</param>
-/// <param name="Version">That it was made at.</param>
+/// <param name="Items">The items, sorted by key.</param>
+/// <param name="Networks">The networks of the node's tasks and standalone containers in id order, without the ingress
+/// network, which every node is on.</param>
+/// <param name="Version">The version at which the items were built.</param>
 internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks, ulong Version)
 {
     /// <param name="view">Committed state.</param>
@@ -15,7 +16,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     {
         SortedDictionary<TemplateId, AssignmentItem> templates = [];
         List<AssignmentItem> tasks = [];
-        SortedDictionary<FileId, AssignmentItem> files = [];
+        SortedDictionary<SecretId, AssignmentItem> files = [];
         SortedSet<NetworkId> networks = [];
         foreach (TaskRecord task in view.TasksOfNode(id))
         {
@@ -25,21 +26,26 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             if (!task.IsLive()) continue;
             networks.UnionWith(
                 task.Addresses.Select(static address => address.NetworkId).Where(static network => network != NetworkRecord.IngressId));
-            foreach (FileReference file in assignment.Template.Container.Files)
+            foreach (SecretReference file in assignment.Template.Container.Secrets)
             {
-                if (!files.ContainsKey(file.Id) && view.GetFile(file.Id) is { } row) files.Add(file.Id, AssignmentItem.Of(row));
+                if (!files.ContainsKey(file.Id) && view.GetSecret(file.Id) is { } row) files.Add(file.Id, AssignmentItem.Of(row));
             }
         }
 
         ValueList<ContainerAttachment> containers = AttachmentsOf(view.GetNode(id));
         networks.UnionWith(containers.SelectMany(static container => container.Addresses, static (_, own) => own.NetworkId));
         IEnumerable<AssignmentItem> attachments = containers.OrderBy(static container => container.Id).Select(AssignmentItem.Of);
-        return new(new([.. templates.Values, .. tasks, .. files.Values, .. attachments]), networks.ToValueList(), view.Version);
+        IEnumerable<AssignmentItem> volumes =
+            view.Volumes.Select(volume => Volumes.VolumeDuties.Of(volume, id)).OfType<VolumeAssignment>()
+                .Select(AssignmentItem.Of);
+        return new(new([.. templates.Values, .. tasks, .. files.Values, .. attachments, .. volumes]),
+            networks.ToValueList(), view.Version);
     }
 
     /// <summary>
-    /// Adds the nodes to whom the change matters here: those of tasks that changed in more than what their agent reported, those of services of whose
-    /// labels some changed that a container is made of, and one that got another name or other networks for its containers.
+    /// Adds the nodes whose own items the change affects: nodes of tasks that changed beyond their agent's report,
+    /// nodes of services whose stop periods or container-visible labels changed, and a node whose name or container
+    /// attachments changed.
     /// </summary>
     public static void AddConcerned(StoreView view, Change change, SortedSet<NodeId> nodes)
     {
@@ -49,7 +55,11 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
                 || IsNews(view, before, after):
                 nodes.Add(row.NodeId);
                 break;
-            case { Before: FileRecord before, After: FileRecord after } when before.Revision != after.Revision:
+            case { Table: Table.Volumes }:
+                nodes.UnionWith(((object?[])[change.Before, change.After]).OfType<VolumeRecord>()
+                    .SelectMany(Volumes.VolumeDuties.NodesOf));
+                break;
+            case { Before: SecretRecord before, After: SecretRecord after } when before.Revision != after.Revision:
                 HashSet<TemplateId> templates = [.. view.TemplatesOf(after.Id).Select(static template => template.Id)];
                 foreach (TaskRecord task in view.Tasks) // seldom enough for not keeping tasks by their templates
                 {
@@ -57,9 +67,16 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
                 }
 
                 break;
+            case { Table: Table.CsiVolumes }:
+                Csi.CsiAssignments.AddConcerned(change, nodes);
+                break;
             case { Row: NodeRecord node } when AttachmentsOf(change.Before) != AttachmentsOf(change.After)
                 || (change is { Before: NodeRecord before, After: NodeRecord after } && before.Spec.Name != after.Spec.Name):
                 nodes.Add(node.Id);
+                break;
+            case { Before: ServiceRecord before, After: ServiceRecord after }
+                when StopPeriods.Of(before.Spec.Container) != StopPeriods.Of(after.Spec.Container):
+                nodes.UnionWith(view.TasksOfService(after.Id).Select(static task => task.NodeId).Where(static id => !id.IsNone));
                 break;
             case { Before: ServiceRecord before, After: ServiceRecord after } when before.Spec.Labels != after.Spec.Labels:
                 foreach (TaskRecord task in view.TasksOfService(after.Id))
@@ -77,15 +94,16 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     private static ValueList<ContainerAttachment> AttachmentsOf(object? node) => (node as NodeRecord)?.Description.Attachments ?? [];
 
     private static bool IsNews(StoreView view, TaskRecord before, TaskRecord after) =>
-        before.NodeId != after.NodeId || before.DesiredState != after.DesiredState || IsIn(before) != IsIn(after)
+        before.NodeId != after.NodeId || before.ShownDesiredState != after.ShownDesiredState || IsIn(before) != IsIn(after)
+            || before.Addresses.Count < after.Addresses.Count
             || (before.IsLive() != after.IsLive() && HasNeeds(view, after));
 
-    /// <summary>Whether the node holds something for the task that it needs no more when the task has ended.</summary>
+    /// <summary>Whether the node holds items for the task that it can drop once the task has terminated.</summary>
     private static bool HasNeeds(StoreView view, TaskRecord task) =>
-        !task.Addresses.IsEmpty || view.GetTemplate(task.Template) is { Container.Files.IsEmpty: false };
+        !task.Addresses.IsEmpty || view.GetTemplate(task.Template) is { Container.Secrets.IsEmpty: false };
 
     private static bool IsIn(TaskRecord task) =>
-        task.Status.State >= TaskState.Assigned && !(task.DesiredState == TaskState.Remove && !task.IsLive());
+        task.Status.State >= TaskState.Assigned && (task.DesiredState != TaskState.Remove || task.IsLive() || task.IsKept);
 
     private static TaskAssignment? Assign(StoreView view, TaskRecord task)
     {
@@ -99,11 +117,13 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             Slot = task.SlotNode.IsNone ? task.Slot : 0,
             NodeName = view.GetNode(task.NodeId)?.Spec.Name ?? "",
             Template = template,
-            DesiredState = task.DesiredState,
+            DesiredState = task.IsPrePull() ? TaskState.Ready : task.ShownDesiredState,
             ObservedState = task.Status.State,
             HostPorts = task.HostPorts,
             Addresses = task.Addresses,
             Generic = task.Generic,
+            CsiMounts = Csi.CsiAssignments.Of(view, task),
+            StopPeriods = StopPeriods.Of(service.Spec.Container) is var periods && periods != StopPeriods.Of(template.Container) ? periods : null,
         };
     }
 }

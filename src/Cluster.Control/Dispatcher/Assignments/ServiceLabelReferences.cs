@@ -2,39 +2,40 @@ using System.Text;
 using Cluster.Model.Templates;
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Assignments;
+namespace Cluster.Control.Dispatcher.Assignments;
 
 /// <summary>
-/// The service's labels that a container is made of: those that placeholders (<c>{{.Service.Labels.NAME}}</c>) in host name, environment, mounts and
-/// templates of secrets and configs name, and all where one goes through all (<c>{{range .Service.Labels}}</c>). No other label leaves the managers,
-/// whose disks hold it sealed, for a worker's, which does not.
+/// Selects the service labels that a container needs: those that templates (<c>{{.Service.Labels.NAME}}</c>) reference
+/// in the host name, environment, mounts, and templated secrets and configs, or all labels if a template iterates over
+/// them (<c>{{range .Service.Labels}}</c>). No other label is sent to workers, because only managers store labels
+/// encrypted.
 /// </summary>
 internal static class ServiceLabelReferences
 {
-    /// <param name="view">With the task's secrets and configs, which are there until it has ended.</param>
-    /// <param name="labels">Of the service.</param>
-    /// <param name="task">One of its tasks.</param>
-    /// <param name="template">The task's.</param>
+    /// <param name="view">Contains the task's secrets and configs, which exist until it has terminated.</param>
+    /// <param name="labels">The service's labels.</param>
+    /// <param name="task">A task of the service.</param>
+    /// <param name="template">The task's template.</param>
     public static Labels Of(StoreView view, Labels labels, TaskRecord task, TaskTemplate template)
     {
         if (labels.Items.IsEmpty) return labels;
         SortedSet<string> names = new(StringComparer.Ordinal);
         foreach (string text in template.Container.Templates()) Collect(text, names);
-        foreach (FileReference reference in task.IsLive() ? template.Container.Files : [])
+        foreach (SecretReference reference in task.IsLive() ? template.Container.Secrets : [])
         {
-            if (view.GetFile(reference.Id) is { IsTemplate: true } file) Collect(Encoding.UTF8.GetString(file.Content.AsSpan()), names);
+            if (view.GetSecret(reference.Id) is { IsTemplate: true } file) Collect(Encoding.UTF8.GetString(file.Content.AsSpan()), names);
         }
 
         if (names.Contains("")) return labels;
         return names.Count == 0 ? Labels.Empty : Labels.From(labels.Items.Where(label => names.Contains(label.Key)));
     }
 
-    /// <param name="text">Read as it is by the nodes; what they refuse names nothing.</param>
-    /// <param name="names">Takes the names; an empty one stands for all.</param>
+    /// <param name="text">Is parsed as the nodes parse it; text that they reject references no label.</param>
+    /// <param name="names">Receives the label names; an empty name stands for all labels.</param>
     private static void Collect(string text, SortedSet<string> names)
     {
         if (!text.Contains(TextRules.Placeholder, StringComparison.Ordinal)) return;
-        if (GoTemplate.Parse(text, FileSpec.TemplateFunctions) is not { IsOk: true, Value: var template }) return;
+        if (GoTemplate.Parse(text, SecretSpec.TemplateFunctions) is not { IsOk: true, Value: var template }) return;
         foreach (string[] field in template.Fields)
         {
             if (field is ["Service", "Labels", .. var name]) names.Add(string.Join('.', name));

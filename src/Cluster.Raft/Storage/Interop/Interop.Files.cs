@@ -3,13 +3,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Raft.Storage.Interop;
 
-/// <summary>What the framework does not offer: a sync without metadata, allocation, syncing a directory.</summary>
+/// <summary>
+/// File operations that .NET lacks: syncing without metadata, preallocation, and syncing a directory.
+/// </summary>
 internal static partial class Files
 {
+    public const int WouldBlock = 11;
     public const int NoSpaceLeft = 28;
     public const int QuotaExceeded = 122;
 
-    /// <summary>Flags for directories have other values on other processors; to read is enough.</summary>
+    /// <summary>The directory flags differ between architectures, and opening read-only is sufficient.</summary>
     private const int ReadOnlyNotInherited = 0x80000;
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
@@ -18,7 +21,7 @@ internal static partial class Files
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     public static partial int Sync(SafeFileHandle file);
 
-    /// <returns>The error itself, not -1.</returns>
+    /// <returns>The error number itself, not -1.</returns>
     [LibraryImport("libc", EntryPoint = "posix_fallocate")]
     public static partial int Allocate(SafeFileHandle file, long offset, long length);
 

@@ -8,7 +8,7 @@ namespace Cluster.LabTests.Network.Hosts;
 /// <summary>Says <see cref="LanCapture.Marker"/> to a server again and again, in datagrams, and notes what is not answered, however late.</summary>
 internal sealed class Conversation : IAsyncDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5), Patience = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5), Timeout = TimeSpan.FromSeconds(40);
 
     private readonly CancellationTokenSource _ending = new();
     private readonly Socket _socket;
@@ -34,8 +34,8 @@ internal sealed class Conversation : IAsyncDisposable
     public async Task GoOnAsync()
     {
         const int enough = 20;
-        using CancellationTokenSource patience = new(3 * Patience, TimeProvider.System);
-        for (int before = _answered; _answered < before + enough;) await Task.Delay(Pause, TimeProvider.System, patience.Token);
+        using CancellationTokenSource timeout = new(3 * Timeout, TimeProvider.System);
+        for (int before = _answered; _answered < before + enough;) await Task.Delay(Pause, TimeProvider.System, timeout.Token);
     }
 
     public async ValueTask DisposeAsync()
@@ -51,12 +51,12 @@ internal sealed class Conversation : IAsyncDisposable
         byte[] question = Encoding.UTF8.GetBytes(LanCapture.Marker), answer = new byte[200];
         while (!_ending.IsCancellationRequested)
         {
-            using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
-            patience.CancelAfter(Patience);
+            using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
+            timeout.CancelAfter(Timeout);
             try
             {
-                await _socket.SendAsync(question, patience.Token);
-                await _socket.ReceiveAsync(answer, patience.Token);
+                await _socket.SendAsync(question, timeout.Token);
+                await _socket.ReceiveAsync(answer, timeout.Token);
                 _answered++;
                 await Task.Delay(Pause, TimeProvider.System, _ending.Token);
             }

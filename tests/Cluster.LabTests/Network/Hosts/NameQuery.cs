@@ -21,17 +21,17 @@ internal static class NameQuery
         SafeFileHandle place, string name, bool overTcp = false, DnsType type = DnsType.Address, Func<Task>? meanwhile = null)
     {
         using Socket socket = await Sockets.OpenAsync(place, overTcp ? SocketType.Stream : SocketType.Dgram);
-        using CancellationTokenSource patience = new(TimeSpan.FromMinutes(1), TimeProvider.System);
-        await socket.ConnectAsync(new IPEndPoint(DnsListener.Address, DnsPort), patience.Token);
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1), TimeProvider.System);
+        await socket.ConnectAsync(new IPEndPoint(DnsListener.Address, DnsPort), timeout.Token);
         byte[] query = Build(name, type), answer = new byte[512];
         if (meanwhile is not null)
         {
-            await socket.SendAsync(query, patience.Token);
+            await socket.SendAsync(query, timeout.Token);
             await meanwhile();
         }
 
-        await socket.SendAsync(overTcp ? [0, (byte)query.Length, .. query] : query, patience.Token);
-        int count = await socket.ReceiveAsync(answer, patience.Token);
+        await socket.SendAsync(overTcp ? [0, (byte)query.Length, .. query] : query, timeout.Token);
+        int count = await socket.ReceiveAsync(answer, timeout.Token);
         int prefix = overTcp ? 2 : 0, length = type == DnsType.Address ? 4 : 16;
         return [.. Addresses(answer.AsSpan(prefix, count - prefix), query.Length, length).Order(StringComparer.Ordinal)];
     }

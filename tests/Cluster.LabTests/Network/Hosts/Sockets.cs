@@ -11,7 +11,7 @@ namespace Cluster.LabTests.Network.Hosts;
 internal static class Sockets
 {
     /// <summary>TCP tries again after 1, 3, 7, 15 and 31 s: who waits for a slow machine may need them all.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Answers each connection and datagram until it is disposed.</summary>
     /// <param name="at">Tells IPv4 from IPv6, which needs a server of its own.</param>
@@ -29,7 +29,7 @@ internal static class Sockets
     {
         try
         {
-            (_, Socket socket) = await VisitAsync(place, type, address, port, patience: TimeSpan.FromSeconds(1));
+            (_, Socket socket) = await VisitAsync(place, type, address, port, timeout: TimeSpan.FromSeconds(1));
             socket.Dispose();
             return false;
         }
@@ -49,10 +49,10 @@ internal static class Sockets
     /// <summary>Asks, and stays.</summary>
     /// <param name="ownPort">0: any.</param>
     public static async Task<(string Answer, Socket Socket)> VisitAsync(
-        SafeFileHandle place, SocketType type, IPAddress address, int port, int ownPort = 0, TimeSpan? patience = null)
+        SafeFileHandle place, SocketType type, IPAddress address, int port, int ownPort = 0, TimeSpan? timeout = null)
     {
         Socket socket = await OpenAsync(place, type, address);
-        using CancellationTokenSource ending = new(patience ?? Patience, TimeProvider.System);
+        using CancellationTokenSource ending = new(timeout ?? Timeout, TimeProvider.System);
         if (ownPort != 0)
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
@@ -68,34 +68,34 @@ internal static class Sockets
     /// <summary>Sends as many bytes as it gets back, and gives their number.</summary>
     public static async Task<int> ExchangeAsync(SafeFileHandle place, IPAddress address, int port, int bytes)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
         (_, Socket socket) = await VisitAsync(place, SocketType.Stream, address, port);
         using (socket)
         {
-            await socket.SendAsync(new byte[bytes], patience.Token);
+            await socket.SendAsync(new byte[bytes], timeout.Token);
             socket.Shutdown(SocketShutdown.Send);
             byte[] buffer = new byte[64 * 1024];
             int count = 0, more;
-            while ((more = await socket.ReceiveAsync(buffer, patience.Token)) > 0) count += more;
+            while ((more = await socket.ReceiveAsync(buffer, timeout.Token)) > 0) count += more;
             return count;
         }
     }
 
     public static async Task<string> ReceiveAsync(Socket socket)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
         byte[] buffer = new byte[200];
-        return Encoding.UTF8.GetString(buffer, 0, await socket.ReceiveAsync(buffer, patience.Token));
+        return Encoding.UTF8.GetString(buffer, 0, await socket.ReceiveAsync(buffer, timeout.Token));
     }
 
     /// <summary>Over a socket that is there already.</summary>
     public static async Task<string> AskAgainAsync(Socket socket)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
         byte[] buffer = new byte[200];
         while (true)
         {
-            await socket.SendAsync("?"u8.ToArray(), patience.Token);
+            await socket.SendAsync("?"u8.ToArray(), timeout.Token);
             using CancellationTokenSource answer = new(TimeSpan.FromSeconds(1), TimeProvider.System);
             try
             {
@@ -103,7 +103,7 @@ internal static class Sockets
             }
             catch (OperationCanceledException)
             {
-                patience.Token.ThrowIfCancellationRequested(); // datagrams may be lost
+                timeout.Token.ThrowIfCancellationRequested(); // datagrams may be lost
             }
         }
     }

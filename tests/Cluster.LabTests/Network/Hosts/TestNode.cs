@@ -17,6 +17,8 @@ internal sealed class TestNode : TestHost
 {
     private const string BridgeFilter = "/proc/sys/net/bridge/bridge-nf-call-ip6tables";
 
+    private static int _started;
+
     private readonly List<IDisposable> _programs = [];
     private readonly Dictionary<TaskId, SafeFileHandle> _places = [];
 
@@ -27,7 +29,7 @@ internal sealed class TestNode : TestHost
 
     public NetworkOptions Options { get; }
 
-    public BridgeNetworkPlane Plane { get; private set; } = null!;
+    public NetworkDriver Plane { get; private set; } = null!;
 
     public NetworkAddress NodeAddress => NetworkAddress.From(Address);
 
@@ -35,7 +37,7 @@ internal sealed class TestNode : TestHost
     {
         string name = $"node{number}";
         NamespaceThread thread = await StartThreadAsync(name);
-        string directory = $"/run/cltest-{Environment.ProcessId}-{name}";
+        string directory = $"/run/cltest-{Environment.ProcessId}-{Interlocked.Increment(ref _started)}-{name}";
         NetworkOptions options = new()
         {
             RunDirectory = directory, ResolverFiles = [directory + "/resolv.conf"], UsesIpvs = usesIpvs, KeyPeriod = TimeSpan.Zero,
@@ -63,7 +65,7 @@ internal sealed class TestNode : TestHost
     public Task RestartAsync() => Thread.RunAsync(() =>
     {
         Plane?.Dispose();
-        Plane = new BridgeNetworkPlane(Options, NullLogger<BridgeNetworkPlane>.Instance);
+        Plane = new NetworkDriver(Options, NullLogger<NetworkDriver>.Instance);
         return Task.CompletedTask;
     });
 

@@ -1,10 +1,10 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
-using Cluster.Agent.Sessions;
+using Cluster.Agent.Session;
+using Cluster.Agent.Standalone;
 using Grpc.Core;
 using Xunit;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 public sealed class AttachedCallTests
 {
@@ -13,9 +13,9 @@ public sealed class AttachedCallTests
     [InlineData(true)]
     public async Task Only_who_types_ends_the_input_by_going(bool isTyping)
     {
-        AttachedPeople people = new();
-        AttachedPeople.Attachment screen = people.Attach();
-        Task serving = new AttachedCall(new ExecCall(new Typist(isTyping), null!), people).ServeAsync(
+        AttachedClients people = new();
+        AttachedClients.Attachment screen = people.Attach();
+        Task serving = new AttachedCall(new RelayedExecClient(new Typist(isTyping), null!), people).ServeAsync(
             screen.ReadAsync(CancellationToken.None), endsInput: true, CancellationToken.None);
         await using IAsyncEnumerator<ExecInput> typed = people.ReadAsync(CancellationToken.None).GetAsyncEnumerator();
         if (isTyping) Assert.True(await typed.MoveNextAsync());

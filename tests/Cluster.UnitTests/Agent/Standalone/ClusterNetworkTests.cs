@@ -1,11 +1,11 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Xunit;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 /// <summary>Containers of a machine on networks of the cluster, whose addresses the managers give.</summary>
 public sealed class ClusterNetworkTests : LocalMachineTest
@@ -14,13 +14,13 @@ public sealed class ClusterNetworkTests : LocalMachineTest
     public async Task Is_on_a_network_of_the_cluster_when_the_managers_have_given_it_an_address()
     {
         LocalManagers managers = new(Machine);
-        LocalContainerSpec spec = LocalMachine.Spec("debug") with { Networks = [new NetworkAttachment("back", default, ["dbg"])] };
-        Task<ContainerKeeper> starting = Machine.StartAsync(spec, Ct);
+        StandaloneSpec spec = LocalMachine.Spec("debug") with { Networks = [new NetworkAttachment("back", default, ["dbg"])] };
+        Task<ContainerController> starting = Machine.StartAsync(spec, Ct);
         await managers.AnswerAsync(Ct);
-        ContainerKeeper keeper = await starting;
-        TaskId id = keeper.Container.Id;
+        ContainerController controller = await starting;
+        TaskId id = controller.Container.Id;
         Assert.Equal([LocalManagers.AddressOf(1)], Machine.Machine.Networks[id].Addresses);
-        Assert.Equal([LocalManagers.AddressOf(1)], Machine.Containers.Complete(keeper.Container).Addresses);
+        Assert.Equal([LocalManagers.AddressOf(1)], Machine.Containers.Complete(controller.Container).Addresses);
         Assert.Equal(["dbg", id.ToString()[..12]], Assert.Single(managers.Asked).Networks[0].Aliases);
 
         await Machine.RestartAsync(isReboot: false);
@@ -39,21 +39,21 @@ public sealed class ClusterNetworkTests : LocalMachineTest
     public async Task Is_told_why_it_cannot_be_on_a_network_of_the_cluster_and_stays_where_it_is()
     {
         LocalManagers managers = new(Machine);
-        ContainerKeeper keeper = await Machine.StartAsync(LocalMachine.Spec("debug"), Ct);
-        Task<Result<LocalContainer>> connecting =
-            Machine.Containers.ConnectAsync(keeper, new NetworkAttachment("closed", default, []), default, Ct);
+        ContainerController controller = await Machine.StartAsync(LocalMachine.Spec("debug"), Ct);
+        Task<Result<StandaloneContainer>> connecting =
+            Machine.Containers.ConnectAsync(controller, new NetworkAttachment("closed", default, []), default, Ct);
         await managers.RefuseAsync("network closed not manually attachable", Ct);
         Assert.Equal("network closed not manually attachable", (await Assert.ThrowsAsync<RuntimeException>(() => connecting)).Message);
-        Assert.Empty(keeper.Container.Spec.Networks);
+        Assert.Empty(controller.Container.Spec.Networks);
         Assert.Empty(Machine.Containers.Attachments);
 
-        connecting = Machine.Containers.ConnectAsync(keeper, new NetworkAttachment("back", default, []), default, Ct);
+        connecting = Machine.Containers.ConnectAsync(controller, new NetworkAttachment("back", default, []), default, Ct);
         await managers.AnswerAsync(Ct);
         Assert.True((await connecting).IsOk);
-        await keeper.UntilAsync(static container => container.Status.Attached == container.Places, Ct);
-        Assert.Equal([LocalManagers.AddressOf(1)], Machine.Machine.Networks[keeper.Container.Id].Addresses);
-        Assert.True(Machine.Containers.Disconnect(keeper, "back").IsOk);
-        await keeper.UntilAsync(static container => container.Status.Attached == container.Places, Ct);
-        Assert.Empty(Machine.Machine.Networks[keeper.Container.Id].Addresses);
+        await controller.UntilAsync(static container => container.Status.Attached == container.Places, Ct);
+        Assert.Equal([LocalManagers.AddressOf(1)], Machine.Machine.Networks[controller.Container.Id].Addresses);
+        Assert.True(Machine.Containers.Disconnect(controller, "back").IsOk);
+        await controller.UntilAsync(static container => container.Status.Attached == container.Places, Ct);
+        Assert.Empty(Machine.Machine.Networks[controller.Container.Id].Addresses);
     }
 }

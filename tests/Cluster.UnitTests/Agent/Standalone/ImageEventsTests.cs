@@ -1,10 +1,10 @@
 using Cluster.Agent.Images;
-using Cluster.Agent.Local;
+using Cluster.Agent.Standalone;
 using Cluster.Model.Time;
 using Cluster.Testing.Agent;
 using Xunit;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 public sealed class ImageEventsTests
 {

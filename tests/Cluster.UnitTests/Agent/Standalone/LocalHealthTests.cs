@@ -1,10 +1,10 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Agent.Tasks;
 using Cluster.Model.Time;
 using Xunit;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 public sealed class LocalHealthTests
 {
@@ -13,7 +13,7 @@ public sealed class LocalHealthTests
     [Fact]
     public void Follows_the_checks_by_the_rules_for_tasks()
     {
-        HealthWatch watch = new(new HealthPlan { Command = ["check"], Retries = 2 }, Start);
+        HealthMonitor watch = new(new HealthCheckConfig { Command = ["check"], Retries = 2 }, Start);
         LocalHealth health = LocalHealth.Unknown;
         List<(LocalHealthState, int)> states = [];
         foreach (int? exitCode in (int?[])[0, 1, null, 0, 1])

@@ -1,11 +1,12 @@
-using Cluster.Agent.Local;
+using Cluster.Agent.Standalone;
 using Cluster.Model;
 using Cluster.Model.Specs;
 using Cluster.Testing.Agent;
 using Cluster.Testing.Control;
+using Cluster.UnitTests.Cli.Fakes;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 /// <summary>Containers of a machine in memory, with a real directory; the daemon that has them can be restarted.</summary>
 internal sealed class LocalMachine : IAsyncDisposable
@@ -27,32 +28,34 @@ internal sealed class LocalMachine : IAsyncDisposable
 
     public InMemoryImageStore Images { get; } = new("lab/web:1");
 
-    public LocalContainers Containers { get; private set; }
+    public FakeVolumes Volumes { get; } = new();
+
+    public StandaloneContainers Containers { get; private set; }
 
     public string StateDirectory => Path.Combine(_directory, "containers");
 
     private string BootMark => Path.Combine(_directory, "began");
 
-    public static LocalContainerSpec Spec(string name, params string[] command) =>
+    public static StandaloneSpec Spec(string name, params string[] command) =>
         new() { Name = name, Container = new ContainerSpec { Image = "lab/web:1", Command = command.ToValueList() } };
 
-    public async Task<ContainerKeeper> StartAsync(LocalContainerSpec spec, CancellationToken ct)
+    public async Task<ContainerController> StartAsync(StandaloneSpec spec, CancellationToken ct)
     {
-        ContainerKeeper keeper = (await Containers.CreateAsync(spec, ct)).Value;
-        await RunAsync(keeper, ct);
-        return keeper;
+        ContainerController controller = (await Containers.CreateAsync(spec, ct)).Value;
+        await RunAsync(controller, ct);
+        return controller;
     }
 
-    public static async Task RunAsync(ContainerKeeper keeper, CancellationToken ct)
+    public static async Task RunAsync(ContainerController controller, CancellationToken ct)
     {
-        keeper.Change(static container => container.Start());
-        await keeper.UntilAsync(static container => container.Status.State == LocalState.Running, ct);
+        controller.Change(static container => container.Start());
+        await controller.UntilAsync(static container => container.Status.State == LocalState.Running, ct);
     }
 
-    public static async Task StopAsync(ContainerKeeper keeper, CancellationToken ct)
+    public static async Task StopAsync(ContainerController controller, CancellationToken ct)
     {
-        keeper.Change(static container => container.Stop(default));
-        await keeper.UntilAsync(static container => container.Status is { State: LocalState.Exited, IsClear: true }, ct);
+        controller.Change(static container => container.Stop(default));
+        await controller.UntilAsync(static container => container.Status is { State: LocalState.Exited, IsClear: true }, ct);
     }
 
     /// <param name="isReboot">The machine, too: what ran does not run any more.</param>
@@ -75,20 +78,21 @@ internal sealed class LocalMachine : IAsyncDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private LocalContainers Open()
+    private StandaloneContainers Open()
     {
         _stopping = new CancellationTokenSource();
-        LocalContainers containers = new(new LocalContainerOptions
+        StandaloneContainers containers = new(new StandaloneOptions
         {
             StateDirectory = StateDirectory,
             BootMark = BootMark,
             VolumeDirectory = "/v",
             Runtime = Runtime,
             Images = Images,
-            Networks = new InMemoryNetworkPlane(Machine, Runtime),
+            Volumes = Volumes,
+            Networks = new InMemoryNetworkDriver(Machine, Runtime),
             Ids = _ids,
             TimeProvider = TimeProvider.System,
-            Logger = NullLogger<LocalContainers>.Instance,
+            Logger = NullLogger<StandaloneContainers>.Instance,
         });
         _running = containers.RunAsync(_stopping.Token);
         return containers;

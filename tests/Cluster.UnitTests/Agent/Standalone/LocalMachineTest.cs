@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 /// <summary>A test with a machine of its own. It waits for what happens, never for time.</summary>
 public abstract class LocalMachineTest : IAsyncLifetime

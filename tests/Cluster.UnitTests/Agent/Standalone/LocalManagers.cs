@@ -5,7 +5,7 @@ using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 /// <summary>Managers that have one network, <c>back</c>, as containers of a machine find them.</summary>
 internal sealed class LocalManagers

@@ -3,7 +3,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Model.Specs;
 using Xunit;
 
-namespace Cluster.UnitTests.Agent.Local;
+namespace Cluster.UnitTests.Agent.Standalone;
 
 /// <summary>Containers in which images are built: nothing of them stays.</summary>
 public sealed class StepContainerTests : LocalMachineTest
@@ -35,11 +35,11 @@ public sealed class StepContainerTests : LocalMachineTest
         Assert.True(Machine.Machine.IsEmpty);
         await CreateAsync("serve");
         await Machine.RestartAsync(isReboot: false);
-        await Task.WhenAll(Machine.Containers.All.Select(keeper => keeper.UntilAsync(static _ => false, Ct)));
+        await Task.WhenAll(Machine.Containers.All.Select(controller => controller.UntilAsync(static _ => false, Ct)));
         Assert.Empty(Directory.GetFiles(Machine.StateDirectory));
     }
 
     private Task<IStepContainer> CreateAsync(params string[] command) => ((IStepRunner)Machine.Containers).CreateAsync(
-        new LocalContainerSpec { Container = new ContainerSpec { Image = "build", Command = command.ToValueList() }, IsAttached = true },
+        new StandaloneSpec { Container = new ContainerSpec { Image = "build", Command = command.ToValueList() }, IsAttached = true },
         "sha256:" + new string('a', 64), Ct);
 }

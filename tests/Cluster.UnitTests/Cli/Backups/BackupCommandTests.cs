@@ -13,6 +13,8 @@ public sealed class BackupCommandTests : IAsyncLifetime
 {
     private const string Identity = $"# somebody's\n{AgeKeys.Identity}\n";
 
+    private static readonly DateTime Taken = new(2026, 3, 4, 5, 6, 7, DateTimeKind.Utc);
+
     private readonly string _directory = Directory.CreateTempSubdirectory("cli-").FullName;
     private FakeDaemon _daemon = null!;
 
@@ -34,8 +36,8 @@ public sealed class BackupCommandTests : IAsyncLifetime
     public async Task Writes_a_backup_that_is_whole_or_none()
     {
         Assert.Equal(BackupPath + "\n", await _daemon.OkAsync("backup", "create", "--plain", BackupPath));
-        string[] inspect = ["backup", "inspect", "--format", "{{.Cluster}} {{.Rows}} {{.Encrypted}}", BackupPath];
-        Assert.Equal("cluster-1 3 false\n", await _daemon.OkAsync(inspect));
+        string[] inspect = ["backup", "inspect", "--format", "{{.Cluster}} {{.Rows}} {{.Encrypted}} {{.Taken}}", BackupPath];
+        Assert.Equal("cluster-1 3 false 2026-03-04T05:06:07.0000000Z\n", await _daemon.OkAsync(inspect));
         Assert.Equal(_daemon.Control.Backup, await File.ReadAllBytesAsync(BackupPath));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(BackupPath));
         Assert.Contains("exists", await _daemon.FailAsync("backup", "create", "--plain", BackupPath), StringComparison.Ordinal);
@@ -58,7 +60,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
         Assert.Equal("cluster-1 true\n", await _daemon.OkAsync("backup", "inspect", "--format", "{{.Cluster}} {{.Encrypted}}", BackupPath));
 
         _daemon.Secret = "correct horse\ncorrect hose";
-        Assert.Contains("two different passphrases", await _daemon.FailAsync("backup", "create", BackupPath + "2"), StringComparison.Ordinal);
+        Assert.Contains("the passphrases do not match", await _daemon.FailAsync("backup", "create", BackupPath + "2"), StringComparison.Ordinal);
         _daemon.Secret = "\n\n";
         Assert.Contains("is empty", await _daemon.FailAsync("backup", "create", BackupPath + "2"), StringComparison.Ordinal);
         Assert.Equal([BackupPath], Directory.GetFiles(_directory));
@@ -81,18 +83,18 @@ public sealed class BackupCommandTests : IAsyncLifetime
         byte[] file = Encrypted("correct horse");
         await File.WriteAllBytesAsync(BackupPath, file);
         await RefusesAsync("this is not the passphrase of", "--passphrase-file", wrong);
-        await RefusesAsync("no terminal to ask on: give --passphrase-file");
+        await RefusesAsync("no terminal to prompt on: give --passphrase-file");
         await RefusesAsync("encrypted with a passphrase: leave out --identity", "--identity", await WriteAsync("key", Identity));
 
         await File.WriteAllBytesAsync(BackupPath, file[..^1]);
-        await RefusesAsync("cannot be opened: it is cut off, or was changed", "--passphrase-file", right);
+        await RefusesAsync("cannot be opened: it is truncated or was modified", "--passphrase-file", right);
         file[^20] ^= 1;
         await File.WriteAllBytesAsync(BackupPath, file);
-        await RefusesAsync("cannot be opened: it is cut off, or was changed", "--passphrase-file", right);
+        await RefusesAsync("cannot be opened: it is truncated or was modified", "--passphrase-file", right);
         await File.WriteAllBytesAsync(BackupPath, file[..50]);
-        await RefusesAsync("cannot be opened: it is cut off", "--passphrase-file", right);
+        await RefusesAsync("cannot be opened: it is truncated", "--passphrase-file", right);
         await File.WriteAllBytesAsync(BackupPath, _daemon.Control.Backup);
-        await RefusesAsync("is not encrypted: if that is as it should be, leave out", "--passphrase-file", right);
+        await RefusesAsync("is not encrypted: if you expect that, leave out", "--passphrase-file", right);
         Assert.Equal(4, Directory.GetFiles(_directory).Length);
     }
 
@@ -101,7 +103,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
     [InlineData("give one of --recipient, --passphrase-file and --plain", "--plain", "--passphrase-file", "-")]
     [InlineData("--recipient age1nszdmz is mistyped", "--recipient", "age1nszdmz")]
     [InlineData("--recipient: a public key is expected", "--recipient", AgeKeys.Identity)]
-    [InlineData("one line is expected", "--passphrase-file", "-")]
+    [InlineData("expected a single line", "--passphrase-file", "-")]
     public async Task Refuses_to_write_before_it_is_clear_who_may_read(string problem, params string[] flags)
     {
         _daemon.Input = "one\ntwo\n";
@@ -112,9 +114,9 @@ public sealed class BackupCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("nothing at all, but long enough to be a backup of a cluster", "is no backup")]
-    [InlineData("short", "cut off")]
-    [InlineData("age-encryption.org/v2\n", "another version")]
+    [InlineData("nothing at all, but long enough to be a backup of a cluster", "is not a cluster backup")]
+    [InlineData("short", "truncated")]
+    [InlineData("age-encryption.org/v2\n", "its version is not")]
     public async Task Refuses_what_is_no_backup(string content, string problem)
     {
         await File.WriteAllTextAsync(BackupPath, content);
@@ -147,7 +149,8 @@ public sealed class BackupCommandTests : IAsyncLifetime
 
     public static byte[] BackupOf(string cluster)
     {
-        byte[] header = new SnapshotHeader { Format = 1, ClusterId = cluster, Rows = 3, ClusterTimeTicks = 1 }.ToByteArray();
+        SnapshotHeader description = new() { Format = 1, ClusterId = cluster, Rows = 3, ClusterTimeTicks = 1, TakenTicks = Taken.Ticks };
+        byte[] header = description.ToByteArray();
         byte[] content = new byte[12 + header.Length + 32];
         "CLSTRSNP"u8.CopyTo(content);
         BinaryPrimitives.WriteUInt32LittleEndian(content.AsSpan(8), (uint)header.Length);

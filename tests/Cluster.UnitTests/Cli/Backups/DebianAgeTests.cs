@@ -6,6 +6,7 @@ using Xunit;
 namespace Cluster.UnitTests.Cli.Backups;
 
 /// <summary>Debian's age opens what is written here, and the other way round: whoever has lost the cluster needs nothing of it.</summary>
+[Trait("Needs", "packages")]
 public sealed class DebianAgeTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("age-").FullName;
@@ -52,6 +53,30 @@ public sealed class DebianAgeTests : IDisposable
         // It asks on a terminal only, which script makes.
         await RunAsync("correct horse\n", "script", "--quiet", "--return", "--command", $"age -d -o '{At("clear")}' '{At("b")}'", "/dev/null");
         Assert.Equal(daemon.Control.Backup, await File.ReadAllBytesAsync(At("clear")));
+    }
+
+    [Fact]
+    public async Task Reads_an_armored_backup_that_a_mail_program_has_changed()
+    {
+        byte[] content = new byte[100_000];
+        new Random(1).NextBytes(content);
+        await File.WriteAllBytesAsync(At("clear"), content);
+        await RunAsync("", "age", "--armor", "-r", AgeKeys.Recipient, "-o", At("b"), At("clear"));
+        string text = "\r\n" + (await File.ReadAllTextAsync(At("b"))).ReplaceLineEndings(" \r\n");
+        await File.WriteAllTextAsync(At("b"), text);
+        Cluster.Cli.Backups.BackupFile backup = new(At("b"));
+        Assert.True(backup.Unlock([X25519Identity.Parse(AgeKeys.Identity)!]));
+        Assert.Equal(content, ReadAll());
+        await File.WriteAllTextAsync(At("b"), text[..^1000]);
+        Assert.Equal("it is cut off", Assert.Throws<AgeException>(ReadAll).Message);
+
+        byte[] ReadAll()
+        {
+            using Stream clear = backup.OpenContent();
+            using MemoryStream all = new();
+            clear.CopyTo(all);
+            return all.ToArray();
+        }
     }
 
     private static async Task RunAsync(string input, string program, params string[] arguments)

@@ -19,8 +19,10 @@ public sealed class RestoredClusterTests
             await first.InitAsync();
             await first.CreateServiceAsync("web", "a label that is easily found");
 
-            await RunAsync(first, "create", "--recipient", AgeKeys.Recipient, backup);
-            await RunAsync(second, "restore", "--identity", key, "--advertise-addr", second.Address, "--listen-addr", second.Address, backup);
+            Assert.Empty(await RunAsync(first, "create", "--recipient", AgeKeys.Recipient, backup));
+            string note = await RunAsync(
+                second, "restore", "--identity", key, "--advertise-addr", second.Address, "--listen-addr", second.Address, backup);
+            Assert.Contains($"Unless {second.Address} is one of them, each node must join again", note, StringComparison.Ordinal);
 
             Assert.Equal(["web"], await second.ServicesAsync());
             IEnumerable<byte[]> files = first.Disk().Concat(second.Disk()).Select(file => file.Content).Append(await File.ReadAllBytesAsync(backup));
@@ -32,9 +34,11 @@ public sealed class RestoredClusterTests
         }
     }
 
-    private static async Task RunAsync(NodeDaemon daemon, params string[] arguments)
+    /// <returns>What the command has written to stderr.</returns>
+    private static async Task<string> RunAsync(NodeDaemon daemon, params string[] arguments)
     {
         CliResult result = await CliResult.OfAsync(["--socket", daemon.Socket, "backup", .. arguments]);
-        Assert.Equal((0, ""), (result.ExitCode, result.Error));
+        Assert.True(result.ExitCode == 0, result.Error);
+        return result.Error;
     }
 }

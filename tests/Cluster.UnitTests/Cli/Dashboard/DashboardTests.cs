@@ -32,10 +32,20 @@ public sealed class DashboardTests : IAsyncLifetime
         await _daemon.DisposeAsync();
     }
 
+    [Fact]
+    public async Task Lists_the_nodes_of_a_placement_with_their_tasks_and_obstacles()
+    {
+        _daemon.Control.Fits.Add(new NodeFit { NodeId = "full", Obstacles = { new PlacementObstacle { Detail = "no memory" } } });
+        _daemon.Control.Fits.Add(new NodeFit { NodeId = "used", Active = 2 });
+        JsonNode placement = JsonNode.Parse(await _dashboard.Browser.GetStringAsync(new Uri("placement?of=web", UriKind.Relative)))!;
+        Assert.Equal(
+            """[{"id":"used","tasks":2,"obstacles":[]},{"id":"full","tasks":0,"obstacles":["no memory"]}]""", placement["listed"]!.ToJsonString());
+    }
+
     [Theory]
     [InlineData("", "text/html", "<cluster-app>")]
     [InlineData("app.js", "text/javascript", "customElements.define")]
-    [InlineData("style.css", "text/css", "prefers-color-scheme")]
+    [InlineData("style.css", "text/css", "color-scheme: light dark")]
     [InlineData("icon.svg", "image/svg+xml", "<svg")]
     public async Task Shows_the_page_where_only_its_own_scripts_run(string path, string type, string part)
     {
@@ -60,8 +70,10 @@ public sealed class DashboardTests : IAsyncLifetime
 
     [Theory]
     [InlineData("Host", "rebound.example")]
-    [InlineData("Host", "localhost")]
+    [InlineData("Host", "localhost.rebound.example")]
     [InlineData("Origin", "http://other.example")]
+    [InlineData("Host", "127.0.0.1.rebound.example")]
+    [InlineData("Origin", "http://127.0.0.1:9")]
     [InlineData("Origin", "null")]
     [InlineData("Sec-Fetch-Site", "cross-site")]
     [InlineData("Content-Type", "text/plain")]
@@ -73,6 +85,20 @@ public sealed class DashboardTests : IAsyncLifetime
         using HttpResponseMessage response = await _dashboard.Browser.SendAsync(request);
         Assert.True(response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound, $"{response.StatusCode}");
         Assert.Empty(_daemon.Control.Changes);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1:9")]
+    [InlineData("localhost:9")]
+    [InlineData("localhost")]
+    public async Task Accepts_a_browser_behind_another_forwarded_port(string host)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, new Uri("restart", UriKind.Relative));
+        request.Content = new StringContent(OfService().ToJsonString(), Encoding.UTF8, "application/json");
+        request.Headers.Add("Host", host);
+        request.Headers.Add("Origin", $"http://{host}");
+        using HttpResponseMessage response = await _dashboard.Browser.SendAsync(request);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
     }
 
     [Fact]
@@ -109,6 +135,14 @@ public sealed class DashboardTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Sends_tasks_as_columns_to_a_page_that_asks_for_them()
+    {
+        Uri address = new("live?tasks=columns", UriKind.Relative);
+        using StreamReader live = new(await _dashboard.Browser.GetStreamAsync(address));
+        Assert.Equal("rejected", (string?)(await RunningDashboard.ReadEventAsync(live, "state"))["task"]!["state"]![0]);
+    }
+
+    [Fact]
     public async Task Tells_who_leads_and_who_follows()
     {
         using StreamReader live = new(await _dashboard.Browser.GetStreamAsync(new Uri("live", UriKind.Relative)));
@@ -136,6 +170,50 @@ public sealed class DashboardTests : IAsyncLifetime
         Assert.True(_daemon.Logs.Asked!.Follow);
     }
 
+    [Theory]
+    [InlineData("find=ORDER", "order 1 paid,order 2 failed")]
+    [InlineData("find=order+-paid", "order 2 failed")]
+    [InlineData("stream=stdout", "ready,order 1 paid")]
+    [InlineData("until=1664403200000", "ready,order 1 paid")]
+    public async Task Searches_the_logs_of_a_stack(string filter, string found)
+    {
+        _daemon.Control.Services[0].Spec.Labels["com.docker.stack.namespace"] = "shop";
+        string task = _daemon.Control.Tasks[0].Id;
+        LogLine last = FakeLogs.Line(task, "order 2 failed", LogStream.Stderr);
+        last.AtTicks += TimeSpan.TicksPerSecond;
+        _daemon.Logs.Batches.Add(
+            new LogBatch { Lines = { FakeLogs.Line(task, "ready"), FakeLogs.Line(task, "order 1 paid"), last } });
+        Uri address = new($"logs?stack=shop&{filter}", UriKind.Relative);
+        using StreamReader logs = new(await _dashboard.Browser.GetStreamAsync(address));
+        JsonArray lines = (await RunningDashboard.ReadEventAsync(logs, "logs"))["lines"]!.AsArray();
+        Assert.Equal(found, string.Join(',', lines.Select(line => (string?)line!["text"])));
+        Assert.Equal(Records.ServiceId, _daemon.Logs.Asked!.ServiceId);
+    }
+
+    [Fact]
+    public async Task Compresses_the_live_stream_so_that_each_event_arrives_at_once()
+    {
+        using HttpClient browser = new(new SocketsHttpHandler { AutomaticDecompression = DecompressionMethods.GZip });
+        using StreamReader live = new(await browser.GetStreamAsync(new Uri(_dashboard.Browser.BaseAddress!, "live")));
+        Assert.Equal("w1", (string?)(await RunningDashboard.ReadEventAsync(live, "state"))["node"]![0]!["name"]);
+        _daemon.Watch.Send(new WatchBatch { Version = 10, Events = { new WatchEvent { Service = Records.Web(5) } } });
+        JsonNode changes = await RunningDashboard.ReadEventAsync(live, "changes");
+        Assert.Equal(5, (int?)changes["changes"]![0]!["object"]!["replicas"]);
+    }
+
+    [Fact]
+    public async Task Shows_the_differences_between_revisions()
+    {
+        _daemon.Control.Services[0].PreviousSpec = _daemon.Control.Services[0].Spec.Clone();
+        _daemon.Control.Services[0].Spec.Container.Env.Add("MODE=new");
+        Uri address = new($"service-revisions?of={Records.ServiceId}", UriKind.Relative);
+        JsonNode revisions = JsonNode.Parse(await _dashboard.Browser.GetStringAsync(address))!;
+        Assert.Equal(2, (int?)revisions[0]!["number"]);
+        Assert.Equal("TaskTemplate.ContainerSpec.Env: + MODE=new",
+            (string?)revisions[0]!["changes"]![0]!["fields"]![0]);
+        Assert.Null(revisions[1]!["changes"]);
+    }
+
     [Fact]
     public async Task Changes_by_the_same_calls_as_the_commands()
     {
@@ -152,6 +230,33 @@ public sealed class DashboardTests : IAsyncLifetime
         Assert.IsType<RollbackServiceRequest>(_daemon.Control.Changes[2]);
         Assert.Equal(NodeAvailability.Drain, Assert.IsType<UpdateNodeRequest>(_daemon.Control.Changes[3]).Spec.Availability);
         Assert.Equal(Records.ServiceId, Assert.IsType<RemoveServiceRequest>(_daemon.Control.Changes[4]).ServiceId);
+    }
+
+    [Theory]
+    [InlineData("pause", UpdateAction.Pause)]
+    [InlineData("advance", UpdateAction.Continue)]
+    [InlineData("abort", UpdateAction.Abort)]
+    public async Task Steers_an_update(string path, UpdateAction action)
+    {
+        Assert.Equal(200, (await _dashboard.PostAsync(path, OfService())).Status);
+        Assert.Equal(action, Assert.IsType<SteerUpdateRequest>(Assert.Single(_daemon.Control.Changes)).Action);
+    }
+
+    [Fact]
+    public async Task Continues_an_update_that_was_paused_on_request()
+    {
+        _daemon.Control.Services[0].Update = new() { State = UpdateState.Paused, Message = "paused on request" };
+        Assert.Equal(200, (await _dashboard.PostAsync("continue", OfService())).Status);
+        Assert.Equal(UpdateAction.Continue, Assert.IsType<SteerUpdateRequest>(_daemon.Control.Changes[^1]).Action);
+    }
+
+    [Fact]
+    public async Task Restores_the_chosen_revision_of_a_stack()
+    {
+        JsonObject given = new() { ["stack"] = "k1", ["revision"] = 3 };
+        Assert.Equal(200, (await _dashboard.PostAsync("rollback-stack", given)).Status);
+        RollbackStackRequest sent = Assert.IsType<RollbackStackRequest>(Assert.Single(_daemon.Control.Changes));
+        Assert.Equal(("k1", 3), (sent.StackId, sent.Revision));
     }
 
     [Fact]
@@ -213,12 +318,18 @@ public sealed class DashboardTests : IAsyncLifetime
         Assert.Contains("somebody else has changed this", (string?)answer["error"], StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Survives_a_request_without_a_length()
+    [Theory]
+    [InlineData("POST / HTTP/1.1\r\nHost: x\r\n\r\n")]
+    [InlineData("POST / HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n")]
+    [InlineData("POST / HTTP/1.1\r\nContent-Length: 0\r\nContent-Length: 1\r\n\r\n")]
+    [InlineData("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n")]
+    [InlineData("GET / HTTP/1.1\r\nHost\r\n\r\n")]
+    [InlineData("\r\n\r\n")]
+    public async Task Survives_a_malformed_request(string request)
     {
         using System.Net.Sockets.TcpClient client = new();
         await client.ConnectAsync(IPAddress.Loopback, _dashboard.Browser.BaseAddress!.Port);
-        await client.GetStream().WriteAsync("POST / HTTP/1.1\r\nHost: x\r\n\r\n"u8.ToArray());
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request));
         using StreamReader answer = new(client.GetStream());
         Assert.StartsWith("HTTP/1.1 4", await answer.ReadLineAsync(), StringComparison.Ordinal);
         Assert.Equal(200, (await _dashboard.PostAsync("restart", OfService())).Status);
@@ -238,7 +349,7 @@ public sealed class DashboardTests : IAsyncLifetime
         int taken = _dashboard.Browser.BaseAddress!.Port;
         string error = await _daemon.FailAsync("dashboard", "--port", $"{taken}");
         Assert.Contains($"port {taken} of 127.0.0.1 cannot be used", error, StringComparison.Ordinal);
-        Assert.Contains("--port 70000 is no port", await _daemon.FailAsync("dashboard", "--port", "70000"), StringComparison.Ordinal);
+        Assert.Contains("--port 70000 is not a valid port", await _daemon.FailAsync("dashboard", "--port", "70000"), StringComparison.Ordinal);
     }
 
     private static JsonObject OfService(params (string Name, string Value)[] more)

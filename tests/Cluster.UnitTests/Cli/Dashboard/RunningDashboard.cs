@@ -8,7 +8,7 @@ namespace Cluster.UnitTests.Cli.Dashboard;
 /// <summary><c>cluster dashboard</c> as it runs, and a browser that shows nothing.</summary>
 internal sealed class RunningDashboard : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource _ctrlC = new();
     private readonly PrintedAddress _output = new();
@@ -18,12 +18,12 @@ internal sealed class RunningDashboard : IAsyncDisposable
         ["--socket", daemon.Socket, "dashboard"], new CliContext { RawOutput = _output, RawError = TextWriter.Null }, _ctrlC.Token);
 
     /// <summary>Asks below the address that was printed.</summary>
-    public HttpClient Browser { get; } = new() { Timeout = Patience };
+    public HttpClient Browser { get; } = new() { Timeout = WaitTimeout };
 
     public static async Task<RunningDashboard> StartAsync(FakeDaemon daemon)
     {
         RunningDashboard dashboard = new(daemon);
-        dashboard.Browser.BaseAddress = new Uri(await dashboard._output.Text.WaitAsync(Patience));
+        dashboard.Browser.BaseAddress = new Uri(await dashboard._output.Text.WaitAsync(WaitTimeout));
         return dashboard;
     }
 
@@ -37,11 +37,11 @@ internal sealed class RunningDashboard : IAsyncDisposable
     /// <summary>The next event of that name on a stream.</summary>
     public static async Task<JsonNode> ReadEventAsync(StreamReader stream, string name)
     {
-        using CancellationTokenSource patience = new(Patience);
-        while (await stream.ReadLineAsync(patience.Token) is { } line)
+        using CancellationTokenSource timeout = new(WaitTimeout);
+        while (await stream.ReadLineAsync(timeout.Token) is { } line)
         {
             if (line != $"event: {name}") continue;
-            string data = (await stream.ReadLineAsync(patience.Token))!;
+            string data = (await stream.ReadLineAsync(timeout.Token))!;
             return JsonNode.Parse(data["data: ".Length..])!;
         }
 
@@ -52,7 +52,7 @@ internal sealed class RunningDashboard : IAsyncDisposable
     public async Task<int> InterruptAsync()
     {
         await _ctrlC.CancelAsync();
-        return await _command.WaitAsync(Patience);
+        return await _command.WaitAsync(WaitTimeout);
     }
 
     public async ValueTask DisposeAsync()

@@ -19,12 +19,19 @@ internal sealed class FakeBuilds : Builds.BuildsBase
 
     public BuildStart? Start { get; private set; }
 
-    public string Context { get; private set; } = "";
+    public byte[] Archive { get; private set; } = [];
+
+    public string Context => System.Text.Encoding.UTF8.GetString(Archive);
 
     public CommitContainerRequest? Committed { get; private set; }
 
     /// <summary>Of the command; 0: it succeeds.</summary>
     public int ExitCode { get; set; }
+
+    /// <summary>A caller is asked these if it is interactive, or has further directories.</summary>
+    public List<BuildQuestion> Questions { get; } = [];
+
+    public List<BuildReply> Replies { get; } = [];
 
     public override async Task BuildImage(
         IAsyncStreamReader<BuildImageRequest> requestStream, IServerStreamWriter<BuildImageResponse> responseStream, ServerCallContext context)
@@ -32,11 +39,16 @@ internal sealed class FakeBuilds : Builds.BuildsBase
         using MemoryStream data = new();
         await foreach (BuildImageRequest request in requestStream.ReadAllAsync(context.CancellationToken))
         {
-            Start ??= request.Start;
+            Start = request.Start ?? Start;
             data.Write(request.Data.Span);
+            if (request.Reply is { } reply) Replies.Add(reply);
+            if ((Start?.Interactive != true && request.Reply is null) || !request.Data.IsEmpty) continue;
+            int asked = Start!.Interactive ? Replies.Count : Replies.Count - 1; // a plain caller ends its context so
+            if (asked == Questions.Count) break;
+            await responseStream.WriteAsync(new BuildImageResponse { Question = Questions[asked] });
         }
 
-        Context = System.Text.Encoding.UTF8.GetString(data.ToArray());
+        Archive = data.ToArray();
         await responseStream.WriteAsync(new BuildImageResponse { Output = ByteString.CopyFromUtf8("Step 1/1 : FROM lab/web:1\n") });
         await responseStream.WriteAsync(
             ExitCode == 0 ? new BuildImageResponse { Digest = Digest } : new BuildImageResponse { Error = "it failed", ExitCode = ExitCode });

@@ -11,17 +11,21 @@ internal sealed partial class FakeControl
     /// <summary>What the next deployment says that it has changed.</summary>
     public List<StackChange> StackChanges { get; } = [];
 
+    /// <summary>Of what the next deployment makes.</summary>
+    public RevisionStamp? StackRevision { get; set; }
+
     /// <summary>How often a removed stack is still found.</summary>
     public int StackLingers { get; set; }
 
     public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context)
     {
-        Stack stack = new() { Id = "00000000000000000000000k1", Name = request.Spec.Name };
+        Stack stack = new() { Id = "00000000000000000000000k1", Name = request.Spec.Name, Revision = StackRevision };
         Stacks.Add(stack);
         DeployStackResponse response = new() { Stack = stack, Changes = { StackChanges } };
         if (!request.DryRun) return Change(request, response);
         (response.Before, response.After) = (StackRevisions.FirstOrDefault(), StackRevisions.LastOrDefault());
         response.Files.Add(StackFiles);
+        response.Warnings.Add(StackWarnings);
         return Change(request, response);
     }
 
@@ -45,8 +49,26 @@ internal sealed partial class FakeControl
     public override Task<ExplainPlacementResponse> ExplainPlacement(ExplainPlacementRequest request, ServerCallContext context) =>
         Task.FromResult(new ExplainPlacementResponse { Nodes = { Fits } });
 
+    /// <summary>Where data of services is.</summary>
+    public List<VolumeClaim> Claims { get; } = [];
+
+    public override Task<ListVolumeClaimsResponse> ListVolumeClaims(ListVolumeClaimsRequest request, ServerCallContext context) =>
+        Task.FromResult(new ListVolumeClaimsResponse
+        {
+            Claims = { Claims.Where(claim => claim.Service == request.Service || claim.Node == request.Node || claim.NodeId == request.Node) },
+        });
+
+    /// <summary>What the scheduler would put elsewhere now.</summary>
+    public List<TaskMove> Moves { get; } = [];
+
+    public override Task<RebalanceResponse> Rebalance(RebalanceRequest request, ServerCallContext context) =>
+        request.DryRun ? Task.FromResult(new RebalanceResponse { Moves = { Moves } }) : Change(request, new RebalanceResponse());
+
     /// <summary>What stacks were.</summary>
     public List<Revision> StackRevisions { get; } = [];
+
+    /// <summary>Of a dry run.</summary>
+    public List<string> StackWarnings { get; } = [];
 
     /// <summary>The secrets and configs of those.</summary>
     public List<StoredFile> StackFiles { get; } = [];

@@ -8,6 +8,7 @@ namespace Cluster.UnitTests.Cli.Fakes;
 internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
 {
     private readonly Queue<StatusCode> _failures = new();
+    private int _nodeLists;
 
     public List<Cluster.Api.V1.Node> Nodes { get; } = [];
 
@@ -72,8 +73,14 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
     public override Task<GetUnlockKeyResponse> RotateUnlockKey(RotateUnlockKeyRequest request, ServerCallContext context) =>
         Change(request, new GetUnlockKeyResponse { UnlockKey = "SWMKEY-1-KEY2" });
 
-    public override Task<ListNodesResponse> ListNodes(ListNodesRequest request, ServerCallContext context) =>
-        Task.FromResult(new ListNodesResponse { Nodes = { Nodes } });
+    /// <summary>Runs before the nodes are listed, with how often they were.</summary>
+    public Action<int>? OnListNodes { get; set; }
+
+    public override Task<ListNodesResponse> ListNodes(ListNodesRequest request, ServerCallContext context)
+    {
+        OnListNodes?.Invoke(_nodeLists++);
+        return Task.FromResult(new ListNodesResponse { Nodes = { Nodes } });
+    }
 
     public override Task<GetNodeResponse> GetNode(GetNodeRequest request, ServerCallContext context) =>
         Task.FromResult(new GetNodeResponse
@@ -81,8 +88,12 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
             Node = Nodes.Find(n => n.Id == request.Node || n.Spec.Name == request.Node) ?? throw NotFound($"no node '{request.Node}'"),
         });
 
-    public override Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context) =>
-        Change(request, new UpdateNodeResponse());
+    public override async Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context)
+    {
+        UpdateNodeResponse response = await Change(request, new UpdateNodeResponse());
+        Nodes.Find(node => node.Id == request.NodeId)?.Spec = request.Spec;
+        return response;
+    }
 
     public override Task<RemoveNodeResponse> RemoveNode(RemoveNodeRequest request, ServerCallContext context) =>
         Change(request, new RemoveNodeResponse());
@@ -158,6 +169,9 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
         return Change(request, new RollbackServiceResponse { Service = service });
     }
 
+    public override Task<SteerUpdateResponse> SteerUpdate(SteerUpdateRequest request, ServerCallContext context) =>
+        Change(request, new SteerUpdateResponse { Service = Services.Find(s => s.Id == request.ServiceId) });
+
     public override Task<RemoveServiceResponse> RemoveService(RemoveServiceRequest request, ServerCallContext context)
     {
         Services.Find(service => service.Id == request.ServiceId)!.Removing = true;
@@ -167,9 +181,11 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
     public override Task<GetTaskResponse> GetTask(GetTaskRequest request, ServerCallContext context) =>
         Task.FromResult(new GetTaskResponse
         {
-            Task = Tasks.Find(t => t.Id == request.Task && !IsReaping) ?? throw NotFound($"no task '{request.Task}'"),
+            Task = Tasks.Find(t => (t.Id == request.Task || NameOf(t) == request.Task) && !IsReaping) ?? throw NotFound($"no task '{request.Task}'"),
             Template = Template,
         });
+
+    private string NameOf(Cluster.Api.V1.Task task) => $"{Services.Find(service => service.Id == task.ServiceId)?.Spec.Name}.{task.Slot}";
 
     public override Task<ListTasksResponse> ListTasks(ListTasksRequest request, ServerCallContext context)
     {

@@ -3,7 +3,7 @@ using Cluster.Agent.Volumes;
 using Cluster.Api.V1;
 using Cluster.Cli.CommandLine;
 using Cluster.Rpc.Server;
-using Cluster.UnitTests.Agent.Local;
+using Cluster.UnitTests.Agent.Standalone;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
 
@@ -21,11 +21,13 @@ internal sealed class FakeDaemon : IAsyncDisposable
         Services =
         [
             Cluster.Api.V1.Control.BindService(Control), LocalNode.BindService(Node), Cluster.Api.V1.Images.BindService(Images),
-            VolumeServices.Bind(Volumes, Local.Containers), Cluster.Agent.Local.LocalContainers.Bind(Local.Containers),
+            VolumeServices.Bind(Volumes, Local.Containers), Cluster.Agent.Standalone.StandaloneContainers.Bind(Local.Containers),
             Cluster.Api.V1.Usage.BindService(Usage),
+            Cluster.Api.V1.Insight.BindService(Insight),
+            Cluster.Api.V1.CsiVolumes.BindService(CsiVolumes),
             Cluster.Api.V1.Logs.BindService(Logs), Cluster.Api.V1.Watch.BindService(Watch), Cluster.Api.V1.Exec.BindService(Exec),
             Cluster.Api.V1.Managers.BindService(Managers), Cluster.Api.V1.Builds.BindService(Builds),
-            Cluster.Agent.Local.LocalContainers.BindNetworks(Local.Containers),
+            Cluster.Agent.Standalone.StandaloneContainers.BindNetworks(Local.Containers),
         ],
     });
 
@@ -41,6 +43,10 @@ internal sealed class FakeDaemon : IAsyncDisposable
     public LocalMachine Local { get; } = new();
 
     public FakeUsage Usage { get; } = new();
+
+    public FakeInsight Insight { get; } = new();
+
+    public Csi.FakeCsiVolumes CsiVolumes { get; } = new();
 
     public FakeManagers Managers { get; } = new();
 
@@ -64,6 +70,9 @@ internal sealed class FakeDaemon : IAsyncDisposable
     /// <summary>Cancelled as Ctrl-C does it.</summary>
     public CancellationToken Interrupt { get; set; }
 
+    /// <summary>The command line's; null: the machine's.</summary>
+    public TimeProvider? Time { get; set; }
+
     public string Socket => Path.Combine(_directory, "d.sock");
 
     public static async Task<FakeDaemon> StartAsync()
@@ -74,7 +83,7 @@ internal sealed class FakeDaemon : IAsyncDisposable
     }
 
     public Task<CliResult> RunAsync(params string[] arguments) =>
-        CliResult.OfAsync(FromShell, Secret, ["--socket", Socket, .. arguments], Input, IsInputTerminal, Interrupt);
+        CliResult.OfAsync(FromShell, Secret, ["--socket", Socket, .. arguments], Input, IsInputTerminal, Interrupt, Time);
 
     /// <summary>Runs and expects success; the lines of stdout.</summary>
     public async Task<string> OkAsync(params string[] arguments)
@@ -87,7 +96,8 @@ internal sealed class FakeDaemon : IAsyncDisposable
     public async Task<string> FailAsync(params string[] arguments)
     {
         CliResult result = await RunAsync(arguments);
-        return result.ExitCode == 1 ? result.Error : throw new InvalidOperationException($"exit code {result.ExitCode}: {result.Output}");
+        int failure = arguments[0] is "run" or "create" ? 125 : 1; // as Docker tells its own failures from a container's
+        return result.ExitCode == failure ? result.Error : throw new InvalidOperationException($"exit code {result.ExitCode}: {result.Output}");
     }
 
     private static string? FromShell(string name) => name == "FROM_SHELL" ? "yes" : null;
@@ -122,8 +132,8 @@ internal sealed record CliResult(int ExitCode, string Output, string Error)
             IsInputTerminal = isInputTerminal,
             IsOutputTerminal = isInputTerminal,
             Time = time ?? TimeProvider.System,
-            OpenOutput = () => new WrittenText(output),
-            OpenError = () => new WrittenText(error),
+            OpenOutput = () => new TextFileDecoder(output),
+            OpenError = () => new TextFileDecoder(error),
             TakeTerminal = _ => new FakeTerminal(input),
             OpenInput = () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
         };

@@ -45,7 +45,7 @@ internal sealed class FakeTerminal(string typed) : ITerminal
 }
 
 /// <summary>Bytes that a test reads as text.</summary>
-internal sealed class WrittenText(TextWriter writer) : MemoryStream
+internal sealed class TextFileDecoder(TextWriter writer) : MemoryStream
 {
     public override void Write(byte[] buffer, int offset, int count) => writer.Write(Encoding.UTF8.GetString(buffer, offset, count));
 

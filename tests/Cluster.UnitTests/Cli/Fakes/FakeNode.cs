@@ -19,13 +19,21 @@ internal sealed class FakeNode : LocalNode.LocalNodeBase
 
     public NodeRole Role { get; set; }
 
+    public string ConnectedManager { get; set; } = "";
+
+    public string ConnectionError { get; set; } = "";
+
     public UnlockRequest? Unlocked { get; private set; }
 
     /// <summary>Null: nobody has begun to send one.</summary>
     public byte[]? Restored { get; private set; }
 
     public override Task<GetNodeStatusResponse> GetStatus(GetNodeStatusRequest request, ServerCallContext context) =>
-        Task.FromResult(new GetNodeStatusResponse { NodeId = NodeId, DaemonVersion = "9.9", State = State, Role = Role });
+        Task.FromResult(new GetNodeStatusResponse
+        {
+            NodeId = NodeId, DaemonVersion = "9.9", State = State, Role = Role,
+            ConnectedManager = ConnectedManager, ConnectionError = ConnectionError,
+        });
 
     public override Task<InitResponse> Init(InitRequest request, ServerCallContext context)
     {
@@ -105,8 +113,11 @@ internal sealed class FakeImages : Images.ImagesBase
         if (IsCutOff) throw new RpcException(new Status(StatusCode.FailedPrecondition, "a part has gone"));
     }
 
+    public PullImageRequest? Pulled { get; private set; }
+
     public override async Task PullImage(PullImageRequest request, IServerStreamWriter<PullImageResponse> responseStream, ServerCallContext context)
     {
+        Pulled = request;
         if (request.Reference == "lab/none:1") throw new RpcException(new Status(StatusCode.FailedPrecondition, "lab/none:1 cannot be pulled"));
         await responseStream.WriteAsync(new PullImageResponse { DoneBytes = 1, TotalBytes = 2 }, context.CancellationToken);
         Image image = new() { Reference = request.Reference, Digest = "sha256:" + new string('a', 64) };
@@ -125,7 +136,15 @@ internal sealed class FakeImages : Images.ImagesBase
     public override Task<RemoveImagesResponse> RemoveImage(RemoveImageRequest request, ServerCallContext context) =>
         request.Reference == "lab/none"
             ? throw new RpcException(new Status(StatusCode.NotFound, "No such image: lab/none"))
-            : Task.FromResult(new RemoveImagesResponse { References = { request.Reference, Digest } });
+            : Task.FromResult(new RemoveImagesResponse { References = { Remove(request.Reference), Digest } });
+
+    public List<string> Removed { get; } = [];
+
+    private string Remove(string reference)
+    {
+        Removed.Add(reference);
+        return reference;
+    }
 
     public override Task<RemoveImagesResponse> PruneImages(PruneImagesRequest request, ServerCallContext context)
     {

@@ -56,6 +56,10 @@ internal static class Records
         Content = Google.Protobuf.ByteString.CopyFromUtf8(content),
     };
 
+    /// <summary>The data of a service's first task, on w1.</summary>
+    public static VolumeClaim Claim(string service, string volume) =>
+        new() { Service = service, Slot = 1, Volume = volume, NodeId = W1, Node = "w1", IsServiceThere = true };
+
     public static Cluster.Api.V1.Task Task(int number, int slot, TaskState state, TaskState desired = TaskState.Running, string error = "") => new()
     {
         Id = $"00000000000000000000000a{number}",

@@ -10,13 +10,16 @@ internal sealed record SwarmFlag(string Command, string[] Names, string Proof)
 {
     public const string Directory = "tests/Cluster.UnitTests/Cli/SwarmFlags";
 
-    private const string Refused = "refused: ", Own = "not Swarm's";
+    private const string Refused = "refused: ", Noted = "noted: ", Own = "not Swarm's";
 
     /// <summary>Why it is refused; null: it is built.</summary>
     public string? Refusal => Proof.StartsWith(Refused, StringComparison.Ordinal) ? Proof[Refused.Length..] : null;
 
+    /// <summary>Why it is not needed; null for other flags.</summary>
+    public string? Note => Proof.StartsWith(Noted, StringComparison.Ordinal) ? Proof[Noted.Length..] : null;
+
     /// <summary>Names of tests, <c>Class.Method</c>, which together prove its effect.</summary>
-    public string[] Tests => Refusal is null && Proof != Own ? Proof.Split(' ') : [];
+    public string[] Tests => Refusal is null && Note is null && Proof != Own ? Proof.Split(' ') : [];
 
     public bool IsSwarms => Proof != Own;
 

@@ -30,7 +30,7 @@ public sealed partial class SwarmFlagTests
     [Fact]
     public void The_commands_have_every_flag_of_the_table() => Assert.Empty(
         from flag in Flags
-        where flag.Refusal is null
+        where flag.Refusal is null && flag.Note is null
         let options = flag.Names.Select(name =>
             Find(flag.Command)?.Options.FirstOrDefault(option => option.Name == name || option.Aliases.Contains(name)))
         where options.Any(option => option is null or { Hidden: true }) || (flag.IsSwarms && options.Distinct().Count() > 1)
@@ -48,6 +48,34 @@ public sealed partial class SwarmFlagTests
                 Assert.Contains(flag.Refusal!, result.Error, StringComparison.Ordinal);
             }
         }
+    }
+
+    [Fact]
+    public void A_needless_flag_has_the_note_of_the_table() => Assert.All(
+        Flags.Where(flag => flag.Note is not null),
+        flag => Assert.Equal(
+            $"is not needed: {flag.Note}", Find(flag.Command)!.Options.Single(option => option.Name == flag.Names[0]).Description));
+
+    [Theory]
+    [InlineData("--with-registry-auth", "service", "create", "-d", "--with-registry-auth", "lab/web:1")]
+    [InlineData("--memory-swappiness", "service", "create", "-d", "--memory-swappiness", "0", "lab/web:1")]
+    [InlineData("--max-snapshots", "node", "init", "--max-snapshots", "1")]
+    [InlineData("-a", "image", "ls", "-a")]
+    [InlineData("--disable-content-trust", "image", "pull", "--disable-content-trust", "lab/web:1")]
+    public async Task A_needless_flag_gets_a_note_and_the_command_goes_on(string flag, params string[] command)
+    {
+        await using FakeDaemon daemon = await FakeDaemon.StartAsync();
+        CliResult result = await daemon.RunAsync(command);
+        Assert.Equal(0, result.ExitCode);
+        Assert.StartsWith($"note: {flag} is not needed: ", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_request_for_signatures_is_still_refused()
+    {
+        await using FakeDaemon daemon = await FakeDaemon.StartAsync();
+        string error = await daemon.FailAsync("image", "pull", "--disable-content-trust=false", "lab/web:1");
+        Assert.Contains("is not built yet", error, StringComparison.Ordinal);
     }
 
     [Fact]

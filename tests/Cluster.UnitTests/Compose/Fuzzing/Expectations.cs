@@ -44,8 +44,11 @@ internal static class Expectations
         if (result.Stack is not { } again) return $"{what} refused: {result.Errors[0]}\n{document}";
 
         // Secrets, and what is no plain text, must be there already for an exported file.
-        var written = again.Files.Select(file => (file.Kind, file.Name)).ToHashSet();
-        if (isExported) stack = stack with { Files = stack.Files.Where(file => written.Contains((file.Kind, file.Name))).ToValueList() };
+        var written = again.Secrets.Select(file => (file.Kind, file.Name)).ToHashSet();
+        if (isExported) stack = stack with { Secrets = stack.Secrets.Where(file => written.Contains((file.Kind, file.Name))).ToValueList() };
+
+        // Cluster volumes outlive their stack, so an exported file calls them external.
+        if (isExported) stack = stack with { CsiVolumes = [] };
         return again.Equals(stack) ? null : $"{what} differs:\n{document}\n{Changes(stack, again)}";
     }
 

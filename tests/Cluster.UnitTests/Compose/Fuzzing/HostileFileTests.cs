@@ -24,14 +24,15 @@ public sealed class HostileFileTests
         ["a third of a million keys"] = (() => Service(Repeat(Million / 3, i => $"{i}: ,")), "the key '0' is not known here"),
         ["a long value, often"] = (
             () => Service($"command: [{Repeat(100_000, _ => "$A,")}]").With(FuzzInput.Variables, "A=" + new string('x', Million)),
-            "the values of variables, each time that they are named, have more than 16777216 characters"),
+            "the values of variables exceed 16777216 characters"),
         ["variables of variables"] = (
             () => Service("").With(FuzzInput.Variables, $"A={new string('x', Million)}\n{Repeat(100_000, i => $"B{i}=$A\n")}"),
             "the values have more than 16777216 characters together"),
         ["a large file, often"] = (
             () => Service($"env_file: [{Repeat(100_000, _ => "sub/other.yml,")}]").With(FuzzInput.Other, "A=" + new string('x', Million)),
-            "is more than 33554432 bytes"),
-        ["ports"] = (() => Service($"ports: [{Repeat(100_000, _ => "1-65535,")}]"), "a service can publish at most 1000"),
+            "exceed 33554432 bytes"),
+        ["ports"] =
+            (() => Service($"ports: [{Repeat(100_000, _ => "1-65535,")}]"), "a service can publish at most 4096"),
         ["no end of a quote"] = (
             () => Service("").With(FuzzInput.Variables, "A='\n" + Repeat(Million, _ => "x=\"\\\"\n")), "the quote ' is not closed"),
     };

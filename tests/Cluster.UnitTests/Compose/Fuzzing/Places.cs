@@ -16,7 +16,7 @@ internal static class Places
 {
     private const int MaxDepth = 6;
 
-    private const string Unknown = "zz", Allowed = "allowed are ";
+    private const string Unknown = "zz", Allowed = "you can use ";
 
     public static readonly Place[] All = [.. Below(new Place("", "", ""), depth: 0)];
 

@@ -45,9 +45,9 @@ public sealed class ArchiveReaderTests : IDisposable
     public void Unpacks_no_more_than_there_is_room_for()
     {
         using MemoryStream file = new();
-        DiskRoom.Fill(file, new MemoryStream(new byte[300_000]), 300_000);
+        DiskBudget.Fill(file, new MemoryStream(new byte[300_000]), 300_000);
         Assert.Equal(300_000, file.Length);
-        Assert.Throws<RuntimeException>(() => DiskRoom.Fill(file, new MemoryStream(new byte[300_000]), 299_999));
+        Assert.Throws<RuntimeException>(() => DiskBudget.Fill(file, new MemoryStream(new byte[300_000]), 299_999));
         Assert.InRange(file.Length, 300_000, 599_999);
     }
 

@@ -7,6 +7,7 @@ using Cluster.Containers.Build;
 using Cluster.Containers.Build.Dockerfiles;
 using Cluster.Containers.Build.Files;
 using Cluster.Containers.Mounts;
+using Cluster.Model.Parsing;
 using Xunit;
 
 namespace Cluster.UnitTests.Containers.Build;
@@ -34,6 +35,16 @@ public sealed class CopyStepTests : IDisposable
     [InlineData("COPY packed.tar.gz /x/", "x/ x/packed.tar.gz=…")]
     [InlineData("ADD packed.tar.gz /x/", "x/ x/inside=5")]
     [InlineData("ADD one /x", "x=1")]
+    [InlineData("ADD --unpack=false packed.tar.gz /", "packed.tar.gz=…")]
+    [InlineData("COPY --link one two /tmp", "tmp/ tmp/one=1 tmp/two=2")]
+    [InlineData("COPY one yarn.lock* /", "one=1")]
+    [InlineData("COPY yarn.lock* /", "")]
+    [InlineData("COPY --exclude=deep folder /x", "x/ x/link-> ../one")]
+    [InlineData("COPY --exclude=t* --exclude=x ??? /", "one=1")]
+    [InlineData("COPY --parents one **/thr* /x", "x/ x/one=1 x/folder/ x/folder/deep/ x/folder/deep/three=3")]
+    [InlineData("COPY --parents ./folder/./deep /", "deep/ deep/three=3")]
+    [InlineData("COPY <<EOF /x\n'$MODE' \\$a \\n\nEOF", "x='750' $a \\n\n")]
+    [InlineData("COPY <<-\"a\" <<b /\n\t$MODE\na\nb", "a=$MODE\n b=")]
     public void Brings_files_to_their_places(string line, string expected) => Assert.Equal(expected, Write(line));
 
     [Fact]
@@ -47,10 +58,35 @@ public sealed class CopyStepTests : IDisposable
     }
 
     [Theory]
+    [InlineData("$MODE", "750", "750")]
+    [InlineData("+x", "755", "755")]
+    [InlineData("u=rwX,go=X", "711", "600")]
+    [InlineData("g=u,o-rx+t", "1770", "1660")]
+    public void Changes_modes_as_chmod_does(string mode, string directory, string file) => Assert.Equal(
+        [directory, file],
+        Entries($"COPY --chmod={mode} folder /")[..2].Select(static entry => Convert.ToString((int)entry.Mode, 8)));
+
+    [Fact]
+    [Trait("Needs", "packages")]
+    public void Unpacks_archives_of_xz()
+    {
+        string path = Path.Combine(_directory.Path, "files.tar");
+        File.WriteAllBytes(path, Pack(("inside", "5")).ToArray());
+        using (System.Diagnostics.Process xz = System.Diagnostics.Process.Start("xz", [path])) xz.WaitForExit();
+        byte[] packed = File.ReadAllBytes(path + ".xz");
+        using ArchiveTree files = ArchiveTree.TryRead(new MemoryStream(packed), _directory.Path, isOwned: true)!;
+        Assert.Equal(1, files.Find("inside")!.Length);
+        Assert.Throws<RuntimeException>(
+            () => ArchiveTree.TryRead(new MemoryStream(packed[..40]), _directory.Path, isOwned: true));
+    }
+
+    [Theory]
     [InlineData("COPY none /", "COPY failed: file not found in build context or excluded by .dockerignore: stat none")]
     [InlineData("COPY one two /x", "must be a directory and end with a /")]
     [InlineData("COPY one", "COPY requires at least two arguments")]
-    [InlineData("ADD https://example.org/x /", "ADD takes no addresses here")]
+    [InlineData("COPY https://example.org/x /", "COPY takes no addresses")]
+    [InlineData("ADD --keep-git-dir https://example.org/x.git#main /", "write RUN git clone")]
+    [InlineData("ADD --checksum=sha256:00 one /", "is for one address")]
     [InlineData("COPY --chmod=rwx one /", "write it as 755")]
     public void Says_what_is_wrong(string line, string reason) =>
         Assert.Contains(reason, Assert.Throws<RuntimeException>(() => Write(line)).Message, StringComparison.Ordinal);
@@ -58,8 +94,9 @@ public sealed class CopyStepTests : IDisposable
     [Fact]
     public void Knows_by_a_digest_what_has_changed()
     {
-        string Of(string line, string one) => Read(line).DigestOf(Context(one));
+        string Of(string line, string one) => Read(line).DigestOf(Read(line).SourcesIn(Context(one), isSent: true));
         Assert.Equal(Of("COPY folder /x", "1"), Of("COPY folder /x", "other"));
+        Assert.Equal(Of("COPY --exclude=*[ez] . /x", "1"), Of("COPY --exclude=*[ez] . /x", "other"));
         Assert.NotEqual(Of("COPY . /x", "1"), Of("COPY . /x", "other"));
     }
 
@@ -71,7 +108,7 @@ public sealed class CopyStepTests : IDisposable
     public void Leaves_out_what_is_ignored(string ignored, string expected)
     {
         ArchiveTree files = Context("1");
-        files.Remove(PathPattern.IgnoredBy(ignored));
+        files.Remove(IgnoreRules.Parse(ignored).Value.Ignores);
         Assert.Equal(expected, string.Join(' ', files.Below("").Where(static file => file.Entry.EntryType != TarEntryType.Directory)
             .Select(static file => file.Path)));
     }
@@ -79,22 +116,26 @@ public sealed class CopyStepTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     private static CopyStep Read(string line) => CopyStep.Read(
-        Instruction.Parse(new LogicalLine(1, line)), new ImageSettings(new JsonObject { ["WorkingDir"] = "/app" }),
-        new Words('\\', static _ => null));
+        Dockerfile.Parse("FROM x\n" + line).Stages[0].Steps[0],
+        new ImageSettings(new JsonObject { ["WorkingDir"] = "/app" }),
+        new Words('\\', static name => name == "MODE" ? "750" : null));
 
     private string Write(string line) => string.Join(' ', Entries(line).Select(static entry => entry.EntryType switch
     {
         TarEntryType.Directory => entry.Name,
         TarEntryType.SymbolicLink => entry.Name + Link + entry.LinkName,
         _ when entry.Name.EndsWith(".gz", StringComparison.Ordinal) => entry.Name + "=…",
-        _ => $"{entry.Name}={new StreamReader(entry.DataStream!).ReadToEnd()}",
+        _ => $"{entry.Name}={new StreamReader(entry.DataStream ?? Stream.Null).ReadToEnd()}",
     }));
 
     private List<PaxTarEntry> Entries(string line)
     {
         using MemoryStream layer = new();
         ImageView image = new(Look, new UserDatabase("redis:x:999:1000::/:/bin/sh", ""));
-        Read(line).Write(Context("1"), isSent: true, _directory.Path, DateTimeOffset.UnixEpoch, layer, image);
+        CopyStep step = Read(line);
+        CopySource[] sources =
+            [.. step.DocumentSources(DateTimeOffset.UnixEpoch), .. step.SourcesIn(Context("1"), isSent: true)];
+        step.Write(sources, _directory.Path, DateTimeOffset.UnixEpoch, layer, image);
         layer.Position = 0;
         using TarReader reader = new(layer);
         List<PaxTarEntry> entries = [];

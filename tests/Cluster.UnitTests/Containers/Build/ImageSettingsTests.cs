@@ -54,7 +54,7 @@ public sealed class ImageSettingsTests
     [InlineData("ENV a", "ENV must have two arguments")]
     [InlineData("ENV a=b c", "can't find = in \"c\"")]
     [InlineData("HEALTHCHECK maybe", "HEALTHCHECK needs NONE, or CMD")]
-    [InlineData("RUN x", "RUN is no setting of an image")]
+    [InlineData("RUN x", "RUN is not an image setting")]
     public void Says_what_is_wrong(string line, string reason) =>
         Assert.Contains(reason, Assert.Throws<RuntimeException>(() => Apply(line)).Message, StringComparison.Ordinal);
 

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Containers.Files;
 
-public sealed class TaskFilesTests : IDisposable
+public sealed class EtcFilesTests : IDisposable
 {
     private readonly TemporaryDirectory _temporary = new();
 
@@ -16,7 +16,7 @@ public sealed class TaskFilesTests : IDisposable
     [Fact]
     public void Reads_nothing_that_a_container_has_written_to_tell_it_of_its_network()
     {
-        TaskFiles files = new(_temporary.Path);
+        EtcFiles files = new(_temporary.Path);
         ContainerPlan plan = SpecFixture.Input(new ContainerSpec { Image = "lab/web:1", Hostname = "web" }).Plan;
         files.MakeDirectory(plan.TaskId);
         string hostname = files.Write(plan, "web").Single(static mount => mount.Destination == "/etc/hostname").Source;

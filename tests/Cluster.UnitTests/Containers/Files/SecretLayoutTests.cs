@@ -6,13 +6,13 @@ using Xunit;
 
 namespace Cluster.UnitTests.Containers.Files;
 
-public sealed class FileLayoutTests
+public sealed class SecretLayoutTests
 {
     [Fact]
     public void Puts_secrets_into_one_directory_and_mounts_the_others_one_by_one()
     {
-        FileLayout layout = FileLayout.Of([Secret("a"), Secret("sub/b"), Secret("/etc/key"), Config("c"), Config("/run/secrets/d")], "/m", []);
-        Assert.Equal(["secrets/a", "secrets/sub/b", "2", "3", "secrets/d"], layout.Files.Select(file => file.Path));
+        SecretLayout layout = SecretLayout.Of([Secret("a"), Secret("sub/b"), Secret("/etc/key"), Config("c"), Config("/run/secrets/d")], "/m", []);
+        Assert.Equal(["secrets/a", "secrets/sub/b", "2", "3", "secrets/d"], layout.Secrets.Select(file => file.Path));
         Assert.Equal(
             [("/run/secrets", "/m/secrets"), ("/etc/key", "/m/2"), ("/c", "/m/3")], layout.Mounts.Select(mount => (mount.Destination, mount.Source)));
         Assert.All(layout.Mounts, mount => Assert.Contains("ro", mount.Options));
@@ -29,10 +29,10 @@ public sealed class FileLayoutTests
         Assert.Contains("'/'", Refusal([Config("/")]), StringComparison.Ordinal);
     }
 
-    private static string Refusal(ContainerFile[] files, params OciMount[] others) =>
-        Assert.Throws<RuntimeException>(() => FileLayout.Of(files, "/m", others)).Message;
+    private static string Refusal(ContainerSecret[] files, params OciMount[] others) =>
+        Assert.Throws<RuntimeException>(() => SecretLayout.Of(files, "/m", others)).Message;
 
-    private static ContainerFile Secret(string target) => new(FileKind.Secret, target, 0, 0, 0x124, [1]);
+    private static ContainerSecret Secret(string target) => new(SecretKind.Secret, target, 0, 0, 0x124, [1]);
 
-    private static ContainerFile Config(string target) => new(FileKind.Config, target, 0, 0, 0x124, [1]);
+    private static ContainerSecret Config(string target) => new(SecretKind.Config, target, 0, 0, 0x124, [1]);
 }

@@ -19,6 +19,17 @@ public sealed class ArchiveNamesTests
     [InlineData("sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")] // of another image
     public void Refuses_what_is_no_name(string name) => Assert.Throws<ImageFormatException>(() => ArchiveNames.Of(Index(name)));
 
+    [Theory]
+    [InlineData("V1.2")]
+    [InlineData("1.2+build7")]
+    public void Loads_an_image_whose_oci_reference_is_no_name_by_its_id(string reference)
+    {
+        Dictionary<string, string> annotations = new(StringComparer.Ordinal) { [ArchiveNames.OciRefName] = reference };
+        ImageIndexDocument index =
+            new() { Manifests = [new() { Digest = Digest, Size = 1, Annotations = annotations }] };
+        Assert.EndsWith(Digest, Assert.Single(ArchiveNames.Of(index)).Name, StringComparison.Ordinal);
+    }
+
     private static ImageIndexDocument Index(string name) => new()
     {
         Manifests = [new DescriptorDocument

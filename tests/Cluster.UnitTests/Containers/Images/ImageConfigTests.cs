@@ -23,7 +23,7 @@ public sealed class ImageConfigTests
             StringComparison.Ordinal);
         string text = new('x', 150_000);
         Assert.Equal(
-            "what the image's configuration says of its containers has 300000 characters, more than 262144",
+            "the image's container configuration has 300000 characters, more than 262144",
             Refusal(new ProcessDocument { Command = [text], User = text }));
     }
 

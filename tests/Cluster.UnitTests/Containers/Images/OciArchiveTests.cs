@@ -78,13 +78,60 @@ public sealed class OciArchiveTests
     [Theory]
     [InlineData("28b52ffd00", "compressed with zstd")]
     [InlineData("fd377a585a00", "compressed with xz")]
-    [InlineData("1f", "not a readable tar archive")]
-    [InlineData("", "not a readable tar archive")]
+    [InlineData("425a6839", "compressed with bzip2")]
+    [InlineData("1f", "not a readable tar archive: it ends too early")]
+    [InlineData("", "not a readable tar archive: it is empty")]
     public async Task Says_why_it_is_no_archive(string hex, string message)
     {
         ImageFormatException error = await Assert.ThrowsAsync<ImageFormatException>(
             () => OciArchive.ReadAsync(new MemoryStream(Convert.FromHexString(hex)), (_, _, _) => Task.CompletedTask, default));
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("sha256:abc", "abc.tar.gz")] // crane, ko and kaniko
+    [InlineData("./blobs/sha256/CONFIG", "blobs/sha256/LAYER.tar.gz")] // Bazel
+    public async Task Finds_the_parts_of_an_image_under_any_name(string config, string layer)
+    {
+        byte[] packed = [0x1f, 0x8b, 8];
+        config = config.Replace("CONFIG", BlobDigest.Of("{}"u8)[7..], StringComparison.Ordinal);
+        layer = layer.Replace("LAYER", BlobDigest.Of(packed)[7..], StringComparison.Ordinal);
+        using MemoryStream archive = new();
+        await using (TarWriter tar = new(archive, TarEntryFormat.Pax, leaveOpen: true))
+        {
+            await WriteAsync(tar, config, "{}");
+            await tar.WriteEntryAsync(
+                new PaxTarEntry(TarEntryType.RegularFile, layer) { DataStream = new MemoryStream(packed) });
+            await WriteAsync(tar, "manifest.json", $$"""[{"Config":"{{config}}","Layers":["{{layer}}"]}]""");
+        }
+
+        List<string> blobs = [];
+        await ReadAsync(archive, blobs);
+        Assert.Contains($"config.v1+json\",\"digest\":\"{BlobDigest.Of("{}"u8)}", blobs[^1], StringComparison.Ordinal);
+        Assert.Contains($"tar+gzip\",\"digest\":\"{BlobDigest.Of(packed)}", blobs[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Says_that_an_archive_ends_within_a_layer()
+    {
+        using MemoryStream archive = new();
+        await using (TarWriter tar = new(archive, TarEntryFormat.Pax, leaveOpen: true))
+            await WriteAsync(tar, "a/layer.tar", new string('x', 9000));
+        ImageFormatException error = await Assert.ThrowsAsync<ImageFormatException>(() => OciArchive.ReadAsync(
+            new MemoryStream(archive.ToArray()[..5000]), (_, _, content) => content.CopyToAsync(Stream.Null), default));
+        Assert.Contains("it ends too early", error.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>The other formats differ only in the program.</summary>
+    [Fact]
+    [Trait("Needs", "packages")]
+    public async Task Decompresses_xz()
+    {
+        byte[] hello = Convert.FromHexString(
+            "fd377a585a000004e6d6b4460200210116000000742fe5a301000468656c6c6f"
+                + "00000000b137b9dbe5da1e9b00011d05b82d80af1fb6f37d010000000004595a");
+        await using Stream plain = await OciArchive.DecompressAsync(new MemoryStream(hello), default);
+        Assert.Equal("hello", await new StreamReader(plain).ReadToEndAsync());
     }
 
     /// <summary>An archive of some megabytes, once compressed, could say so and take gigabytes.</summary>

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Containers.Logs;
 
-public sealed class LogKeeperTests : IDisposable
+public sealed class LogCollectorTests : IDisposable
 {
     private readonly TemporaryDirectory _temporary = new();
 
@@ -17,7 +17,7 @@ public sealed class LogKeeperTests : IDisposable
     public void Warns_once_while_the_disk_is_full()
     {
         WarningCounter warnings = new();
-        using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, warnings);
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, warnings);
         TaskId taskId = new(1);
         keeper.Attach(taskId, new LogPolicy(4096, 1 << 20));
         LogDirectory files = keeper.Files(taskId);
@@ -35,7 +35,7 @@ public sealed class LogKeeperTests : IDisposable
     [Fact]
     public void Hears_of_output_and_need_not_look_for_it()
     {
-        using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
         TaskId taskId = new(1);
         keeper.Attach(taskId, new LogPolicy(4096, 1 << 20));
         LogTail tail = keeper.Running(taskId)!;
@@ -51,10 +51,26 @@ public sealed class LogKeeperTests : IDisposable
         }
     }
 
+    /// <summary>Nobody has looked at the output yet, and it takes several segments.</summary>
+    [Fact]
+    public async Task Has_all_that_was_printed_until_now_for_who_does_not_wait()
+    {
+        TaskId taskId = new(1);
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
+        keeper.Attach(taskId, new LogPolicy(1 << 18, 1 << 24));
+        string[] lines = [.. Enumerable.Range(0, 50_000).Select(static i => $"line {i}")];
+        File.AppendAllText(keeper.Files(taskId).Stdout, string.Join('\n', lines) + "\nand the beginning of one");
+        keeper.CatchUp(taskId);
+        List<string> read = [];
+        await foreach (ContainerLogLine line in new LogReader(keeper.Files(taskId), () => keeper.Running(taskId)).ReadAsync(LogQuery.All, default))
+            read.Add(System.Text.Encoding.UTF8.GetString(line.Data.Span));
+        Assert.Equal(lines, read);
+    }
+
     [Fact]
     public async Task Sleeps_until_a_task_comes_or_writes_something()
     {
-        using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
         using CancellationTokenSource ending = new();
         Task running = keeper.RunAsync(ending.Token);
         for (ulong task = 1; task <= 3; task++)
@@ -77,13 +93,13 @@ public sealed class LogKeeperTests : IDisposable
     public async Task Goes_on_with_what_another_keeper_had_whose_containers_may_write()
     {
         TaskId running = new(1), ended = new(2);
-        using (LogKeeper before = new(_temporary.Path, TimeProvider.System, new WarningCounter()))
+        using (LogCollector before = new(_temporary.Path, TimeProvider.System, new WarningCounter()))
         {
             foreach (TaskId taskId in (TaskId[])[running, ended]) before.Attach(taskId, new LogPolicy(4096, 8192));
             before.Complete(ended, LogPolicy.Default);
         }
 
-        using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, new WarningCounter());
         File.AppendAllText(keeper.Files(running).Stdout, string.Concat(Enumerable.Repeat("meanwhile\n", 100_000)) + "last\n");
         Assert.True(keeper.Resume());
         Assert.Null(keeper.Running(ended));
@@ -95,11 +111,11 @@ public sealed class LogKeeperTests : IDisposable
             lines.Add(Encoding.UTF8.GetString(line.Data.Span));
         Assert.Matches("^.[0-9]+ bytes of output were dropped here", lines[0]);
         Assert.Equal("last", lines[^1]);
-        using LogKeeper after = new(_temporary.Path, TimeProvider.System, new WarningCounter());
+        using LogCollector after = new(_temporary.Path, TimeProvider.System, new WarningCounter());
         Assert.False(after.Resume());
     }
 
-    private sealed class WarningCounter : ILogger<LogKeeper>
+    private sealed class WarningCounter : ILogger<LogCollector>
     {
         public int Count { get; private set; }
 

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
@@ -7,6 +9,7 @@ using Cluster.Containers.Logs;
 using Cluster.Containers.Logs.Forwarding;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
+using Cluster.UnitTests.Rpc;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -67,7 +70,7 @@ public sealed class LogForwarderTests : IDisposable
             new("syslog", Labels.From([new("syslog-address", $"udp://127.0.0.1:{((IPEndPoint)server.LocalEndPoint!).Port}"), new("tag", "t")]));
         for (int run = 1; run <= 2; run++)
         {
-            using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, NullLogger<LogKeeper>.Instance);
+            using LogCollector keeper = new(_temporary.Path, TimeProvider.System, NullLogger<LogCollector>.Instance);
             using LogForwarders forwarders = new(keeper, "m1", TimeProvider.System, NullLogger<LogForwarder>.Instance);
             keeper.Attach(Task1, LogPolicy.Default);
             if (run == 1) forwarders.Begin(Plan(driver), [], isNewRun: true);
@@ -91,7 +94,7 @@ public sealed class LogForwarderTests : IDisposable
         using Socket server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         LogDriver driver = new("syslog", Labels.Empty.With("syslog-address", $"udp://127.0.0.1:{((IPEndPoint)server.LocalEndPoint!).Port}"));
-        using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, NullLogger<LogKeeper>.Instance);
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, NullLogger<LogCollector>.Instance);
         using LogForwarders forwarders = new(keeper, "m1", TimeProvider.System, NullLogger<LogForwarder>.Instance);
         for (int run = 1; run <= 3; run++)
         {
@@ -109,7 +112,7 @@ public sealed class LogForwarderTests : IDisposable
     [Fact]
     public async Task Ends_when_the_last_line_of_a_container_that_has_ended_is_sent()
     {
-        using LogKeeper keeper = new(_temporary.Path, TimeProvider.System, NullLogger<LogKeeper>.Instance);
+        using LogCollector keeper = new(_temporary.Path, TimeProvider.System, NullLogger<LogCollector>.Instance);
         Receiver receiver = new();
         keeper.Attach(Task1, LogPolicy.Default);
         LogDirectory directory = keeper.Files(Task1);
@@ -132,6 +135,56 @@ public sealed class LogForwarderTests : IDisposable
         byte[] buffer = new byte[1024];
         return Encoding.UTF8.GetString(buffer, 0, await server.ReceiveAsync(buffer));
     }
+
+    [Fact]
+    public async Task Sends_over_tls_to_a_server_that_it_trusts_and_shows_its_own_certificate()
+    {
+        TestAuthority authority = new();
+        using X509Certificate2 own = authority.IssueClient("node"), ofServer = authority.IssueServer("logs");
+        using TcpListener server = new(IPAddress.Loopback, 0);
+        server.Start();
+        (string, string) address = ("syslog-address", $"tcp+tls://{server.LocalEndpoint}");
+        Task<string?> received = ServeAsync();
+        using (ILogReceiver distrusting = SocketReceiver.Of(Target("syslog", address), "m1"))
+            await Assert.ThrowsAsync<IOException>(() => distrusting.SendAsync(Line, default).AsTask());
+        await Record.ExceptionAsync(() => received);
+
+        LogTarget target = Target(
+            "syslog", address, ("syslog-format", "rfc5424"), Saved(LogDriver.TlsRoots, authority.RootPem),
+            Saved(LogDriver.TlsCertificate, own.ExportCertificatePem()),
+            Saved(LogDriver.TlsKey, own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()));
+        received = ServeAsync();
+        using ILogReceiver receiver = SocketReceiver.Of(target, "m1");
+        await receiver.SendAsync(Line, default);
+        string message = Encoding.UTF8.GetString(SyslogMessage.Encode(target, Line, "m1", isLocal: false));
+        Assert.Equal($"CN=node {message.Length} {message}", await received);
+
+        (string, string) Saved(string option, string pem)
+        {
+            File.WriteAllText(Path.Combine(_temporary.Path, option), pem);
+            return (option, Path.Combine(_temporary.Path, option));
+        }
+
+        async Task<string?> ServeAsync()
+        {
+            await using SslStream stream = new(new NetworkStream(await server.AcceptSocketAsync(), ownsSocket: true));
+            await stream.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = authority.Context(ofServer),
+                ClientCertificateRequired = true,
+                CertificateChainPolicy = Cluster.Rpc.HandshakeChainPolicy.Create(authority.Roots),
+            });
+            byte[] bytes = new byte[1000];
+            int count = await stream.ReadAsync(bytes);
+            return $"{stream.RemoteCertificate?.Subject} {Encoding.UTF8.GetString(bytes, 0, count)}";
+        }
+    }
+
+    [Fact]
+    public void Names_a_tls_file_that_the_node_lacks() => Assert.Equal(
+        "log driver syslog: syslog-tls-ca-cert: this node has no PEM file /dev/zero",
+        SocketReceiver.Missing(
+            Target("syslog", ("syslog-address", "tcp+tls://localhost"), (LogDriver.TlsRoots, "/dev/zero"))));
 
     private static LogTarget Target(string driver, params (string Key, string Value)[] options)
     {

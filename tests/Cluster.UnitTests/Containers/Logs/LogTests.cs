@@ -196,6 +196,15 @@ public sealed class LogTests : IDisposable
     }
 
     [Fact]
+    public async Task Counts_a_long_line_once()
+    {
+        using LogTail tail = Tail();
+        Write("first\n" + new string('x', 3 * LogRecord.MaxLineBytes) + "\n");
+        while (tail.Pump(Start, isLast: true)) { }
+        Assert.Equal(3 * LogRecord.MaxLineBytes, string.Concat(await LinesAsync(new LogQuery(false, 1, null))).Length);
+    }
+
+    [Fact]
     public async Task Gives_lines_since_a_time_with_their_stream()
     {
         using LogTail tail = Tail();
@@ -261,8 +270,8 @@ public sealed class LogTests : IDisposable
     {
         byte[] record = new byte[LogRecord.SizeOf(5)];
         LogRecord.Write(record, Start, ContainerStream.Stderr, 42, "hello"u8);
-        Assert.True(LogRecord.TryRead(record, out LogEntry entry));
-        Assert.Equal(new LogEntry(Start, ContainerStream.Stderr, 42, 5, GoesOn: false), entry);
+        Assert.True(LogRecord.TryRead(record, out LogRecordHeader entry));
+        Assert.Equal(new LogRecordHeader(Start, ContainerStream.Stderr, 42, 5, GoesOn: false), entry);
         for (int i = 0; i < record.Length; i++)
         {
             record[i] ^= 0x10;

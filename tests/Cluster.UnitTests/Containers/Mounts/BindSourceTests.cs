@@ -22,7 +22,7 @@ public sealed class BindSourceTests : IDisposable
         Assert.Equal("a", File.ReadAllText(file));
         Assert.False(Path.Exists(Path.Combine(_directory, "strict")));
         Assert.Contains(
-            "some.conf/below is missing, and cannot be made",
+            "some.conf/below is missing, and cannot be created",
             Assert.Throws<RuntimeException>(() => BindSource.MakeMissing([Bind("some.conf/below")])).Message,
             StringComparison.Ordinal);
     }

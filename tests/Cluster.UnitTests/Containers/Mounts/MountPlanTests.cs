@@ -50,21 +50,6 @@ public sealed class MountPlanTests
         Assert.Equal([(own, "/own"), (ofImage, "/image")], other.Volumes.Select(static volume => (volume.Name, volume.Target)));
     }
 
-    [Fact]
-    public void A_volume_without_a_name_goes_with_the_last_who_has_it()
-    {
-        using TemporaryDirectory directory = new();
-        string volume = VolumeStore.Anonymous(Id, 0), path = Directory.CreateDirectory(directory.File(volume)).FullName;
-        TaskId other = new(1);
-        List<ContainerNeeds> needs = [new ContainerNeeds(other, [], [volume])];
-        using VolumeStore store = new(directory.Path, () => needs);
-        store.RemoveAnonymous(Id);
-        Assert.True(Directory.Exists(path));
-        Assert.Empty(store.AnonymousOwners());
-        store.RemoveAnonymous(other);
-        Assert.Empty(Directory.GetFileSystemEntries(directory.Path));
-    }
-
     [Theory]
     [InlineData("nfs", ":/a", "addr=127.0.0.1,vers=4", "nfs :/a addr=127.0.0.1 vers=4 ro")]
     [InlineData("nfs", ":/a", "addr=localhost", "nfs :/a addr=127.0.0.1 ro")]
@@ -137,6 +122,12 @@ public sealed class MountPlanTests
         WireMount single = new() { Type = "overlay", Options = { "lowerdir=/s/1/fs" } };
         Assert.Equal(("/s/1", "fs"), (OverlayMount.Of([single]).Base, Assert.Single(OverlayMount.Of([single]).Layers)));
     }
+
+    [Fact]
+    public void Options_of_a_tmpfs_replace_the_defaults() => Assert.Equal(
+        ["nosuid", "nodev", "exec", "uid=5", "mode=1777"],
+        Plan(new Mount { Type = MountType.Tmpfs, Target = "/tmp", TmpfsOptions = ["exec", "uid=5"] })
+            .Mounts[0].Options);
 
     private static MountPlan Plan(params Mount[] mounts) =>
         MountPlan.Of(Id, new ContainerSpec { Image = "x", Mounts = mounts.ToValueList() }, new ImageConfig(), path => path == "/src");

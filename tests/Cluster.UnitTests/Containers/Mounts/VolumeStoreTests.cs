@@ -9,18 +9,17 @@ using Xunit;
 
 namespace Cluster.UnitTests.Containers.Mounts;
 
-/// <summary>Volumes without a name go with their container, but never from under another one.</summary>
+/// <summary>Volumes that nobody has named go with their task; those of people's containers stay.</summary>
 public sealed class VolumeStoreTests : IDisposable
 {
-    private static readonly TaskId Db = new(5), Backup = new(6), Task = new(7);
+    private static readonly TaskId Db = new(5), Task = new(7);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly VolumeStore _volumes;
-    private ContainerNeeds[] _needs = [];
 
     public VolumeStoreTests()
     {
-        _volumes = new VolumeStore(_directory.Path, () => _needs);
+        _volumes = new VolumeStore(_directory.Path);
         foreach (TaskId owner in new[] { Db, Task }) Directory.CreateDirectory(_directory.File(VolumeStore.Anonymous(owner, 0)));
     }
 
@@ -30,21 +29,37 @@ public sealed class VolumeStoreTests : IDisposable
         _directory.Dispose();
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Stays_as_long_as_another_container_has_it_or_may_have_it(bool isUnknown)
+    [Fact]
+    public void Reports_a_volume_whose_pool_is_not_mounted()
     {
-        ContainerNeeds going = new(Db, [], []), backup = new(Backup, [], isUnknown ? [] : [VolumeStore.Anonymous(Db, 0)]) { IsUnknown = isUnknown };
-        _needs = [going, backup];
-        _volumes.RemoveAnonymous(Db);
-        _needs = [backup];
-        _volumes.RemoveAnonymous(Task);
-        Assert.Equal([true, false], AreThere());
-        Assert.Empty(_volumes.AnonymousOwners()); // nobody has to take it away
-        _needs = [];
-        _volumes.RemoveAnonymous(Task);
-        Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
+        File.CreateSymbolicLink(_directory.File("data"), ".pool/trees/1");
+        File.WriteAllText(_directory.File("stray"), "");
+        Assert.Equal([("data", false)], _volumes.OfServices());
+    }
+
+    [Fact]
+    public async Task Has_a_name_and_stays_when_it_is_kept()
+    {
+        string own = VolumeStore.Anonymous(Db, 0), name = AnonymousVolume.NameOf(own);
+        File.WriteAllText(Path.Combine(_directory.File(own), "row"), "1");
+        await _volumes.KeepAnonymousAsync(Db, CancellationToken.None);
+        foreach (TaskId owner in new[] { Db, Task }) _volumes.RemoveAnonymous(owner);
+        Assert.Equal([name], _volumes.Named().Select(static volume => volume.Name));
+        Assert.True(File.Exists(Path.Combine(_directory.File(name), "row")));
+        Assert.Empty(_volumes.OfServices()); // it is not theirs
+        Assert.Empty(_volumes.OfTasks());
+        Assert.Equal(name, await _volumes.KeepAsync(own, CancellationToken.None)); // whoever had it of that container finds it
+    }
+
+    /// <summary>Former versions marked it so, while the other one has it.</summary>
+    [Fact]
+    public void Takes_over_what_was_left_to_another_container()
+    {
+        File.WriteAllText(_directory.File(".left-" + VolumeStore.Anonymous(Db, 0)), "");
+        _volumes.KeepLeft();
+        Assert.Equal([Task.ToString()], _volumes.AnonymousOwners()); // nobody else's is taken away
+        Assert.True(_volumes.Has(AnonymousVolume.NameOf(VolumeStore.Anonymous(Db, 0))));
+        Assert.Empty(Directory.GetFiles(_directory.Path, ".left-*"));
     }
 
     [Fact]
@@ -78,6 +93,4 @@ public sealed class VolumeStoreTests : IDisposable
         _volumes.RemoveAnonymous(Task);
         Assert.Equal([_directory.File(VolumeStore.Anonymous(Db, 0))], Directory.GetFileSystemEntries(_directory.Path));
     }
-
-    private IEnumerable<bool> AreThere() => new[] { Db, Task }.Select(owner => _volumes.Has(VolumeStore.Anonymous(owner, 0)));
 }

@@ -28,9 +28,9 @@ public sealed class RegistryClientTests
             asked.Add($"{request.RequestUri} {request.Headers.Authorization}");
             if (request.RequestUri!.Host == "auth.example.org") return Answer("""{"token":"abc","expires_in":300}""");
             if (request.Headers.Authorization is not null) return Answer("{}");
-            HttpResponseMessage refusal = new(HttpStatusCode.Unauthorized);
-            refusal.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue("Bearer", Challenge));
-            return refusal;
+            HttpResponseMessage error = new(HttpStatusCode.Unauthorized);
+            error.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue("Bearer", Challenge));
+            return error;
         });
         (DescriptorDocument descriptor, byte[] content) = await client.ManifestAsync(Image, null, CancellationToken.None);
         Assert.Equal(("{}", BlobDigest.Of("{}"u8), 2), (Encoding.UTF8.GetString(content), descriptor.Digest, descriptor.Size));
@@ -52,9 +52,9 @@ public sealed class RegistryClientTests
         {
             if (request.RequestUri!.Host == "auth.example.org") return Answer($$"""{"token":"{{++tokens}}","expires_in":3600}""");
             if (request.Headers.Authorization?.Parameter == $"{accepted}") return Answer("{}");
-            HttpResponseMessage refusal = new(HttpStatusCode.Unauthorized);
-            refusal.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue("Bearer", Challenge));
-            return refusal;
+            HttpResponseMessage error = new(HttpStatusCode.Unauthorized);
+            error.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue("Bearer", Challenge));
+            return error;
         });
         await client.ManifestAsync(Image, null, CancellationToken.None);
         accepted = 2;
@@ -77,9 +77,9 @@ public sealed class RegistryClientTests
             }
 
             if (request.Headers.Authorization?.ToString() == forImage) return Answer("{}");
-            HttpResponseMessage refusal = new(HttpStatusCode.Unauthorized);
-            refusal.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue(scheme, challenge));
-            return refusal;
+            HttpResponseMessage error = new(HttpStatusCode.Unauthorized);
+            error.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue(scheme, challenge));
+            return error;
         }, known);
         await client.ManifestAsync(Image, null, CancellationToken.None);
         await client.EnterAsync(known.Name, CancellationToken.None);
@@ -134,7 +134,24 @@ public sealed class RegistryClientTests
         RegistryException other = await Assert.ThrowsAsync<RegistryException>(
             () => client.ManifestAsync(ImageReference.Parse("other.example.org/web:1").Value, null, CancellationToken.None));
         Assert.Equal(
-            "other.example.org cannot be reached: not trusted; 'cluster registry login --ca-cert' has nodes trust it", other.Message);
+            "other.example.org cannot be reached: not trusted; 'cluster registry login --ca-cert' makes nodes trust it", other.Message);
+    }
+
+    [Theory]
+    [InlineData(HttpRequestError.NameResolutionError, "Name or service not known", "registry.example.org: no DNS answer")]
+    [InlineData(
+        HttpRequestError.SecureConnectionError, "Cannot determine the frame size or a corrupted frame was received.",
+        "registry.example.org cannot be reached: it answers HTTP, not HTTPS; "
+            + "'cluster registry login --insecure registry.example.org' has nodes use it without TLS")]
+    [InlineData(HttpRequestError.ConnectionError, "Connection refused", "registry.example.org cannot be reached: Connection refused")]
+    public async Task Says_in_a_few_words_why_a_registry_cannot_be_reached(HttpRequestError kind, string cause, string expected)
+    {
+        using RegistryClient client = new(
+            _ => new Handler(_ => throw new HttpRequestException(kind, "in the framework's words", new IOException(cause))),
+            (_, _) => Task.FromResult<Registry?>(null),
+            TimeProvider.System);
+        Assert.Equal(
+            expected, (await Assert.ThrowsAsync<RegistryException>(() => client.ManifestAsync(Image, null, CancellationToken.None))).Message);
     }
 
     /// <summary>Whoever poses as a registry would choose what this machine's root asks for.</summary>
@@ -159,9 +176,9 @@ public sealed class RegistryClientTests
         using RegistryClient client = Client(request =>
         {
             asked.Add(request.RequestUri!.Host);
-            HttpResponseMessage refusal = new(HttpStatusCode.Unauthorized);
-            refusal.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue("Bearer", "realm=\"http://other.example.org/\""));
-            return refusal;
+            HttpResponseMessage error = new(HttpStatusCode.Unauthorized);
+            error.Headers.WwwAuthenticate.Add(new AuthenticationHeaderValue("Bearer", "realm=\"http://other.example.org/\""));
+            return error;
         });
         await Assert.ThrowsAsync<RegistryException>(() => client.ManifestAsync(Image, null, CancellationToken.None));
         Assert.Equal(["registry.example.org"], asked);

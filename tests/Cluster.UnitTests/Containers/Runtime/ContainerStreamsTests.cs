@@ -1,5 +1,5 @@
-using Cluster.Agent.Local;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Containers.Runtime;
 using Xunit;
 
@@ -10,13 +10,13 @@ public sealed class ContainerStreamsTests
     [Fact]
     public async Task What_a_full_disk_does_not_take_is_shown_all_the_same()
     {
-        AttachedPeople people = new();
-        using AttachedPeople.Attachment screen = people.Attach();
+        AttachedClients people = new();
+        using AttachedClients.Attachment screen = people.Attach();
         using MemoryStream printed = new("hello"u8.ToArray());
         await ContainerStreams.CopyAsync(printed, "/dev/full", ContainerStream.Stdout, people, CancellationToken.None);
         people.End();
         List<byte> seen = [];
-        await foreach (AttachedPeople.Printed part in screen.ReadAsync(CancellationToken.None)) seen.AddRange(part.Data.Span);
+        await foreach (AttachedClients.Printed part in screen.ReadAsync(CancellationToken.None)) seen.AddRange(part.Data.Span);
         Assert.Equal("hello"u8.ToArray(), seen);
     }
 }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Containers.Runtime;
 
-public sealed class ContainerPatienceTests
+public sealed class ContainerTimeoutTests
 {
     private static readonly OciMount Proc = new("/proc", "proc", "proc", []), Data = new("/data", "nfs", ":/export", ["addr=192.0.2.1"]);
 
@@ -16,7 +16,7 @@ public sealed class ContainerPatienceTests
     {
         OciMount[] mounts = hasRemote ? [Proc, Data] : [Proc];
         RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(
-            () => ContainerPatience.MakeAsync(mounts, HangAsync, new FastTime(), CancellationToken.None));
+            () => ContainerTimeout.MakeAsync(mounts, HangAsync, new FastTime(), CancellationToken.None));
         Assert.Equal(($"the container was not made within 5 minutes: {reason}", false), (error.Message, error.IsTemporary));
     }
 
@@ -24,7 +24,7 @@ public sealed class ContainerPatienceTests
     public async Task Leaves_it_to_who_gives_up_before()
     {
         using CancellationTokenSource ending = new();
-        Task creating = ContainerPatience.MakeAsync([Data], HangAsync, TimeProvider.System, ending.Token);
+        Task creating = ContainerTimeout.MakeAsync([Data], HangAsync, TimeProvider.System, ending.Token);
         await ending.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => creating);
     }

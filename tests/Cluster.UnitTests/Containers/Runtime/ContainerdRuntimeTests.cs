@@ -101,7 +101,7 @@ public sealed class ContainerdRuntimeTests : IDisposable
         using ContainerdClient client = new(Socket, "test");
         using ContainerdRuntime runtime = new(
             client, null!, null!, null!, new TaskCalls(client, time), null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-            killShim!, null!, 1, time, NullLogger<ContainerdRuntime>.Instance);
+            null!, killShim!, null!, 1, time, NullLogger<ContainerdRuntime>.Instance);
         await operation(runtime);
     }
 

@@ -16,7 +16,8 @@ public sealed class GuestTests
         using X509Certificate2 certificate = docker.Person(UserRole.Reader);
         using HttpClient greedy = docker.Connect(certificate), other = docker.Connect(docker.Person(UserRole.Reader));
         List<HttpResponseMessage> followed = [];
-        while (followed.Count < GuestBook.MaxEach) followed.Add(await greedy.GetAsync("/events", HttpCompletionOption.ResponseHeadersRead));
+        while (followed.Count < ClientConnectionLimit.MaxEach)
+            followed.Add(await greedy.GetAsync("/events", HttpCompletionOption.ResponseHeadersRead));
         Assert.All(followed, static response => Assert.True(response.IsSuccessStatusCode));
         (int status, string text) = await DockerPort.AskAsync(greedy, "GET", "/version");
         Assert.Equal(429, status);

@@ -21,7 +21,7 @@ public sealed class RandomRequestTests
         [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("CLUSTER_TEST_SEEDS") ?? "2", CultureInfo.InvariantCulture))];
 
     /// <summary>Some wait for what may never come, as they are to: the client goes.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     [Theory, MemberData(nameof(Seeds))]
     public async Task A_machine_stands_them(int seed)
@@ -59,15 +59,15 @@ public sealed class RandomRequestTests
             {
                 using HttpRequestMessage request = requests.Next(method, pattern);
                 string sent = $"{method} {request.RequestUri} {await (request.Content?.ReadAsStringAsync() ?? Task.FromResult(""))}";
-                using CancellationTokenSource patience = new(Patience, TimeProvider.System);
+                using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
                 try
                 {
-                    using HttpResponseMessage response = await sendAsync(request, patience.Token);
+                    using HttpResponseMessage response = await sendAsync(request, timeout.Token);
                     if ((int)response.StatusCode != 500) continue;
-                    string message = (string?)JsonNode.Parse(await response.Content.ReadAsStringAsync(patience.Token))!["message"] ?? "";
+                    string message = (string?)JsonNode.Parse(await response.Content.ReadAsStringAsync(timeout.Token))!["message"] ?? "";
                     if (!Array.Exists(Foreseen, known => message.StartsWith(known, StringComparison.Ordinal))) unforeseen.Add($"{message}: {sent}");
                 }
-                catch (OperationCanceledException) when (patience.IsCancellationRequested)
+                catch (OperationCanceledException) when (timeout.IsCancellationRequested)
                 {
                     // It waits.
                 }

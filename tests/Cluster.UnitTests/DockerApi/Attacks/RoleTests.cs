@@ -28,7 +28,7 @@ public sealed class RoleTests
         "DELETE /configs/{id}", "DELETE /networks/{id}", "DELETE /nodes/{id}", "DELETE /secrets/{id}", "DELETE /services/{id}",
         "GET /distribution/{name+}/json", "POST /auth", "POST /configs/create", "POST /configs/{id}/update", "POST /networks/create",
         "POST /networks/prune", "POST /nodes/{id}/update", "POST /secrets/create", "POST /secrets/{id}/update", "POST /services/create",
-        "POST /services/{id}/update",
+        "POST /services/{id}/update", "PUT /volumes/{name}",
     ];
 
     private static readonly string[] ForAdministering = ["GET /swarm", "GET /swarm/unlockkey", "POST /swarm/update"];
@@ -66,6 +66,7 @@ public sealed class RoleTests
         ["POST /volumes/create"] = ("", """{"Name":"web"}"""),
         ["POST /volumes/prune"] = ("""?filters={"all":["true"]}""", ""),
         ["PUT /containers/{id}/archive"] = ("?path=/a", ""),
+        ["PUT /volumes/{name}"] = (Version, """{"Spec":{"Availability":"pause"}}"""),
     };
 
     public static TheoryData<UserRole, string[]> Everybody => new()
@@ -84,6 +85,9 @@ public sealed class RoleTests
         await daemon.CreateServiceAsync("web", "a");
         NetworkSpec network = new() { Name = "web" };
         await daemon.Control.CreateNetworkAsync(new CreateNetworkRequest { RequestId = NodeDaemon.NextRequest(), Spec = network });
+        CsiVolumeSpec volume = new() { Name = "web", Driver = "test.csi", Labels = { ["com.docker.stack.namespace"] = "app" } };
+        await daemon.Control.DeployStackAsync(
+            new DeployStackRequest { RequestId = NodeDaemon.NextRequest(), Spec = new StackSpec { Name = "app", CsiVolumes = { volume } } });
         foreach (FileKind kind in (FileKind[])[FileKind.Secret, FileKind.Config])
         {
             FileSpec file = new() { Kind = kind, Name = "web", Content = ByteString.CopyFromUtf8("a") };

@@ -1,6 +1,6 @@
 using Cluster.DockerApi;
 using Cluster.DockerApi.Connection;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.EventLoop;
 
 namespace Cluster.UnitTests.DockerApi.Attacks;
 

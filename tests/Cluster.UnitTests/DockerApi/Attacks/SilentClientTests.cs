@@ -11,7 +11,7 @@ public sealed class SilentClientTests
     /// <summary>Enough for the last one to ask on a busy machine.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(6);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     [Fact]
     public async Task Those_who_stop_half_way_are_sent_away_and_counted()
@@ -53,13 +53,13 @@ public sealed class SilentClientTests
     /// <summary>Until the server has closed the connection.</summary>
     private static async Task SendAsync(DockerSocket docker, Func<NetworkStream, Task> sayAsync)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
-        await using NetworkStream stream = await docker.ConnectAsync(patience.Token);
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
+        await using NetworkStream stream = await docker.ConnectAsync(timeout.Token);
         Task saying = sayAsync(stream);
         try
         {
             byte[] answer = new byte[4 << 10];
-            while (await stream.ReadAsync(answer, patience.Token) > 0)
+            while (await stream.ReadAsync(answer, timeout.Token) > 0)
             {
                 // What it says of it is tested elsewhere.
             }

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Cluster.Model.Certificates;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>What a manager shows to programs that compare names and addresses.</summary>
 public sealed class AddressedCertificateTests

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Ids;
 using Cluster.Rpc;
 using Google.Protobuf;
@@ -9,14 +9,14 @@ using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>A cluster whose certificates an external authority signs, over real TLS on both sides: what that gives wrongly nobody gets.</summary>
 public sealed class ExternalAuthorityTests
 {
     [Theory]
     [InlineData("another subject", "was asked for")]
-    [InlineData("another key", "another key")]
+    [InlineData("another key", "a different key")]
     [InlineData("another root", "not issued by this cluster's root")]
     [InlineData("no certificate", "answered 500")]
     [InlineData("a refusal", "it refused: no more")]
@@ -46,10 +46,10 @@ public sealed class ExternalAuthorityTests
         foreach (Func<Task> wish
             in new Func<Task>[] { () => cluster.JoinAsync(), node.RenewAsync, () => cluster.UserAsync("olga"), cluster.Manager.RenewAsync })
         {
-            RpcException refusal = await Assert.ThrowsAsync<RpcException>(wish);
-            Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-            Assert.Contains(problem, refusal.Status.Detail, StringComparison.Ordinal);
-            Assert.Contains(authority.Url, refusal.Status.Detail, StringComparison.Ordinal);
+            RpcException error = await Assert.ThrowsAsync<RpcException>(wish);
+            Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
+            Assert.Contains(problem, error.Status.Detail, StringComparison.Ordinal);
+            Assert.Contains(authority.Url, error.Status.Detail, StringComparison.Ordinal);
         }
 
         // The rows, and so all certificates that count, are as before; who has one goes on with it.

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
 using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
@@ -11,7 +11,7 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>What an external authority gives is checked, and without it there is no certificate.</summary>
 public sealed class ExternalSignerTests : IDisposable
@@ -30,7 +30,7 @@ public sealed class ExternalSignerTests : IDisposable
     public async Task Gets_a_nodes_certificate_with_the_subject_that_it_says()
     {
         Result<ImmutableArray<byte>> issued = await SignAsync();
-        Assert.True(issued.IsOk, issued.Refusal?.Message);
+        Assert.True(issued.IsOk, issued.Error?.Message);
         using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(issued.Value.AsSpan());
         Assert.Equal(_identity, CertificateIdentity.TryRead(certificate));
         Assert.Equal(["cluster-worker", _identity.NodeId.ToString()], _server.Order!["hosts"]!.AsArray().Select(host => host!.ToString()));
@@ -42,7 +42,7 @@ public sealed class ExternalSignerTests : IDisposable
         using ExternalSigner external = new(static () => null, TimeProvider.System);
         Result<ImmutableArray<byte>> issued = await new CertificateSigner(external, TimeProvider.System)
             .SignAsync(Cluster(), Request(), _identity, ["m1", "192.0.2.7"], CancellationToken.None);
-        Assert.True(issued.IsOk, issued.Refusal?.Message);
+        Assert.True(issued.IsOk, issued.Error?.Message);
         Assert.Equal(["m1", "192.0.2.7"], _server.Order!["hosts"]!.AsArray().Select(host => host!.ToString()).Skip(2));
     }
 
@@ -54,7 +54,7 @@ public sealed class ExternalSignerTests : IDisposable
         DateTimeOffset end = new(TimeProvider.System.GetUtcNow().Date.AddDays(2), TimeSpan.Zero);
         CertificateSigner signer = new(external, TimeProvider.System);
         Result<ImmutableArray<byte>> issued = await signer.SignAsync(Cluster(), Request(), olga, end, CancellationToken.None);
-        Assert.True(issued.IsOk, issued.Refusal?.Message);
+        Assert.True(issued.IsOk, issued.Error?.Message);
         using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(issued.Value.AsSpan());
         Assert.Equal((olga, end.UtcDateTime), (UserIdentity.TryRead(certificate), certificate.NotAfter.ToUniversalTime()));
     }
@@ -64,14 +64,14 @@ public sealed class ExternalSignerTests : IDisposable
 
     [Fact]
     public Task Refuses_another_key() =>
-        RefusesAsync("another key", server => server.OtherKey = new PublicKey(ECDsa.Create(ECCurve.NamedCurves.nistP256)));
+        RefusesAsync("a different key", server => server.OtherKey = new PublicKey(ECDsa.Create(ECCurve.NamedCurves.nistP256)));
 
     [Fact]
     public Task Refuses_another_root() => RefusesAsync(
         "not issued by this cluster's root", server => server.SignRoot = RootCertificates.Create(new ClusterId(1), TimeProvider.System.GetUtcNow()));
 
     [Fact]
-    public Task Refuses_what_ends_at_once() => RefusesAsync("ends at", server => server.Lifetime = TimeSpan.FromMinutes(1));
+    public Task Refuses_what_ends_at_once() => RefusesAsync("expires at", server => server.Lifetime = TimeSpan.FromMinutes(1));
 
     [Fact]
     public Task Refuses_an_authoritys_certificate() => RefusesAsync(
@@ -97,7 +97,7 @@ public sealed class ExternalSignerTests : IDisposable
         using SigningServer stranger = new();
         Result<ImmutableArray<byte>> issued = await SignAsync(
             Cluster() with { Spec = new ClusterSpec { ExternalAuthorities = [new ExternalAuthority(stranger.Url, [])] } });
-        Assert.Contains("external authority", issued.Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("external authority", issued.Error!.Message, StringComparison.Ordinal);
         Assert.Equal(0, stranger.Asked);
     }
 
@@ -114,7 +114,7 @@ public sealed class ExternalSignerTests : IDisposable
         _server.Answer = null;
         Assert.Contains(
             "answered 503",
-            (await signer.SignAsync(cluster, Request(), _identity, CancellationToken.None)).Refusal!.Message,
+            (await signer.SignAsync(cluster, Request(), _identity, CancellationToken.None)).Error!.Message,
             StringComparison.Ordinal);
         Assert.Equal(0, _server.Asked);
         time.Ahead = TimeSpan.FromSeconds(2);
@@ -142,29 +142,29 @@ public sealed class ExternalSignerTests : IDisposable
     {
         ClusterSpec spec = Cluster().Spec;
         RootAuthority root = new([.. _server.RootDer], []);
-        Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterFounder.FoundAsync(
+        Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
             RunningManager.Csr(_key), "127.0.0.1:1", 3, spec, root, NodeAvailability.Active, "m1", new SystemIds(), TimeProvider.System,
             CancellationToken.None);
-        Assert.True(founded.IsOk, founded.Refusal?.Message);
+        Assert.True(founded.IsOk, founded.Error?.Message);
         Assert.False(founded.Value.Cluster.Root.HasKey);
         ClusterTrust trust = new(X509CertificateLoader.LoadCertificate(_server.RootDer), founded.Value.Cluster.Id, TimeProvider.System);
         Assert.Equal(
             founded.Value.Node.Id,
             trust.Verify(X509CertificateLoader.LoadCertificate(founded.Value.Node.Certificate.CertificateDer.AsSpan()), [], out _)!.NodeId);
 
-        Result<(ClusterRecord Cluster, NodeRecord Node)> keyless = await ClusterFounder.FoundAsync(
+        Result<(ClusterRecord Cluster, NodeRecord Node)> keyless = await ClusterBootstrap.BootstrapAsync(
             RunningManager.Csr(_key), "127.0.0.1:1", 3, new ClusterSpec(), root, NodeAvailability.Active, "m1", new SystemIds(), TimeProvider.System,
             CancellationToken.None);
-        Assert.Contains("do not have the root's key", keyless.Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("do not have the root's key", keyless.Error!.Message, StringComparison.Ordinal);
     }
 
     private async Task RefusesAsync(string problem, Action<SigningServer> spoil)
     {
         spoil(_server);
         Result<ImmutableArray<byte>> issued = await SignAsync();
-        Assert.Equal(RefusalKind.FailedPrecondition, issued.Refusal?.Kind);
-        Assert.Contains(problem, issued.Refusal!.Message, StringComparison.Ordinal);
-        Assert.Contains(_server.Url, issued.Refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorKind.FailedPrecondition, issued.Error?.Kind);
+        Assert.Contains(problem, issued.Error!.Message, StringComparison.Ordinal);
+        Assert.Contains(_server.Url, issued.Error.Message, StringComparison.Ordinal);
     }
 
     private async Task<Result<ImmutableArray<byte>>> SignAsync(ClusterRecord? cluster = null)

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
@@ -9,7 +9,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>Roots and what leads from one to the next, with real cryptography.</summary>
 public sealed class RootCertificatesTests
@@ -24,30 +24,30 @@ public sealed class RootCertificatesTests
     {
         X509Certificate2[] crosses = [Cross(2, 3), Cross(1, 2), Cross(0, 1)];
         X509Certificate2 leaf = Leaf(_roots[3]);
-        Assert.Equal(CertificateStanding.Direct, Judge(leaf, [], [3]));
-        Assert.Equal(CertificateStanding.Direct, Judge(leaf, crosses, [3]));
-        Assert.Equal(CertificateStanding.Direct, Judge(leaf, crosses, [2, 3]));
-        Assert.Equal(CertificateStanding.Indirect, Judge(leaf, crosses, [2]));
-        Assert.Equal(CertificateStanding.Indirect, Judge(leaf, crosses, [1]));
-        Assert.Equal(CertificateStanding.Indirect, Judge(leaf, crosses, [0]));
-        Assert.Equal(CertificateStanding.None, Judge(leaf, [], [0]));
-        Assert.Equal(CertificateStanding.None, Judge(leaf, crosses[..2], [0]));
+        Assert.Equal(CertificateValidation.Direct, Judge(leaf, [], [3]));
+        Assert.Equal(CertificateValidation.Direct, Judge(leaf, crosses, [3]));
+        Assert.Equal(CertificateValidation.Direct, Judge(leaf, crosses, [2, 3]));
+        Assert.Equal(CertificateValidation.Indirect, Judge(leaf, crosses, [2]));
+        Assert.Equal(CertificateValidation.Indirect, Judge(leaf, crosses, [1]));
+        Assert.Equal(CertificateValidation.Indirect, Judge(leaf, crosses, [0]));
+        Assert.Equal(CertificateValidation.None, Judge(leaf, [], [0]));
+        Assert.Equal(CertificateValidation.None, Judge(leaf, crosses[..2], [0]));
     }
 
     [Fact]
     public void A_certificate_of_a_former_root_is_worth_its_renewal_and_no_more()
     {
         X509Certificate2[] crosses = [Cross(0, 1)];
-        Assert.Equal(CertificateStanding.Former, Judge(Leaf(_roots[0]), crosses, [1], former: [0]));
-        Assert.Equal(CertificateStanding.None, Judge(Leaf(_roots[0]), crosses, [1]));
-        Assert.Equal(CertificateStanding.None, Judge(Leaf(_roots[2]), [], [1], former: [0]));
+        Assert.Equal(CertificateValidation.Former, Judge(Leaf(_roots[0]), crosses, [1], former: [0]));
+        Assert.Equal(CertificateValidation.None, Judge(Leaf(_roots[0]), crosses, [1]));
+        Assert.Equal(CertificateValidation.None, Judge(Leaf(_roots[2]), [], [1], former: [0]));
     }
 
     [Fact]
     public void A_rotation_that_was_given_up_leaves_a_root_that_vouches_only_by_way_of_the_one_before()
     {
-        Assert.Equal(CertificateStanding.Indirect, Judge(Leaf(_roots[1]), [Cross(0, 1)], [0, 2]));
-        Assert.Equal(CertificateStanding.Former, Judge(Leaf(_roots[1]), [Cross(0, 1)], [2], former: [0]));
+        Assert.Equal(CertificateValidation.Indirect, Judge(Leaf(_roots[1]), [Cross(0, 1)], [0, 2]));
+        Assert.Equal(CertificateValidation.Former, Judge(Leaf(_roots[1]), [Cross(0, 1)], [2], former: [0]));
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class RootCertificatesTests
     {
         (byte[] certificate, byte[] key) = Make(isRsa: isRsa);
         Result<RootAuthority> root = RootCertificates.Import(certificate, key, [_roots[0].CertificateDer], Now);
-        Assert.True(root.IsOk, root.Refusal?.Message);
+        Assert.True(root.IsOk, root.Error?.Message);
         ClusterTrust trust = new(X509CertificateLoader.LoadCertificate(certificate), Cluster, TimeProvider.System);
         Assert.NotNull(trust.Verify(Leaf(root.Value), [], out _));
 
@@ -97,18 +97,18 @@ public sealed class RootCertificatesTests
     public void Refuses_roots_that_will_not_do()
     {
         (byte[] good, byte[] key) = Make();
-        Assert.Contains("not the one of its certificate", Refusal(good, _roots[0].KeyPkcs8.AsSpan()), StringComparison.Ordinal);
-        Assert.Contains("a new key", RootCertificates.Import(good, key, [[.. good]], Now).Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("does not match its certificate", Refusal(good, _roots[0].KeyPkcs8.AsSpan()), StringComparison.Ordinal);
+        Assert.Contains("a new key", RootCertificates.Import(good, key, [[.. good]], Now).Error!.Message, StringComparison.Ordinal);
         Assert.Contains("cannot be read", Refusal([1, 2, 3], []), StringComparison.Ordinal);
         Assert.Contains("cannot be read", Refusal(good, [1, 2, 3]), StringComparison.Ordinal);
         Assert.Contains("a year", Refusal(Make(days: 300).Certificate, []), StringComparison.Ordinal);
-        Assert.Contains("not one of an authority", Refusal(Make(isAuthority: false).Certificate, []), StringComparison.Ordinal);
+        Assert.Contains("not a CA certificate", Refusal(Make(isAuthority: false).Certificate, []), StringComparison.Ordinal);
         Assert.Contains("length of chains", Refusal(Make(pathLength: 0).Certificate, []), StringComparison.Ordinal);
-        Assert.Contains("not signed by itself", Refusal(Leaf(_roots[0]).RawData, []), StringComparison.Ordinal);
+        Assert.Contains("not self-signed", Refusal(Leaf(_roots[0]).RawData, []), StringComparison.Ordinal);
     }
 
     private static string Refusal(ReadOnlySpan<byte> certificate, ReadOnlySpan<byte> key) =>
-        RootCertificates.Import(certificate, key, [], Now).Refusal!.Message;
+        RootCertificates.Import(certificate, key, [], Now).Error!.Message;
 
     private static (byte[] Certificate, byte[] Key) Make(int days = 4000, bool isAuthority = true, int? pathLength = null, bool isRsa = false)
     {
@@ -134,9 +134,9 @@ public sealed class RootCertificatesTests
                 root, new PublicKey(key), new CertificateIdentity(Cluster, new NodeId(5), NodeRole.Worker), Now, TimeSpan.FromDays(1)).AsSpan());
     }
 
-    private CertificateStanding Judge(X509Certificate2 leaf, X509Certificate2[] intermediates, int[] trusted, int[]? former = null)
+    private CertificateValidation Judge(X509Certificate2 leaf, X509Certificate2[] intermediates, int[] trusted, int[]? former = null)
     {
         TrustedRoots roots = new(trusted.Select(i => _roots[i].CertificateDer), (former ?? []).Select(i => _roots[i].CertificateDer), generation: 1);
-        return new ClusterTrust(roots, Cluster, TimeProvider.System).Judge(leaf, intermediates, roots, out _);
+        return new ClusterTrust(roots, Cluster, TimeProvider.System).Validate(leaf, intermediates, roots, out _);
     }
 }

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Google.Protobuf;
@@ -9,7 +9,7 @@ using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>Exchanges of the root that cannot begin, over real TLS: each says why, and none has begun.</summary>
 public sealed class RootRefusalTests
@@ -17,14 +17,14 @@ public sealed class RootRefusalTests
     [Theory]
     [InlineData("no certificate", "cannot be read")]
     [InlineData("too large", "up to 16384 bytes are allowed")]
-    [InlineData("key of another", "is not the one of its certificate")]
-    [InlineData("key alone", "a key or a cross-signed certificate goes with a root's certificate")]
+    [InlineData("key of another", "does not match its certificate")]
+    [InlineData("key alone", "a key or a cross-signed certificate requires a root certificate")]
     [InlineData("cross-signed by another", "not of the new root's subject and key, signed by the present root")]
     [InlineData("cross-signed nonsense", "the cross-signed certificate cannot be read")]
     [InlineData("cross-signed too large", "up to 16384 bytes are allowed")]
     [InlineData("external without a root", "give that root's certificate (--ca-cert)")]
     [InlineData("external by http", "its url must be https://")]
-    [InlineData("external for another root", "no external authority signs for it")]
+    [InlineData("external for another root", "no external CA signs for it")]
     [InlineData("too many external", "6 external authorities are too many")]
     [InlineData("external with a large root", "up to 16384 bytes are allowed")]
     [InlineData("expiry", "certificate expiry")]
@@ -34,10 +34,10 @@ public sealed class RootRefusalTests
         RootAuthority fresh = NewRoot(), other = NewRoot();
         ClusterInfo before = (await cluster.Control.GetClusterAsync(new GetClusterRequest())).Cluster;
 
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => cluster.BeginAsync(request => Spoil(request, flaw, fresh, other)));
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => cluster.BeginAsync(request => Spoil(request, flaw, fresh, other)));
 
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
         Assert.Empty((await cluster.Control.DescribeAuthorityAsync(new DescribeAuthorityRequest())).NextRootCertificateDer);
         Assert.Equal(before.Spec, (await cluster.Control.GetClusterAsync(new GetClusterRequest())).Cluster.Spec);
     }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Cluster.Api.V1;
+using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Google.Protobuf;
@@ -7,8 +8,9 @@ using Grpc.Core;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
+using V1 = Cluster.Api.V1;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>Exchanging the root of a cluster that runs, over real TLS: who is told, who gets by, and who is refused how.</summary>
 public sealed class RootRotationServiceTests
@@ -19,7 +21,7 @@ public sealed class RootRotationServiceTests
         await using RotatedCluster cluster = await RotatedCluster.StartAsync();
         RotatedNode node = await cluster.JoinAsync();
         await using RpcChannel channel = node.Connect();
-        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session();
+        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session();
         await session.RequestStream.WriteAsync(new AgentMessage { Hello = new Hello { Description = new NodeDescription() } });
         Assert.True(await session.ResponseStream.MoveNext(CancellationToken.None));
         Assert.Equal(node.Roots.Digest, session.ResponseStream.Current.Welcome.RootsDigest);
@@ -58,17 +60,18 @@ public sealed class RootRotationServiceTests
         await using (RpcChannel channel = sleeper.Connect())
         {
             // What it knows leads to what the manager shows; what it shows is not enough for anything.
-            RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => RunningManager.CallAsNodeAsync(channel));
-            Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-            Assert.Contains("renew", refusal.Status.Detail, StringComparison.Ordinal);
-            refusal = await Assert.ThrowsAsync<RpcException>(async () => await new ControlClient(channel).ListNodesAsync(new ListNodesRequest()));
-            Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-            using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new Dispatcher.DispatcherClient(channel).Session();
-            refusal = await Assert.ThrowsAsync<RpcException>(() => session.ResponseStream.MoveNext(CancellationToken.None));
-            Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-            refusal = await Assert.ThrowsAsync<RpcException>(
-                async () => await new Managers.ManagersClient(channel).AnnounceAsync(new AnnounceRequest { RaftMemberId = 5, Address = "a:1" }));
-            Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
+            RpcException error = await Assert.ThrowsAsync<RpcException>(() => RunningManager.CallAsNodeAsync(channel));
+            Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
+            Assert.Contains("renew", error.Status.Detail, StringComparison.Ordinal);
+            error = await Assert.ThrowsAsync<RpcException>(async () => await new ControlClient(channel).ListNodesAsync(new ListNodesRequest()));
+            Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
+            using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> session = new V1.Dispatcher.DispatcherClient(channel).Session();
+            error = await Assert.ThrowsAsync<RpcException>(() => session.ResponseStream.MoveNext(CancellationToken.None));
+            Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
+            error = await Assert.ThrowsAsync<RpcException>(
+                async () => await new Managers.ManagersClient(channel).AnnounceAsync(
+                    new AnnounceRequest { RaftMemberId = 5, Address = "a:1", FeatureLevel = FeatureLevels.Supported }));
+            Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
         }
 
         await sleeper.RenewAsync();
@@ -87,8 +90,8 @@ public sealed class RootRotationServiceTests
         using ECDsa unknown = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         foreach (ECDsa key in new[] { other.Key, unknown })
         {
-            RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => node.TakeAsync(key, token: ""));
-            Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+            RpcException error = await Assert.ThrowsAsync<RpcException>(() => node.TakeAsync(key, token: ""));
+            Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
         }
 
         await cluster.Control.RemoveNodeAsync(new RemoveNodeRequest { RequestId = cluster.NextRequest(), NodeId = node.Id, Force = true });
@@ -111,10 +114,10 @@ public sealed class RootRotationServiceTests
         await cluster.FinishedAsync(newRoot);
 
         RpcException cut = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None));
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new ControlClient(channel).ListNodesAsync(new ListNodesRequest()));
-        Assert.Equal((StatusCode.Unauthenticated, StatusCode.Unauthenticated), (cut.StatusCode, refusal.StatusCode));
-        Assert.Contains("cluster cert issue", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal((StatusCode.Unauthenticated, StatusCode.Unauthenticated), (cut.StatusCode, error.StatusCode));
+        Assert.Contains("cluster cert issue", error.Status.Detail, StringComparison.Ordinal);
         await using RpcChannel again = cluster.Manager.Connect(await cluster.UserAsync("olga"), trust);
         await new ControlClient(again).ListNodesAsync(new ListNodesRequest());
     }
@@ -132,9 +135,9 @@ public sealed class RootRotationServiceTests
 
         string after = (await cluster.Control.GetJoinTokensAsync(new GetJoinTokensRequest())).Worker;
         Assert.NotEqual(before[^25..], after[^25..]);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => cluster.JoinAsync(before));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
-        Assert.Contains("before the cluster's root certificate was exchanged", refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => cluster.JoinAsync(before));
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+        Assert.Contains("predates the rotation of the cluster's root certificate", error.Status.Detail, StringComparison.Ordinal);
         await cluster.JoinAsync(after);
         Assert.Equal(3, (await cluster.Control.ListNodesAsync(new ListNodesRequest())).Nodes.Count);
     }
@@ -161,15 +164,15 @@ public sealed class RootRotationServiceTests
     public async Task A_root_of_ones_own_is_taken_with_its_key_or_not_at_all()
     {
         await using RotatedCluster cluster = await RotatedCluster.StartAsync();
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+        RpcException error = await Assert.ThrowsAsync<RpcException>(
             () => cluster.BeginAsync(request => request.CertificateDer = ByteString.CopyFrom(cluster.Manager.Root.RawData)));
-        Assert.Contains("a new key", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("a new key", error.Status.Detail, StringComparison.Ordinal);
         using SigningServer authority = new();
-        refusal = await Assert.ThrowsAsync<RpcException>(
+        error = await Assert.ThrowsAsync<RpcException>(
             () => cluster.BeginAsync(request => request.CertificateDer = ByteString.CopyFrom(authority.RootDer)));
-        Assert.Contains("no external authority signs", refusal.Status.Detail, StringComparison.Ordinal);
-        refusal = await Assert.ThrowsAsync<RpcException>(() => cluster.BeginAsync(request => request.CertificateExpiryTicks = 1));
-        Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+        Assert.Contains("no external CA signs", error.Status.Detail, StringComparison.Ordinal);
+        error = await Assert.ThrowsAsync<RpcException>(() => cluster.BeginAsync(request => request.CertificateExpiryTicks = 1));
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
         Assert.Empty((await cluster.Control.DescribeAuthorityAsync(new DescribeAuthorityRequest())).NextRootCertificateDer);
 
         ByteString root = (await cluster.BeginAsync(request => (request.CertificateDer, request.KeyPkcs8) =

@@ -12,13 +12,14 @@ using Grpc.Core;
 using Xunit;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>A manager whose cluster exchanges its root, with what a test does to it, over real TLS.</summary>
 internal sealed class RotatedCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private RpcChannel _admin;
     private UInt128 _requests = 1000;
@@ -56,8 +57,8 @@ internal sealed class RotatedCluster : IAsyncDisposable
 
     public async Task FinishedAsync(ByteString root)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
-        while (!(await Control.DescribeAuthorityAsync(new DescribeAuthorityRequest(), cancellationToken: patience.Token)).RootCertificateDer.Equals(
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
+        while (!(await Control.DescribeAuthorityAsync(new DescribeAuthorityRequest(), cancellationToken: timeout.Token)).RootCertificateDer.Equals(
             root))
         {
         }
@@ -101,7 +102,7 @@ internal sealed class RotatedCluster : IAsyncDisposable
     private async Task<X509Certificate2> RootAsync()
     {
         await using RpcChannel stranger = Manager.Connect(null);
-        return X509CertificateLoader.LoadCertificate((await new CertificateAuthority.CertificateAuthorityClient(stranger)
+        return X509CertificateLoader.LoadCertificate((await new V1.CertificateAuthority.CertificateAuthorityClient(stranger)
             .GetRootCertificateAsync(new GetRootCertificateRequest())).CertificateDer.Span);
     }
 }

@@ -10,8 +10,9 @@ using Cluster.Rpc;
 using Google.Protobuf;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>
 /// A node of a <see cref="RotatedCluster"/>: its key, what it shows and what it believes. Takes answers as nodes do, or not at all.
@@ -36,10 +37,10 @@ internal sealed class RotatedNode(RotatedCluster cluster, ECDsa key, TrustedRoot
     public async Task TakeAsync(ECDsa? other, string token)
     {
         await using RpcChannel channel = Connect();
-        IssueNodeCertificateResponse answer = await new CertificateAuthority.CertificateAuthorityClient(channel).IssueNodeCertificateAsync(
+        IssueNodeCertificateResponse answer = await new V1.CertificateAuthority.CertificateAuthorityClient(channel).IssueNodeCertificateAsync(
             new IssueNodeCertificateRequest { CsrDer = ByteString.CopyFrom(RunningManager.Csr(other ?? key)), Token = token });
         Result<IssuedIdentity> issued = IssuedIdentity.Read(answer, Roots, other ?? key, TimeProvider.System);
-        Assert.True(issued.IsOk, issued.Refusal?.Message);
+        Assert.True(issued.IsOk, issued.Error?.Message);
         (Id, Roots) = (answer.NodeId, issued.Value.Roots);
         X509Certificate2Collection chain = [.. answer.CertificateChainDer.Skip(1).Select(der => X509CertificateLoader.LoadCertificate(der.Span))];
         Certificate = SslStreamCertificateContext.Create(RunningManager.CertificateOf(answer.CertificateChainDer[0].Span, key), chain, offline: true);

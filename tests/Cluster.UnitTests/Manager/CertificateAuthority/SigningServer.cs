@@ -3,12 +3,12 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Testing.Connections;
 
-namespace Cluster.UnitTests.Manager.Certificates;
+namespace Cluster.UnitTests.Manager.CertificateAuthority;
 
 /// <summary>
 /// An authority on loopback that speaks CFSSL's signing protocol over HTTPS with a certificate of its own root. What it signs can be changed, to

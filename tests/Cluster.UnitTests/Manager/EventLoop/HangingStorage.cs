@@ -1,7 +1,7 @@
 using Cluster.Raft;
 using Cluster.Raft.Storage;
 
-namespace Cluster.UnitTests.Manager.Hosting;
+namespace Cluster.UnitTests.Manager.EventLoop;
 
 /// <summary>A storage whose syncs hang while it is told so.</summary>
 internal sealed class HangingStorage(IRaftStorage inner) : IRaftStorage
@@ -14,7 +14,7 @@ internal sealed class HangingStorage(IRaftStorage inner) : IRaftStorage
     public bool HasFailed => inner.HasFailed;
 
     /// <summary>Waits until something is to be synced, which hangs.</summary>
-    public bool HangsWithin(TimeSpan patience) => _hangs.Wait(patience);
+    public bool HangsWithin(TimeSpan timeout) => _hangs.Wait(timeout);
 
     public void Hang() => _works.Reset();
 

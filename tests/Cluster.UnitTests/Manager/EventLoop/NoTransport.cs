@@ -1,8 +1,8 @@
-using Cluster.Manager.Hosting;
+using Cluster.Manager.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Messages;
 
-namespace Cluster.UnitTests.Manager.Hosting;
+namespace Cluster.UnitTests.Manager.EventLoop;
 
 /// <summary>Of a member that is alone: there is nobody to send to.</summary>
 internal sealed class NoTransport : IRaftTransport

@@ -1,16 +1,16 @@
-using Cluster.Manager.Hosting;
+using Cluster.Manager.Raft;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Storage;
 using Cluster.Testing.Raft;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Hosting;
+namespace Cluster.UnitTests.Manager.EventLoop;
 
 public sealed class RaftHostTests
 {
     private static readonly MemberId Self = new(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>More than all queues between the loops hold together.</summary>
     private const int Proposals = 80_000;
@@ -35,22 +35,57 @@ public sealed class RaftHostTests
         for (int i = 0; i < 5_000; i++)
         {
             await ProposeAsync(host, () => dropped++);
-            await host.DescribeAsync(CancellationToken.None).WaitAsync(Patience);
+            await host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
         }
 
         Task rest = Task.Run(async () =>
         {
             for (int i = 5_000; i < Proposals; i++) await ProposeAsync(host, () => dropped++);
         });
-        Assert.True(storage.HangsWithin(Patience));
-        await host.DescribeAsync(CancellationToken.None).WaitAsync(Patience);
+        Assert.True(storage.HangsWithin(Timeout));
+        await host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
         storage.GoOn();
-        await rest.WaitAsync(Patience);
+        await rest.WaitAsync(Timeout);
         await progress.WhenAsync(p => p.Applied == Proposals);
 
         Assert.Equal(0, dropped);
         await stopping.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    [Fact]
+    public async Task Waits_for_room_on_a_full_disk_answers_reads_and_goes_on()
+    {
+        SimulatedRaftDisk disk = new();
+        using IRaftStorage storage = disk.Open();
+        using CancellationTokenSource stopping = new();
+        Progress progress = new();
+        RaftHost host = new(
+            Self, storage, RaftBootstrap.Initialize(storage, Membership.OfVoters(Self)), new Random(1), NoTransport.Instance, TimeProvider.System,
+            progress.Take);
+        Task running = host.RunAsync(stopping.Token);
+        await host.PostAsync(core => core.Campaign(), CancellationToken.None);
+        await progress.WhenAsync(p => p.IsEstablished);
+
+        disk.IsFull = true;
+        int dropped = 0;
+        await ProposeAsync(host, () => dropped++);
+        await host.Room.WhenAsync(room => room.Obstacle is not null, CancellationToken.None).WaitAsync(Timeout);
+        await host.PostAsync(core => core.ReadIndex(7), CancellationToken.None);
+        await progress.WhenAsync(p => p.ConfirmedReads == 1);
+        Assert.Equal((0, RaftRole.Leader), (progress.Applied, (await host.DescribeAsync(CancellationToken.None)).Role));
+
+        disk.IsFull = false;
+        await progress.WhenAsync(p => p.Applied == 1);
+        await host.Room.WhenAsync(room => room.Obstacle is null, CancellationToken.None).WaitAsync(Timeout);
+        Assert.Equal(0, dropped);
+
+        // Who ends does not wait for room.
+        disk.IsFull = true;
+        await ProposeAsync(host, () => { });
+        await stopping.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.WaitAsync(Timeout));
+        disk.IsFull = false;
     }
 
     [Fact]
@@ -62,15 +97,15 @@ public sealed class RaftHostTests
             Self, storage, RaftBootstrap.Initialize(storage, Membership.OfVoters(Self)), new Random(1), NoTransport.Instance, new StoppedTime(),
             (_, _) => { });
         Task running = host.RunAsync(stopping.Token);
-        await host.DescribeAsync(CancellationToken.None).WaitAsync(Patience);
+        await host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
 
         storage.Hang();
         Task saving = host.SaveSnapshotAsync(1, static _ => { }, keepTrailing: false, CancellationToken.None);
-        Assert.True(storage.HangsWithin(Patience));
-        Assert.Equal(1u, (await host.DescribeAsync(CancellationToken.None).WaitAsync(Patience)).SnapshotIndex);
+        Assert.True(storage.HangsWithin(Timeout));
+        Assert.Equal(1u, (await host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout)).SnapshotIndex);
         Assert.False(saving.IsCompleted);
         storage.GoOn();
-        await saving.WaitAsync(Patience);
+        await saving.WaitAsync(Timeout);
 
         await stopping.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
@@ -88,7 +123,7 @@ public sealed class RaftHostTests
         await stopping.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
-        await Assert.ThrowsAnyAsync<InvalidOperationException>(() => host.DescribeAsync(CancellationToken.None).WaitAsync(Patience));
+        await Assert.ThrowsAnyAsync<InvalidOperationException>(() => host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout));
     }
 
     private static ValueTask ProposeAsync(RaftHost host, Action dropped) => host.ProposeAsync(2, [new byte[16]], dropped, CancellationToken.None);
@@ -102,6 +137,8 @@ public sealed class RaftHostTests
 
         public int Applied { get; private set; }
 
+        public int ConfirmedReads { get; private set; }
+
         public void Take(Ready progress, Stream? snapshot)
         {
             TaskCompletionSource next;
@@ -109,6 +146,7 @@ public sealed class RaftHostTests
             {
                 IsEstablished = progress.LeaderIsEstablished;
                 Applied += progress.Committed.Count(entry => entry.Kind == EntryKind.Data);
+                ConfirmedReads += progress.Reads.Count(read => read.Confirmed);
                 (next, _next) = (_next, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
             }
 
@@ -126,7 +164,7 @@ public sealed class RaftHostTests
                     next = _next.Task;
                 }
 
-                await next.WaitAsync(Patience);
+                await next.WaitAsync(Timeout);
             }
         }
     }

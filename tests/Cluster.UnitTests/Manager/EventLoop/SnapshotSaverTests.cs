@@ -1,19 +1,19 @@
-using Cluster.Control.Turns;
-using Cluster.Manager.Hosting;
+using Cluster.Control.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Storage;
 using Cluster.Store;
 using Cluster.Testing.Raft;
-using Cluster.UnitTests.Manager.Peers;
+using Cluster.UnitTests.Manager.Raft;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Hosting;
+namespace Cluster.UnitTests.Manager.EventLoop;
 
 public sealed class SnapshotSaverTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly MemberId Self = new(1);
 
     [Theory]
@@ -33,9 +33,9 @@ public sealed class SnapshotSaverTests
 
         // Index 1, the first configuration, is applied at once; how far the last save was behind it is what the saver is told.
         await using SnapshotSaver saver = new(host, unchecked(1 - entries), log.CreateLogger<SnapshotSaver>());
-        await host.DescribeAsync(CancellationToken.None).WaitAsync(Patience);
+        await host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
         saver.Applied(new AppliedState(1, bytes, StoreSnapshot.Empty));
-        if (isDue) await saved.Task.WaitAsync(Patience);
+        if (isDue) await saved.Task.WaitAsync(Timeout);
 
         Assert.Equal(isDue ? 1u : 0u, (await host.DescribeAsync(CancellationToken.None)).SnapshotIndex);
         await stopping.CancelAsync();

@@ -1,4 +1,4 @@
-namespace Cluster.UnitTests.Manager.Hosting;
+namespace Cluster.UnitTests.Manager.EventLoop;
 
 /// <summary>A clock that stands, with timers that never fire: no tick disturbs what a test arranges.</summary>
 internal sealed class StoppedTime : TimeProvider

@@ -1,9 +1,9 @@
-using Cluster.Manager.Peers;
+using Cluster.Manager.Raft;
 using Cluster.Raft;
 using Cluster.Raft.Messages;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 public sealed class MessageReaderTests
 {

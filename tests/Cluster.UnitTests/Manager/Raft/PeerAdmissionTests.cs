@@ -1,6 +1,6 @@
 using System.Net.Security;
 using Cluster.Api.V1;
-using Cluster.Manager.Peers;
+using Cluster.Manager.Raft;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Store;
@@ -10,7 +10,7 @@ using NodeCertificate = Cluster.Model.Objects.NodeCertificate;
 using NodeRole = Cluster.Model.States.NodeRole;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>Who is let in as a member and who is not, over real TLS; each refusal says what is wrong.</summary>
 public sealed class PeerAdmissionTests
@@ -62,7 +62,7 @@ public sealed class PeerAdmissionTests
     public Task Refuses_its_own_id() => CheckAsync("cannot call itself", header => header.From = 1);
 
     [Fact]
-    public Task Refuses_what_is_no_address() => CheckAsync("'nowhere' is no address", header => header.Address = "nowhere");
+    public Task Refuses_what_is_no_address() => CheckAsync("'nowhere' is not a manager address", header => header.Address = "nowhere");
 
     [Fact]
     public Task Refuses_a_member_whose_row_names_another_node() =>
@@ -113,7 +113,7 @@ public sealed class PeerAdmissionTests
     }
 
     private static async Task CheckAsync(
-        string? refusal,
+        string? error,
         Action<PeerHeader>? change = null,
         NodeRole role = NodeRole.Manager,
         bool hasCertificate = true,
@@ -132,9 +132,9 @@ public sealed class PeerAdmissionTests
 
         StreamAnswer answer = await peer.AskAsync(header);
 
-        Assert.Equal(refusal is null, answer.Accepted);
-        Assert.Contains(refusal ?? "", answer.Refusal, StringComparison.Ordinal);
-        Assert.Equal(refusal is null ? header.Address : null, group.Members[0].Book.AddressOf(new(refusal is null ? header.From : 3)));
+        Assert.Equal(error is null, answer.Accepted);
+        Assert.Contains(error ?? "", answer.Refusal, StringComparison.Ordinal);
+        Assert.Equal(error is null ? header.Address : null, group.Members[0].Book.AddressOf(new(error is null ? header.From : 3)));
     }
 
     private static PeerHeader HeaderOf(PeerGroup group) => new()

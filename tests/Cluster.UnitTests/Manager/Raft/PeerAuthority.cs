@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Manager.Certificates;
+using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>The root of a cluster of its own, and certificates of its nodes.</summary>
 internal sealed class PeerAuthority : IDisposable

@@ -1,4 +1,4 @@
-using Cluster.Manager.Peers;
+using Cluster.Manager.Raft;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -6,7 +6,7 @@ using Cluster.Raft;
 using Cluster.Store;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 public sealed class PeerBookTests : IDisposable
 {

@@ -2,12 +2,12 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Manager.Peers;
+using Cluster.Manager.Raft;
 using Cluster.Raft;
 using Cluster.UnitTests.Rpc;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 public sealed class PeerConnectionTests
 {

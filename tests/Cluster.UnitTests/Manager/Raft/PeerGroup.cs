@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
-using Cluster.Manager.Peers;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>
 /// Members in one process that speak over real connections. Their states are looked at under one lock, and every change of one wakes whoever
@@ -14,7 +13,7 @@ namespace Cluster.UnitTests.Manager.Peers;
 internal sealed class PeerGroup : IAsyncDisposable
 {
     /// <summary>Only for a test that would otherwise never end.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly object _lock = new();
     private readonly string _directory = Directory.CreateTempSubdirectory("cluster-peers-").FullName;
@@ -123,7 +122,7 @@ internal sealed class PeerGroup : IAsyncDisposable
 
     public async Task WhenAsync(Func<bool> condition)
     {
-        using CancellationTokenSource patience = new(Patience);
+        using CancellationTokenSource timeout = new(Timeout);
         while (true)
         {
             Task next;
@@ -133,7 +132,7 @@ internal sealed class PeerGroup : IAsyncDisposable
                 next = _next.Task;
             }
 
-            await next.WaitAsync(patience.Token);
+            await next.WaitAsync(timeout.Token);
         }
     }
 

@@ -3,7 +3,7 @@ using Cluster.Testing;
 using Cluster.UnitTests.Node.Lifecycle;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>Three members over real mutual TLS on loopback.</summary>
 public sealed class PeerGroupTests
@@ -115,7 +115,7 @@ public sealed class PeerGroupTests
         await group.ChangeAsync(MembershipChange.Remove(removed.Id), membership => membership.IsRemoved(removed.Id));
 
         await group.WhenAsync(
-            () => group.Members.Any(m => removed.ProblemWith(m)?.Contains("was removed from the cluster", StringComparison.Ordinal) == true));
+            () => group.Members.Any(m => removed.ProblemWith(m)?.Contains("has left the Raft group", StringComparison.Ordinal) == true));
         await group.WriteAsync("without it");
         Assert.DoesNotContain("without it", group.Read(() => removed.State.ToArray()));
     }

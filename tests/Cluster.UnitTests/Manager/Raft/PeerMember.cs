@@ -2,9 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Text;
 using Cluster.Api.V1;
-using Cluster.Manager.Hosting;
-using Cluster.Manager.Peers;
-using Cluster.Manager.Security;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.Raft;
 using Cluster.Model.Ids;
 using Cluster.Raft;
 using Cluster.Raft.Members;
@@ -15,7 +14,7 @@ using Cluster.Testing;
 using Microsoft.Extensions.Logging;
 using Task = System.Threading.Tasks.Task;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>
 /// One member of a <see cref="PeerGroup"/> as a manager runs it, but for the state: that is a list of texts. Its directory and its certificate

@@ -2,7 +2,7 @@ using System.Net;
 using Cluster.Testing.Connections;
 using Xunit;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 public sealed class PeerSnapshotTests
 {

@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Cluster.Api.V1;
-using Cluster.Manager.Peers;
+using Cluster.Manager.Raft;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>A caller that says of itself what a test likes.</summary>
 internal sealed class RawPeer : IAsyncDisposable

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
-namespace Cluster.UnitTests.Manager.Peers;
+namespace Cluster.UnitTests.Manager.Raft;
 
 /// <summary>Keeps what is logged and tells of each line.</summary>
 internal sealed class RecordedLog(Action logged) : ILoggerFactory

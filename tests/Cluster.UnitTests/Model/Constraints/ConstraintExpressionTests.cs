@@ -63,7 +63,7 @@ public sealed class ConstraintExpressionTests
     public void Refuses_what_could_never_match(string text)
     {
         Assert.False(ConstraintExpression.TryParse(text, out _));
-        Assert.Contains("constraint", ConstraintExpression.Parse(text).Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("constraint", ConstraintExpression.Parse(text).Error!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

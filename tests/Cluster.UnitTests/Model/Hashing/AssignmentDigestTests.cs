@@ -22,7 +22,7 @@ public sealed class AssignmentDigestTests
     [Fact]
     public void Of_a_secret_nothing_depends_on_its_content()
     {
-        FileRecord file = Samples.File;
+        SecretRecord file = Samples.File;
         Assert.Equal(AssignmentDigest.Of(file), AssignmentDigest.Of(file with { Content = [7], Labels = Labels.Empty }));
         Assert.NotEqual(AssignmentDigest.Of(file), AssignmentDigest.Of(file with { Id = new(7) }));
     }

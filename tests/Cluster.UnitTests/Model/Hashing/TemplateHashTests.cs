@@ -12,10 +12,11 @@ public sealed class TemplateHashTests
     private static readonly string[] NotInTheTemplate =
     [
         "Name", "Labels", "Mode", "Replicas", "MaxConcurrent", "Schedule", "DependsOn", "Restart", "Placement", "EndpointMode", "Update", "Rollback",
+        "Routes", "Scaling",
     ];
 
     /// <summary>Of a port: how connections are spread.</summary>
-    private static readonly string[] NotOfTheContainer = ["KeepsClients", "IsLocalOnly"];
+    private static readonly string[] NotOfTheContainer = ["KeepsClients", "IsLocalOnly", "IsLoopbackOnly"];
 
     [Fact]
     public void Depends_on_every_property_that_needs_a_new_container()
@@ -38,7 +39,7 @@ public sealed class TemplateHashTests
             AssertAllMatter(random, random.Next<PortSpec>(), port => spec with { Ports = [port] });
             AssertAllMatter(random, random.Next<LogDriver>(), driver => spec with { LogDriver = driver });
             AssertAllMatter(random, random.Next<NetworkAttachment>(), network => spec with { Networks = [network] });
-            AssertAllMatter(random, random.Next<FileReference>(), file => spec with { Container = spec.Container with { Files = [file] } });
+            AssertAllMatter(random, random.Next<SecretReference>(), file => spec with { Container = spec.Container with { Secrets = [file] } });
             AssertAllMatter(random, random.Next<HealthCheck>(), check => spec with { Container = spec.Container with { HealthCheck = check } });
         }
     }

@@ -37,10 +37,10 @@ public sealed class FlagSyntaxTests
         PortSyntax.Parse("8000-8001:80-81/udp").Value);
 
     [Fact]
-    public void Takes_a_range_for_one_port_of_a_service_only()
+    public void Takes_a_range_for_one_port_as_all_of_it_for_a_service_and_as_a_choice_for_a_container()
     {
         Assert.Equal([(80, 8000), (80, 8001)], PortSyntax.Parse("8000-8001:80").Value.Select(port => (port.TargetPort, port.PublishedPort)));
-        Assert.StartsWith("'8000-8001:80' is a range for one port", LocalPortSyntax.Parse("8000-8001:80").Refusal?.Message, StringComparison.Ordinal);
+        Assert.Equal((8000, 8001), Assert.Single(LocalPortSyntax.Parse("8000-8001:80").Value).Range);
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class FlagSyntaxTests
     [InlineData("8000-8002:80-81")]
     [InlineData("81-80")]
     [InlineData("a:80")]
-    [InlineData("127.0.0.1:80:80")]
+    [InlineData("192.0.2.1:80:80")]
     [InlineData("published=80")]
     [InlineData("target=80,mode=mesh")]
     [InlineData("target=80,published=abc")]
@@ -77,12 +77,12 @@ public sealed class FlagSyntaxTests
 
     [Theory]
     [InlineData("gpu", "is not a resource")]
-    [InlineData("gpu=4,gpu=UUID1", "gpu has a number beside something else")]
-    [InlineData("gpu=1,gpu=2", "gpu has a number beside something else")]
+    [InlineData("gpu=4,gpu=UUID1", "gpu mixes a number with other values")]
+    [InlineData("gpu=1,gpu=2", "gpu mixes a number with other values")]
     public void Refuses_what_is_no_generic_resource(string node, string message)
     {
-        Assert.Contains(message, GenericResourceSyntax.ParseNode([node]).Refusal!.Message, StringComparison.Ordinal);
-        Assert.Contains("is not an amount", GenericResourceSyntax.ParseWanted("gpu=UUID1").Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains(message, GenericResourceSyntax.ParseNode([node]).Error!.Message, StringComparison.Ordinal);
+        Assert.Contains("is not an amount", GenericResourceSyntax.ParseWanted("gpu=UUID1").Error!.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -138,30 +138,28 @@ public sealed class FlagSyntaxTests
     }
 
     [Theory]
-    [InlineData("type=bind,src=/a", RefusalKind.Invalid)]
-    [InlineData("type=floppy,dst=/a", RefusalKind.Invalid)]
-    [InlineData("type=cluster,dst=/a", RefusalKind.Unsupported)]
-    [InlineData("type=image,src=a,dst=/a,readonly=false", RefusalKind.Invalid)]
-    [InlineData("type=image,src=a,dst=/a,volume-subpath=x", RefusalKind.Invalid)]
-    [InlineData("src=a,dst=/a,image-subpath=x", RefusalKind.Invalid)]
-    [InlineData("src=a,dst=/a,volume-subpath=", RefusalKind.Invalid)]
-    [InlineData("dst=/a,volume-driver=nfs", RefusalKind.Unsupported)]
-    [InlineData("dst=/a,volume-opt=nfs", RefusalKind.Invalid)]
-    [InlineData("dst=/a,volume-opt=size=1", RefusalKind.Invalid)]
-    [InlineData("dst=/a,colour=red", RefusalKind.Invalid)]
-    [InlineData("dst=/a,ro=maybe", RefusalKind.Invalid)]
-    [InlineData("type=tmpfs,dst=/a,tmpfs-mode=999", RefusalKind.Invalid)]
-    [InlineData("\"dst=/a", RefusalKind.Invalid)]
-    [InlineData("", RefusalKind.Invalid)]
-    public void Refuses_bad_mounts(string text, RefusalKind kind) => Assert.Equal(kind, MountSyntax.Parse(text).Refusal?.Kind);
+    [InlineData("type=bind,src=/a", ErrorKind.Invalid)]
+    [InlineData("type=floppy,dst=/a", ErrorKind.Invalid)]
+    [InlineData("type=image,src=a,dst=/a,readonly=false", ErrorKind.Invalid)]
+    [InlineData("type=image,src=a,dst=/a,volume-subpath=x", ErrorKind.Invalid)]
+    [InlineData("src=a,dst=/a,image-subpath=x", ErrorKind.Invalid)]
+    [InlineData("src=a,dst=/a,volume-subpath=", ErrorKind.Invalid)]
+    [InlineData("dst=/a,volume-driver=nfs", ErrorKind.Unsupported)]
+    [InlineData("dst=/a,volume-opt=nfs", ErrorKind.Invalid)]
+    [InlineData("dst=/a,volume-opt=size=1", ErrorKind.Invalid)]
+    [InlineData("dst=/a,colour=red", ErrorKind.Invalid)]
+    [InlineData("dst=/a,ro=maybe", ErrorKind.Invalid)]
+    [InlineData("type=tmpfs,dst=/a,tmpfs-mode=999", ErrorKind.Invalid)]
+    [InlineData("\"dst=/a", ErrorKind.Invalid)]
+    [InlineData("", ErrorKind.Invalid)]
+    public void Refuses_bad_mounts(string text, ErrorKind kind) => Assert.Equal(kind, MountSyntax.Parse(text).Error?.Kind);
 
     [Theory]
-    [InlineData("type=bind,src=/a,dst=/a,bind-recursive=disabled", "always comes along")]
+    [InlineData("type=bind,src=/a,dst=/a,bind-recursive=disabled", "are always included")]
     [InlineData("type=bind,src=/a,dst=/a,consistency=cached", "has no effect on Linux")]
-    [InlineData("type=npipe,src=a,dst=/a", "for containers of Windows")]
-    [InlineData("type=cluster,src=a,dst=/a", "there are none")]
+    [InlineData("type=npipe,src=a,dst=/a", "for Windows containers")]
     public void Says_why_a_mount_of_dockers_is_refused(string text, string reason) =>
-        Assert.Contains(reason, MountSyntax.Parse(text).Refusal?.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, MountSyntax.Parse(text).Error?.Message, StringComparison.Ordinal);
 
     [Fact]
     public void Takes_environment_from_flags_files_and_the_caller()
@@ -192,13 +190,14 @@ public sealed class FlagSyntaxTests
     [Fact]
     public void Reads_secrets_and_configs()
     {
-        Assert.Equal(new FileReference(FileKind.Secret, "pw", default, "pw", 0, 0, 0x124), FileReferenceSyntax.Parse(FileKind.Secret, "pw").Value);
         Assert.Equal(
-            new FileReference(FileKind.Config, "c", default, "/etc/c", 1, 2, 0x100),
-            FileReferenceSyntax.Parse(FileKind.Config, "source=c,target=/etc/c,uid=1,gid=2,mode=400").Value);
+            new SecretReference(SecretKind.Secret, "pw", default, "pw", 0, 0, 0x124), SecretReferenceSyntax.Parse(SecretKind.Secret, "pw").Value);
+        Assert.Equal(
+            new SecretReference(SecretKind.Config, "c", default, "/etc/c", 1, 2, 0x100),
+            SecretReferenceSyntax.Parse(SecretKind.Config, "source=c,target=/etc/c,uid=1,gid=2,mode=400").Value);
         foreach (string text in new[] { "", "target=x", "source=x,uid=root", "source=x,mode=999", "source=x,colour=red" })
-            Assert.False(FileReferenceSyntax.Parse(FileKind.Secret, text).IsOk);
-        Assert.Equal("0444", FileReferenceSyntax.FormatMode(FileReference.DefaultMode));
+            Assert.False(SecretReferenceSyntax.Parse(SecretKind.Secret, text).IsOk);
+        Assert.Equal("0444", SecretReferenceSyntax.FormatMode(SecretReference.DefaultMode));
     }
 
     [Theory]

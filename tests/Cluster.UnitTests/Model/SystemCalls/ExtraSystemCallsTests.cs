@@ -5,7 +5,7 @@ using Xunit;
 namespace Cluster.UnitTests.Model.SystemCalls;
 
 /// <summary>A profile that is weaker than the default one needs the same word of its node as none.</summary>
-public sealed class OpenedCallsTests
+public sealed class ExtraSystemCallsTests
 {
     private const string Clone = """{"names": ["clone"], "action": "SCMP_ACT_ALLOW", "args": [{"index": 0, "op": "SCMP_CMP_MASKED_EQ", "value": """;
 
@@ -16,8 +16,8 @@ public sealed class OpenedCallsTests
     {
         ContainerSpec container = Profiles.Container(
             """{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [{"names": ["mkdir"], "action": "SCMP_ACT_ERRNO"}]}""");
-        Assert.Superset(new HashSet<string> { "mount", "bpf", "clone", "socket", "personality", "keyctl" }, container.OpenedCalls().ToHashSet());
-        Assert.Equal(["privileged"], container.Grants());
+        Assert.Superset(new HashSet<string> { "mount", "bpf", "clone", "socket", "personality", "keyctl" }, container.ExtraSystemCalls().ToHashSet());
+        Assert.Equal(["privileged"], container.NeededPrivileges());
     }
 
     [Fact]
@@ -25,9 +25,9 @@ public sealed class OpenedCallsTests
     {
         const string Rules = "\"syscalls\":[", Rule = """{"names": ["mkdir"], "action": "SCMP_ACT_KILL"},""";
         ContainerSpec container = Profiles.Container(Default.Replace(Rules, Rules + Rule, StringComparison.Ordinal));
-        Assert.Empty(container.OpenedCalls());
-        Assert.Empty(container.Grants());
-        Assert.Equal(["mount"], Profiles.Container(Default.Replace("\"mount\"", "\"other\"", StringComparison.Ordinal)).OpenedCalls());
+        Assert.Empty(container.ExtraSystemCalls());
+        Assert.Empty(container.NeededPrivileges());
+        Assert.Equal(["mount"], Profiles.Container(Default.Replace("\"mount\"", "\"other\"", StringComparison.Ordinal)).ExtraSystemCalls());
     }
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class OpenedCallsTests
     public void Looks_at_each_call_that_a_list_of_what_is_allowed_has(string rule, string opened)
     {
         ContainerSpec container = Profiles.Container($$"""{"defaultAction": "SCMP_ACT_ERRNO", "syscalls": [{{rule}}]}""");
-        Assert.Equal(opened, string.Join(' ', container.OpenedCalls()));
+        Assert.Equal(opened, string.Join(' ', container.ExtraSystemCalls()));
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class OpenedCallsTests
         const string Rules = """[{"names": ["bpf", "mount", "setns", "unshare", "acct"], "action": "SCMP_ACT_ALLOW"}]""";
         Assert.Equal(
             ", and the service's seccomp profile allows acct, bpf, mount and 2 more, which the default one forbids",
-            OpenedCalls.Explain(Profiles.Container($$"""{"defaultAction": "SCMP_ACT_ERRNO", "syscalls": {{Rules}}}""")));
-        Assert.Equal("", OpenedCalls.Explain(new ContainerSpec { Image = "lab/web:1", Privileges = new Privileges { IsUnconfined = true } }));
+            ExtraSystemCalls.Explain(Profiles.Container($$"""{"defaultAction": "SCMP_ACT_ERRNO", "syscalls": {{Rules}}}""")));
+        Assert.Equal("", ExtraSystemCalls.Explain(new ContainerSpec { Image = "lab/web:1", Privileges = new Privileges { IsUnconfined = true } }));
     }
 }

@@ -7,7 +7,7 @@ namespace Cluster.UnitTests.Model.SystemCalls;
 internal static class Profiles
 {
     public static SeccompProfile Read(string text) =>
-        SeccompProfileReader.Read(text) is var profile && profile.IsOk ? profile.Value : throw new FormatException(profile.Refusal!.Message);
+        SeccompProfileReader.Read(text) is var profile && profile.IsOk ? profile.Value : throw new FormatException(profile.Error!.Message);
 
     public static ContainerSpec Container(string profile) => new() { Image = "lab/web:1", Privileges = new Privileges { SeccompProfile = profile } };
 

@@ -33,16 +33,16 @@ public sealed class SeccompProfileReaderTests
     [InlineData("""{"defaultAction": "SCMP_ACT_NOTIFY"}""", "defaultAction: 'SCMP_ACT_NOTIFY' is not allowed: SCMP_ACT_ALLOW, ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "defaultErrnoRet": 1}""", "defaultErrnoRet: this has no effect with SCMP_ACT_ALLOW")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ERRNO", "defaultErrnoRet": -1}""", "defaultErrnoRet: a whole number from 0 to 4095 is needed")]
-    [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "listenerPath": "/a"}""", "listenerPath: this is not known here; allowed are defaultAction, ")]
+    [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "listenerPath": "/a"}""", "listenerPath: this is not known here; you can use defaultAction, ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "architectures": ["x86"]}""", "architectures: 'x86' is not allowed: SCMP_ARCH_X86_64, ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": {}}""", "syscalls: a list is needed")]
     public void Names_what_is_wrong_with_the_whole(string text, string message) => AssertRefused(text, message);
 
     [Theory]
     [InlineData("{}", "names: it is missing")]
-    [InlineData("""{"names": ["mk dir"]}""", "names: 'mk dir' is no name of a system call")]
+    [InlineData("""{"names": ["mk dir"]}""", "names: 'mk dir' is not a system call name")]
     [InlineData("""{"names": ["mkdir"]}""", "action: it is missing")]
-    [InlineData("""{"names": ["mkdir"], "name": "mkdir"}""", "name: names says the same")]
+    [InlineData("""{"names": ["mkdir"], "name": "mkdir"}""", "name: this duplicates names")]
     [InlineData("""{"names": ["mkdir"], "action": "SCMP_ACT_ERRNO", "errno": "EPERM"}""", "errno: give the number, as errnoRet")]
     [InlineData("""{"names": ["mkdir"], "action": "SCMP_ACT_ERRNO", "args": [{"index": 6}]}""", "args[0].index: a whole number from 0 to 5")]
     [InlineData("""{"names": ["mkdir"], "action": "SCMP_ACT_ERRNO", "args": [{"index": 1, "value": 1, "op": "EQ"}]}""", "args[0].op: 'EQ' is not")]
@@ -53,5 +53,5 @@ public sealed class SeccompProfileReaderTests
         $$"""{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [{"names": ["a"], "action": "SCMP_ACT_LOG"}, {{rule}}]}""", "syscalls[1]." + message);
 
     private static void AssertRefused(string text, string message) =>
-        Assert.StartsWith("seccomp profile: " + message, SeccompProfileReader.Read(text).Refusal?.Message, StringComparison.Ordinal);
+        Assert.StartsWith("seccomp profile: " + message, SeccompProfileReader.Read(text).Error?.Message, StringComparison.Ordinal);
 }

@@ -41,17 +41,17 @@ public sealed class GoTemplateTests
     [InlineData("a {{.Name", "a {{ is not closed")]
     [InlineData("{{if .Name}}a", "has no {{end}}")]
     [InlineData("a{{end}}", "'end': there is no if, with or range")]
-    [InlineData("{{template \"x\"}}", "'template': not supported; allowed are fields")]
+    [InlineData("{{template \"x\"}}", "'template': not supported; you can use fields")]
     [InlineData("{{nope .Name}}", "'nope': there is no such function; functions are and, ")]
-    [InlineData("{{.Name \"a\"}}", "this is no function")]
+    [InlineData("{{.Name \"a\"}}", "this is not a function")]
     [InlineData("{{(.Name}}", "')' is missing")]
     [InlineData("{{.Nope}}", "'.Nope': there is no such field; fields are Name, Count")]
     [InlineData("{{$x}}", "'$x': there is no such variable")]
-    [InlineData("{{eq .Name 3}}", "only texts can be compared with texts")]
+    [InlineData("{{eq .Name 3}}", "strings can be compared only with strings")]
     [InlineData("{{range .Name}}{{end}}", "range needs a list or a map")]
-    [InlineData("{{printf \"%z\" 1}}", "'%z': printf does not know this")]
+    [InlineData("{{printf \"%z\" 1}}", "'%z': printf does not support this verb")]
     [InlineData("{{printf \"%s\"}}", "fewer values")]
-    [InlineData("{{upper}}", "'upper': a function has too few values")]
+    [InlineData("{{upper}}", "'upper': a function has too few or too many arguments")]
     public void Says_what_it_does_not_understand(string template, string message) =>
         Assert.Contains(message, RefusalOf(template), StringComparison.Ordinal);
 
@@ -60,26 +60,26 @@ public sealed class GoTemplateTests
     public void Bounds_depth_length_and_work()
     {
         const int Many = 100_000;
-        Assert.Contains("within each other", RefusalOf(Repeat("{{if 1}}", Many)), StringComparison.Ordinal);
-        Assert.Contains("within each other", RefusalOf("{{if 1}}" + Repeat("{{else if 1}}", Many)), StringComparison.Ordinal);
+        Assert.Contains("nested conditions and loops", RefusalOf(Repeat("{{if 1}}", Many)), StringComparison.Ordinal);
+        Assert.Contains("nested conditions and loops", RefusalOf("{{if 1}}" + Repeat("{{else if 1}}", Many)), StringComparison.Ordinal);
         Assert.Contains("functions in one place", RefusalOf("{{" + Repeat("(", Many) + "}}"), StringComparison.Ordinal);
         Assert.Contains("functions in one place", RefusalOf("{{1" + Repeat("|print", Many) + "}}"), StringComparison.Ordinal);
         string doubling = "{{$x := `0123456789`}}" + Repeat("{{$x = print $x $x}}", 64);
         Assert.Contains("takes too long", RefusalOf(doubling), StringComparison.Ordinal);
         string loops = Repeat("{{range $.Many}}", 5) + Repeat("{{end}}", 5);
         JsonObject data = new() { ["Many"] = new JsonArray([.. Enumerable.Range(0, 1000).Select(i => (JsonNode?)i)]) };
-        Assert.Contains("takes too long", GoTemplate.Parse(loops).Value.Render(data).Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("takes too long", GoTemplate.Parse(loops).Value.Render(data).Error!.Message, StringComparison.Ordinal);
         Assert.Equal(
             "more than 3 characters once it is filled in",
-            GoTemplate.Parse("{{.Name}}!").Value.Render(new TemplateData(Data) { MaxLength = 3 }).Refusal!.Message);
+            GoTemplate.Parse("{{.Name}}!").Value.Render(new TemplateData(Data) { MaxLength = 3 }).Error!.Message);
     }
 
     [Fact]
     public void Shows_nothing_of_a_secret()
     {
-        Refusal refusal = GoTemplate.Parse("a\n{{swordfish}}", isSecret: true).Refusal!;
-        Assert.StartsWith("line 2: there is no such function", refusal.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("swordfish", refusal.Message, StringComparison.Ordinal);
+        ClusterError error = GoTemplate.Parse("a\n{{swordfish}}", isSecret: true).Error!;
+        Assert.StartsWith("line 2: there is no such function", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("swordfish", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -91,7 +91,7 @@ public sealed class GoTemplateTests
     private static string RefusalOf(string template)
     {
         Result<GoTemplate> read = GoTemplate.Parse(template);
-        return (read.Refusal ?? read.Value.Render(Data).Refusal)!.Message;
+        return (read.Error ?? read.Value.Render(Data).Error)!.Message;
     }
 
     private static string Repeat(string text, int times) => string.Concat(Enumerable.Repeat(text, times));

@@ -43,6 +43,6 @@ public sealed class JoinTokenTests
     public void Refuses_what_is_no_token_without_repeating_it(string? text)
     {
         Assert.False(JoinToken.TryParse(text, out _));
-        Assert.True(string.IsNullOrEmpty(text) || !JoinToken.Parse(text).Refusal!.Message.Contains(text, StringComparison.Ordinal));
+        Assert.True(string.IsNullOrEmpty(text) || !JoinToken.Parse(text).Error!.Message.Contains(text, StringComparison.Ordinal));
     }
 }

@@ -37,13 +37,13 @@ public sealed class NetworkSpecValidatorTests
     [InlineData("mtu=100", 0, "mtu 100 is not allowed: 576 to 65485 bytes")]
     [InlineData("mtu=-1", 0, "mtu '-1' is not a number of bytes")]
     [InlineData("mtu", 0, "mtu '' is not a number of bytes")]
-    [InlineData("colour=red", 0, "the option 'colour' is not known; known are com.docker.network.driver.mtu, ")]
+    [InlineData("colour=red", 0, "the option 'colour' is not known; you can use com.docker.network.driver.mtu, ")]
     public void Reads_options(string option, int mtu, string? reason)
     {
         Result<NetworkSpec> spec = NetworkOptionSyntax.Apply(new NetworkSpec { Name = "back" }, [option]);
-        Refusal? refusal = spec.Refusal ?? NetworkSpecValidator.Validate(spec.Value);
-        if (reason is null) Assert.Equal((null, mtu), (refusal, spec.Value.Mtu));
-        else Assert.StartsWith(reason, refusal!.Message, StringComparison.Ordinal);
+        ClusterError? error = spec.Error ?? NetworkSpecValidator.Validate(spec.Value);
+        if (reason is null) Assert.Equal((null, mtu), (error, spec.Value.Mtu));
+        else Assert.StartsWith(reason, error!.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class NetworkSpecValidatorTests
     public void Reads_whether_a_network_is_encrypted(string option, bool isEncrypted) =>
         Assert.Equal(isEncrypted, NetworkOptionSyntax.Apply(new NetworkSpec { Name = "back" }, [option]).Value.IsEncrypted);
 
-    private static Refusal? Check(string subnet, string gateway, string range, string auxiliary) => NetworkSpecValidator.Validate(new NetworkSpec
+    private static ClusterError? Check(string subnet, string gateway, string range, string auxiliary) => NetworkSpecValidator.Validate(new NetworkSpec
     {
         Name = "back",
         Subnet = AddressSyntax.Range(subnet).Value,

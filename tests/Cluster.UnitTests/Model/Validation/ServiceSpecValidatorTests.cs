@@ -43,7 +43,7 @@ public sealed class ServiceSpecValidatorTests
         AssertInvalid(Web with { Resources = new() { PidsLimit = -1 } }, "pids limit");
         AssertInvalid(Web with { Resources = new() { Limits = new Resources(-1, 0) } }, "CPU limit");
         AssertInvalid(Web with { Resources = new() { Generic = [new("gpu", 0)] } }, "generic resource 'gpu': an amount is from 1");
-        AssertInvalid(Web with { Resources = new() { Generic = [new("gpu", 1), new("GPU", 1)] } }, "generic resource 'GPU' is there twice");
+        AssertInvalid(Web with { Resources = new() { Generic = [new("gpu", 1), new("GPU", 1)] } }, "generic resource 'GPU' is given twice");
         AssertInvalid(Web with { Resources = new() { Generic = [new("g p u", 1)] } }, "generic resource 'g p u' is not allowed");
         AssertInvalid(Web with { Resources = new() { Generic = [new("gpu", 0, ["a"])] } }, "a service reserves an amount");
     }
@@ -118,13 +118,13 @@ public sealed class ServiceSpecValidatorTests
     [Fact]
     public void Refuses_secrets_configs_and_health_checks_that_cannot_be()
     {
-        FileReference secret = new(FileKind.Secret, "pw", default, "pw", 0, 0, FileReference.DefaultMode);
-        FileReference config = new(FileKind.Config, "conf", default, "/etc/app.conf", 0, 0, FileReference.DefaultMode);
+        SecretReference secret = new(SecretKind.Secret, "pw", default, "pw", 0, 0, SecretReference.DefaultMode);
+        SecretReference config = new(SecretKind.Config, "conf", default, "/etc/app.conf", 0, 0, SecretReference.DefaultMode);
         Assert.Null(ServiceSpecValidator.Validate(With(secret, config)));
         AssertInvalid(With(secret with { Name = "a/b" }), "secret 'a/b'");
         AssertInvalid(With(config with { Target = "/etc/../x" }), "config 'conf'");
         AssertInvalid(With(config with { Target = "etc/" }), "path of a file");
-        AssertInvalid(With(secret, config with { Target = "run/secrets/pw" }), "/run/secrets/pw already");
+        AssertInvalid(With(secret, config with { Target = "run/secrets/pw" }), "/run/secrets/pw is already in use");
         AssertInvalid(With(secret with { Uid = -1 }), "uid -1");
         AssertInvalid(With(secret with { Mode = 0x1000 }), "octal");
         AssertInvalid(
@@ -134,7 +134,7 @@ public sealed class ServiceSpecValidatorTests
         {
             (new() { Test = ["true"] }, "CMD-SHELL"),
             (new() { Test = ["CMD"] }, "CMD"),
-            (new() { Test = ["CMD-SHELL", "a", "b"] }, "CMD-SHELL"),
+            (new() { Test = ["CMD-SHELL"] }, "CMD-SHELL"),
             (new() { Test = ["NONE"], Retries = 2 }, "NONE"),
             (new() { Interval = TimeSpan.FromTicks(1) }, "health interval"),
             (new() { Retries = -1 }, "retries"),
@@ -145,7 +145,7 @@ public sealed class ServiceSpecValidatorTests
         }));
     }
 
-    private static ServiceSpec With(params FileReference[] files) => Web with { Container = Image() with { Files = files.ToValueList() } };
+    private static ServiceSpec With(params SecretReference[] files) => Web with { Container = Image() with { Secrets = files.ToValueList() } };
 
     [Fact]
     public void A_global_service_has_no_number_of_replicas()
@@ -157,22 +157,24 @@ public sealed class ServiceSpecValidatorTests
     }
 
     [Theory]
-    [InlineData("tag", "{{.Nme}}", "allowed are .ID")]
+    [InlineData("tag", "{{.Nme}}", "you can use .ID")]
     [InlineData("syslog-address", "udp:192.0.2.5", "write udp://HOST:PORT")]
     [InlineData("syslog-address", "tcp://192.0.2.5:99999", "write udp://HOST:PORT")]
     [InlineData("syslog-address", "unixgram://socket", "write udp://HOST:PORT")]
-    [InlineData("syslog-facility", "local8", "allowed are kern")]
-    [InlineData("syslog-format", "json", "allowed are rfc3164")]
+    [InlineData("syslog-tls-ca-cert", "ca.pem", "is not the absolute path")]
+    [InlineData("syslog-tls-skip-verify", "true", "needs syslog-address=tcp+tls://")]
+    [InlineData("syslog-facility", "local8", "you can use kern")]
+    [InlineData("syslog-format", "json", "you can use rfc3164")]
     public void Names_what_is_wrong_with_an_option_of_a_log_driver(string key, string value, string expected)
     {
-        Refusal? refusal = ServiceSpecValidator.Validate(Web with { LogDriver = new LogDriver("syslog", Labels.From([new(key, value)])) });
-        Assert.Contains(expected, refusal?.Message, StringComparison.Ordinal);
+        ClusterError? error = ServiceSpecValidator.Validate(Web with { LogDriver = new LogDriver("syslog", Labels.From([new(key, value)])) });
+        Assert.Contains(expected, error?.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Says_plainly_what_is_not_built_yet()
     {
-        AssertUnsupported(Web with { LogDriver = new LogDriver("fluentd", Labels.Empty) }, "allowed are journald, json-file, local, none, syslog");
+        AssertUnsupported(Web with { LogDriver = new LogDriver("fluentd", Labels.Empty) }, "you can use journald, json-file, local, none, syslog");
         AssertUnsupported(Web with { LogDriver = new LogDriver("json-file", Labels.From([new("tag", "x")])) }, "'tag'");
         AssertUnsupported(Web with { LogDriver = new LogDriver("none", Labels.From([new("max-file", "1")])) }, "'max-file'");
     }
@@ -234,7 +236,7 @@ public sealed class ServiceSpecValidatorTests
         AssertInvalid("subpath '/x' is not a relative path", volume with { Subpath = "/x" });
         AssertInvalid("a subpath is for types volume and image only", bind with { Subpath = "x" });
         AssertInvalid(
-            "name all of the path in the option device", volume with { Subpath = "x", Storage = new() { Device = "/a", Options = "bind" } });
+            "put the whole path in the device option", volume with { Subpath = "x", Storage = new() { Device = "/a", Options = "bind" } });
         AssertInvalid("volume options and labels are for type volume only", bind with { VolumeLabels = Labels.Empty.With("a", "b") });
         AssertInvalid("the source of type image is an image", new Mount { Type = MountType.Image, Target = "/tools" });
         AssertInvalid("bind source", bind with { Source = "data" });
@@ -243,7 +245,7 @@ public sealed class ServiceSpecValidatorTests
         AssertInvalid("tmpfs at", tmpfs with { Source = "x" });
         AssertInvalid("bind-propagation", volume with { Propagation = "shared" });
         AssertInvalid("bind-create-src", volume with { CreatesSource = true });
-        AssertInvalid("external is for a volume", bind with { IsExternal = true });
+        AssertInvalid("external is for an existing named volume", bind with { IsExternal = true });
         AssertInvalid("'odd'", bind with { Propagation = "odd" });
         AssertInvalid("volume-nocopy", bind with { NoCopy = true });
         VolumeStorage share = new() { FileSystem = "nfs", Device = ":/a", Options = "addr=10.0.0.1" };
@@ -251,7 +253,7 @@ public sealed class ServiceSpecValidatorTests
         Assert.Null(Validate(volume with { Storage = share }, volume with { Target = "/other", Storage = folder }));
         AssertInvalid("type volume only", bind with { Storage = share });
         AssertInvalid("device is missing", volume with { Storage = share with { Device = "" } });
-        AssertInvalid("say its type", volume with { Storage = share with { FileSystem = "" } });
+        AssertInvalid("give its type", volume with { Storage = share with { FileSystem = "" } });
         AssertInvalid("o=bind", volume with { Storage = folder with { Options = "" } });
         AssertInvalid("tmpfs-size", bind with { TmpfsSizeBytes = 1 });
         AssertInvalid("tmpfs-size", tmpfs with { TmpfsSizeBytes = -1 });
@@ -277,21 +279,21 @@ public sealed class ServiceSpecValidatorTests
 
     private static ContainerSpec Image() => Web.Container;
 
-    private static Refusal? Validate(params Mount[] mounts) =>
+    private static ClusterError? Validate(params Mount[] mounts) =>
         ServiceSpecValidator.Validate(Web with { Container = Image() with { Mounts = mounts.ToValueList() } });
 
     private static void AssertInvalid(string text, params Mount[] mounts) =>
         AssertInvalid(Web with { Container = Image() with { Mounts = mounts.ToValueList() } }, text);
 
-    private static void AssertInvalid(ServiceSpec spec, string text) => AssertRefused(spec, RefusalKind.Invalid, text);
+    private static void AssertInvalid(ServiceSpec spec, string text) => AssertRefused(spec, ErrorKind.Invalid, text);
 
-    private static void AssertUnsupported(ServiceSpec spec, string text) => AssertRefused(spec, RefusalKind.Unsupported, text);
+    private static void AssertUnsupported(ServiceSpec spec, string text) => AssertRefused(spec, ErrorKind.Unsupported, text);
 
-    private static void AssertRefused(ServiceSpec spec, RefusalKind kind, string text)
+    private static void AssertRefused(ServiceSpec spec, ErrorKind kind, string text)
     {
-        Refusal? refusal = ServiceSpecValidator.Validate(spec);
-        Assert.NotNull(refusal);
-        Assert.Equal(kind, refusal.Kind);
-        Assert.Contains(text, refusal.Message, StringComparison.Ordinal);
+        ClusterError? error = ServiceSpecValidator.Validate(spec);
+        Assert.NotNull(error);
+        Assert.Equal(kind, error.Kind);
+        Assert.Contains(text, error.Message, StringComparison.Ordinal);
     }
 }

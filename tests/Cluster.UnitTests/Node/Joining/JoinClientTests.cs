@@ -22,7 +22,7 @@ public sealed class JoinClientTests
 
         Result<IssuedIdentity> joined = await JoinAsync(manager.WorkerToken, manager.Address.ToString());
 
-        Assert.True(joined.IsOk, joined.Refusal?.Message);
+        Assert.True(joined.IsOk, joined.Error?.Message);
         Assert.Equal(manager.Cluster.Id, joined.Value.Identity.ClusterId);
         Assert.True(joined.Value.Roots.TrustedDer[0].AsSpan().SequenceEqual(manager.Cluster.Root.CertificateDer.AsSpan()));
     }
@@ -37,8 +37,8 @@ public sealed class JoinClientTests
         Result<IssuedIdentity> joined = await JoinAsync(real.WorkerToken, impostor.Address);
 
         Assert.False(joined.IsOk);
-        Assert.Equal(RefusalKind.PermissionDenied, joined.Refusal!.Kind);
-        Assert.Contains("another digest", joined.Refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorKind.PermissionDenied, joined.Error!.Kind);
+        Assert.Contains("another digest", joined.Error.Message, StringComparison.Ordinal);
         Assert.Equal(0, impostor.TokensSeen);
     }
 

@@ -34,5 +34,5 @@ public sealed class DataPathTests
     [InlineData("0.0.0.0", "data-path-addr: other nodes cannot reach '0.0.0.0'")]
     [InlineData("fd00::1", "data-path-addr: 'fd00::1' is not an IPv4 address")]
     public void Says_what_is_wrong_with_others(string given, string reason) =>
-        Assert.StartsWith(reason, DataPath.Resolve(given).Refusal!.Message, StringComparison.Ordinal);
+        Assert.StartsWith(reason, DataPath.Resolve(given).Error!.Message, StringComparison.Ordinal);
 }

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
+using Cluster.Api.Roles;
 using Cluster.Manager;
-using Cluster.Manager.Certificates;
-using Cluster.Manager.Hosting;
+using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.EventLoop;
 using Cluster.Manager.Recovery;
 using Cluster.Model;
 using Cluster.Model.Certificates;
@@ -26,15 +27,15 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
 
     public bool HasRemovedTasks { get; private set; }
 
-    public async Task<Result<Foundation>> FoundAsync(FoundationRequest request, CancellationToken ct)
+    public async Task<Result<BootstrapState>> BootstrapAsync(BootstrapRequest request, CancellationToken ct)
     {
-        Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterFounder.FoundAsync(
+        Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
             request.CsrDer, request.AdvertiseAddress, request.RaftMemberId, request.Spec, request.Root, request.Availability, request.Name,
             new SystemIds(), _time, ct);
-        return founded.Refusal is { } refusal ? refusal : new Foundation(founded.Value.Cluster, founded.Value.Node);
+        return founded.Error is { } error ? error : new BootstrapState(founded.Value.Cluster, founded.Value.Node);
     }
 
-    public ulong Revive(RevivalRequest request) => ClusterRecovery.Revive(
+    public ulong ForceNewCluster(ForceNewClusterRequest request) => ClusterRecovery.ForceNewCluster(
         new LogIdentity(request.DirectoryOf(request.Incarnation), request.ClusterId, request.Incarnation, request.RaftMemberId, request.DataKey)
         {
             OlderDataKeys = request.OlderDataKeys,
@@ -47,39 +48,17 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
     public async Task<Result<RestoredCluster>> RestoreAsync(RestoreRequest request, CancellationToken ct)
     {
         Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)> restored = await ClusterRecovery.RestoreAsync(
-            request.Backup, request.CsrDer, request.Hostname, request.RaftMemberId, request.AdvertiseAddress, request.DataKey, request.DirectoryOf,
-            new SystemIds(), _time, ct);
-        return restored.Refusal is { } refusal
-            ? refusal
+            request.Backup, request.CsrDer, request.Hostname, volumes: [], request.RaftMemberId, request.AdvertiseAddress, request.DataKey,
+            request.DirectoryOf, new SystemIds(), _time, ct);
+        return restored.Error is { } error
+            ? error
             : new RestoredCluster(restored.Value.Cluster, restored.Value.Node, restored.Value.Incarnation);
     }
 
-    public async Task<IManagerRole> StartManagerAsync(ManagerRoleSettings settings, CancellationToken ct) =>
-        new RealManager(Manager = await ManagerRole.StartAsync(
-            new ManagerRoleOptions
-            {
-                ClusterId = settings.ClusterId,
-                NodeId = settings.NodeId,
-                RaftMemberId = settings.RaftMemberId,
-                Incarnation = settings.Incarnation,
-                DataKey = settings.DataKey,
-                OlderDataKeys = settings.OlderDataKeys,
-                LockChanged = settings.LockChanged,
-                ListenAddress = IPEndPoint.Parse(settings.ListenAddress),
-                AdvertiseAddress = settings.AdvertiseAddress,
-                Trust = settings.Trust,
-                ServerCertificate = settings.ServerCertificate,
-                LogDirectory = settings.LogDirectory,
-                JoinThrough = settings.JoinThrough,
-                JoinBegins = settings.JoinBegins,
-                Managers = settings.Managers,
-                Foundation = settings.Foundation is { } foundation ? (foundation.Cluster, foundation.Node) : null,
-                TimeProvider = _time,
-                Loggers = NullLoggerFactory.Instance,
-            },
-            ct));
+    public async Task<IManagerRole> StartManagerAsync(ManagerRoleOptions settings, CancellationToken ct) =>
+        new RealManager(Manager = await ManagerRole.StartAsync(settings with { TimeProvider = _time }, ct));
 
-    public Task<IAgentRole> StartAgentAsync(AgentRoleSettings settings, CancellationToken ct) =>
+    public Task<IAgentRole> StartAgentAsync(AgentRoleOptions settings, CancellationToken ct) =>
         Task.FromResult<IAgentRole>(Agent = new IdleAgent(settings));
 
     public Task RemoveTasksAsync(CancellationToken ct)
@@ -106,7 +85,7 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
     }
 }
 
-internal sealed class IdleAgent(AgentRoleSettings settings) : IAgentRole
+internal sealed class IdleAgent(AgentRoleOptions settings) : IAgentRole
 {
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -116,12 +95,12 @@ internal sealed class IdleAgent(AgentRoleSettings settings) : IAgentRole
 
     public string DataPathAddress => settings.DataPathAddress().ToString();
 
-    public void IsToBe(NodeRole role) => settings.IdentityWanted(new WantedIdentity(role));
+    public void IsToBe(NodeRole role) => settings.IdentityWanted(new DesiredIdentity(role));
 
     /// <param name="role">That it has.</param>
     /// <param name="rootsDer">That the cluster has now.</param>
     public void IsToBelieve(NodeRole role, params ImmutableArray<byte>[] rootsDer) =>
-        settings.IdentityWanted(new WantedIdentity(role) { RootsDigest = TrustedRoots.DigestOf(rootsDer) });
+        settings.IdentityWanted(new DesiredIdentity(role) { RootsDigest = TrustedRoots.DigestOf(rootsDer) });
 
     public Task<IReadOnlyList<TaskId>> ListOwnedAsync(CancellationToken ct) => Task.FromResult<IReadOnlyList<TaskId>>([]);
 

@@ -5,7 +5,6 @@ using Cluster.Model.Objects;
 using Cluster.Node;
 using Cluster.Rpc;
 using Cluster.Testing;
-using Cluster.UnitTests.Manager.Peers;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -16,7 +15,7 @@ namespace Cluster.UnitTests.Node.Lifecycle;
 /// <summary>A daemon without containers in a directory of its own: started, asked on its local socket, stopped, started again.</summary>
 internal sealed class NodeDaemon : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("node-").FullName;
@@ -69,6 +68,18 @@ internal sealed class NodeDaemon : IAsyncDisposable
     {
         NodeDaemon daemon = new() { _time = time ?? TimeProvider.System, _machine = machine ?? [] };
         daemon.Take(host);
+        await daemon.RestartAsync();
+        return daemon;
+    }
+
+    /// <summary>One that a release has stored, at another address.</summary>
+    /// <param name="state">Copies it to the directory that it is given.</param>
+    /// <param name="time">Its clock.</param>
+    public static async Task<NodeDaemon> StartAsync(Action<string> state, TimeProvider time)
+    {
+        NodeDaemon daemon = new() { _time = time, _isMoved = true };
+        state(daemon.State);
+        daemon.Take("127.0.0.1");
         await daemon.RestartAsync();
         return daemon;
     }
@@ -172,12 +183,12 @@ internal sealed class NodeDaemon : IAsyncDisposable
         return files;
     }
 
-    public static string NextRequest() => Cluster.Model.Ids.Base36.Format(new Cluster.Manager.Hosting.SystemIds().Next());
+    public static string NextRequest() => Cluster.Model.Ids.Base36.Format(new Cluster.Manager.EventLoop.SystemIds().Next());
 
     public static async Task UntilAsync(Func<Task<bool>> holds)
     {
-        using CancellationTokenSource patience = new(Patience);
-        while (!await holds()) await Task.Delay(Poll, TimeProvider.System, patience.Token);
+        using CancellationTokenSource timeout = new(Timeout);
+        while (!await holds()) await Task.Delay(Poll, TimeProvider.System, timeout.Token);
     }
 
     public static Task UntilAsync(Func<bool> holds) => UntilAsync(() => Task.FromResult(holds()));

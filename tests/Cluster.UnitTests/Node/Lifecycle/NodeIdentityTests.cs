@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
 using Cluster.Model;
 using Cluster.Model.Certificates;
@@ -24,7 +25,7 @@ namespace Cluster.UnitTests.Node.Lifecycle;
 /// <summary>How a node follows what its cluster says it is, against a real manager.</summary>
 public sealed class NodeIdentityTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("cluster-node-").FullName;
     private RunningManager _cluster = null!;
@@ -55,8 +56,8 @@ public sealed class NodeIdentityTests : IAsyncLifetime
     {
         await JoinAsync(_cluster.WorkerToken);
         await SetRoleAsync(NodeRole.Manager);
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Manager));
-        ManagerRoleSettings first = await NextManagerAsync();
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
+        ManagerRoleOptions first = await NextManagerAsync();
         await _log.RenewedAsync();
         Assert.Equal(first.RaftMemberId, Keys().Manager?.RaftMemberId);
 
@@ -77,14 +78,17 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         {
             await using RpcChannel channel = _cluster.Connect(first.ServerCertificate(), first.Trust);
             await new Managers.ManagersClient(channel)
-                .AnnounceAsync(new AnnounceRequest { RaftMemberId = first.RaftMemberId, Address = "127.0.0.1:9" });
+                .AnnounceAsync(new AnnounceRequest
+                {
+                    RaftMemberId = first.RaftMemberId, Address = "127.0.0.1:9", FeatureLevel = FeatureLevels.Supported,
+                });
         });
         Assert.Equal(StatusCode.FailedPrecondition, late.StatusCode);
         Assert.Contains("removed from the managers' group", late.Status.Detail, StringComparison.Ordinal);
 
         // It never heard that it is to be a worker: what it hears is another member, or none.
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Manager) { RaftMemberId = 0, Incarnation = first.Incarnation });
-        ManagerRoleSettings second = await NextManagerAsync();
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager) { RaftMemberId = 0, Incarnation = first.Incarnation });
+        ManagerRoleOptions second = await NextManagerAsync();
         Assert.NotEqual(first.RaftMemberId, second.RaftMemberId);
         await _log.RenewedAsync();
         Assert.Equal(second.RaftMemberId, Keys().Manager?.RaftMemberId);
@@ -99,7 +103,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         ByteString root = (await control.RotateRootAsync(new RotateRootRequest { RequestId = NextRequest() })).CertificateDer;
         ImmutableArray<byte> both = TrustedRoots.DigestOf([.. Keys().RootsDer, [.. root.Span]]);
 
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Worker) { RootsDigest = both });
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Worker) { RootsDigest = both });
         await _log.RenewedAsync();
         Assert.Equal(2, Keys().CertificateChainDer.Length);
         Assert.Equal(both.AsSpan(), TrustedRoots.DigestOf(Keys().RootsDer).AsSpan());
@@ -107,7 +111,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         // The manager of the rotation goes last, and at its end the old root is let go of.
         await _cluster.RenewAsync();
         await UntilAsync(async () => (await control.DescribeAuthorityAsync(new DescribeAuthorityRequest())).RootCertificateDer.Equals(root));
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Worker) { RootsDigest = TrustedRoots.DigestOf([[.. root.Span]]) });
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Worker) { RootsDigest = TrustedRoots.DigestOf([[.. root.Span]]) });
         await _log.RenewedAsync();
         Assert.Equal(root, ByteString.CopyFrom(Assert.Single(Keys().RootsDer).AsSpan()));
     }
@@ -126,11 +130,11 @@ public sealed class NodeIdentityTests : IAsyncLifetime
     {
         await JoinAsync(_cluster.WorkerToken);
         await SetRoleAsync(NodeRole.Manager);
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Manager));
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
         await NextManagerAsync();
         await _log.RenewedAsync();
         await SetRoleAsync(NodeRole.Worker);
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Worker));
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Worker));
         Assert.Null(await _lifecycle.LeaveAsync(force: false, CancellationToken.None));
         Assert.Equal(["tell the managers", "remove tasks"], _roles.Leaving);
         Assert.Equal(LifecycleState.Inactive, _lifecycle.Status.State);
@@ -144,10 +148,10 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         _roles.ManagersMayStart = isDone.Task;
         await JoinAsync(_cluster.WorkerToken);
         await SetRoleAsync(NodeRole.Manager);
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Manager));
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
         await NextManagerAsync();
 
-        Task<Refusal?> unlocking = _lifecycle.UnlockAsync(new byte[32], CancellationToken.None);
+        Task<ClusterError?> unlocking = _lifecycle.UnlockAsync(new byte[32], CancellationToken.None);
         Assert.False(unlocking.IsCompleted);
         isDone.SetResult();
         Assert.Contains("is not locked", (await unlocking)!.Message, StringComparison.Ordinal);
@@ -162,14 +166,37 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         _roles.ManagersMayStart = new TaskCompletionSource().Task;
         await JoinAsync(_cluster.WorkerToken);
         await SetRoleAsync(NodeRole.Manager);
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Manager));
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
         await NextManagerAsync();
 
-        Refusal? refusal = await _lifecycle.LeaveAsync(force: false, CancellationToken.None);
-        Assert.Contains("is becoming a manager: 'cluster node demote", refusal!.Message, StringComparison.Ordinal);
-        if (!force) _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Worker));
+        ClusterError? error = await _lifecycle.LeaveAsync(force: false, CancellationToken.None);
+        Assert.Contains("is becoming a manager: run 'cluster node demote", error!.Message, StringComparison.Ordinal);
+        if (!force) _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Worker));
         Assert.Null(await _lifecycle.LeaveAsync(force, CancellationToken.None));
         Assert.Equal(LifecycleState.Inactive, _lifecycle.Status.State);
+    }
+
+    [Fact]
+    public async Task Who_was_demoted_while_it_became_a_manager_is_a_worker_at_once_and_can_be_promoted_again()
+    {
+        _roles.ManagersMayStart = new TaskCompletionSource().Task;
+        await JoinAsync(_cluster.WorkerToken);
+        await SetRoleAsync(NodeRole.Manager);
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
+        ulong member = (await NextManagerAsync()).RaftMemberId;
+        Assert.Equal(ModelRole.Manager, _lifecycle.Status.Role);
+
+        // The agent hears of it when the group is without the member.
+        await SetRoleAsync(NodeRole.Worker);
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Worker));
+        await UntilAsync(() => Task.FromResult(_lifecycle.Status.Role == ModelRole.Worker));
+        Assert.Null(Keys().Manager);
+
+        _roles.ManagersMayStart = Task.CompletedTask;
+        await UntilAsync(async () => (await NodeAsync()).Manager is null);
+        await SetRoleAsync(NodeRole.Manager);
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
+        Assert.NotEqual(member, (await NextManagerAsync()).RaftMemberId);
     }
 
     /// <summary>The others may count on it already, and in a cluster of two nobody could lead without that member.</summary>
@@ -179,7 +206,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         _roles.ManagersMayStart = new TaskCompletionSource().Task;
         await JoinAsync(_cluster.WorkerToken);
         await SetRoleAsync(NodeRole.Manager);
-        _roles.Agent.IdentityWanted(new WantedIdentity(ModelRole.Manager));
+        _roles.Agent.IdentityWanted(new DesiredIdentity(ModelRole.Manager));
         ulong member = (await NextManagerAsync()).RaftMemberId;
         await RestartAsync();
         Assert.Equal(member, (await NextManagerAsync()).RaftMemberId);
@@ -217,7 +244,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
     {
         using ChangeGate gate = new();
         using IDisposable turn = await gate.EnterAsync("a join", CancellationToken.None);
-        Assert.Equal("a join is under way on this node: wait for it", gate.Busy.Message);
+        Assert.Equal("a join is in progress on this node: wait for it", gate.Busy.Message);
     }
 
     private NodeOptions Options => new() { StateDirectory = _directory, RunDirectory = _directory, Version = "1", ContainerNamespace = "test" };
@@ -228,7 +255,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         token, [_cluster.Address.ToString()], "127.0.0.1:9", "127.0.0.1:9", new JoinDetails(NodeAvailability.Active, new NodeDescription()));
 
     private async Task JoinAsync(JoinToken token) =>
-        Assert.Null((await _lifecycle.JoinAsync(SettingsOf(token), CancellationToken.None)).Refusal);
+        Assert.Null((await _lifecycle.JoinAsync(SettingsOf(token), CancellationToken.None)).Error);
 
     /// <summary>As if the daemon was started anew, with roles that start at once.</summary>
     private async Task RestartAsync()
@@ -250,18 +277,18 @@ public sealed class NodeIdentityTests : IAsyncLifetime
             .UpdateNodeAsync(new UpdateNodeRequest { RequestId = NextRequest(), NodeId = node.Id, Version = node.Meta.Version, Spec = node.Spec });
     }
 
-    private async Task<ManagerRoleSettings> NextManagerAsync()
+    private async Task<ManagerRoleOptions> NextManagerAsync()
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
-        return await _roles.Managers.ReadAsync(patience.Token);
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
+        return await _roles.Managers.ReadAsync(timeout.Token);
     }
 
     private static async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using CancellationTokenSource patience = new(Patience, TimeProvider.System);
+        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
         while (!await condition())
         {
-            patience.Token.ThrowIfCancellationRequested();
+            timeout.Token.ThrowIfCancellationRequested();
         }
     }
 

@@ -101,7 +101,7 @@ public sealed class NodeLockTests
         await NodeDaemon.UntilAsync(() => first.SealGeneration == 2 && third.SealGeneration == 2);
 
         await second.RestartAsync();
-        await RefusesAsync(StatusCode.PermissionDenied, "the one from before", () => second.UnlockAsync(rotated));
+        await RefusesAsync(StatusCode.PermissionDenied, "use the old key", () => second.UnlockAsync(rotated));
         await second.UnlockAsync(old);
         await NodeDaemon.UntilAsync(() => second.SealGeneration == 2);
 
@@ -212,8 +212,8 @@ public sealed class NodeLockTests
 
     private static async Task RefusesAsync(StatusCode code, string sentence, Func<Task> call)
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(call);
-        Assert.Equal(code, refusal.StatusCode);
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(call);
+        Assert.Equal(code, error.StatusCode);
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
     }
 }

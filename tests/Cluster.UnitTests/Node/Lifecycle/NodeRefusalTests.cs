@@ -30,7 +30,7 @@ public sealed class NodeRefusalTests
         string address = manager.Address.ToString(), token = manager.WorkerToken.Reveal();
         await RefusesAsync(node, StatusCode.InvalidArgument, "this is not a join token", () => node.JoinAsync("SWMTKN-1-x", address));
         await RefusesAsync(node, StatusCode.PermissionDenied, "its root certificate has another digest", () => node.JoinAsync(Elsewhere, address));
-        await RefusesAsync(node, StatusCode.PermissionDenied, "the join token is not valid (any more)", () => node.JoinAsync(
+        await RefusesAsync(node, StatusCode.PermissionDenied, "the join token is invalid or was rotated", () => node.JoinAsync(
             JoinToken.Create(manager.Root.RawData, 7).Reveal(), address));
         await RefusesAsync(
             node, StatusCode.InvalidArgument, "manager address: 'a b' is neither an address nor a host name", () => node.JoinAsync(token, "a b"));
@@ -113,9 +113,9 @@ public sealed class NodeRefusalTests
 
     private static async Task SaysAsync(StatusCode code, string sentence, Func<Task> call)
     {
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(call);
-        Assert.Equal((sentence, code), (sentence, refusal.StatusCode));
-        Assert.Contains(sentence, refusal.Status.Detail, StringComparison.Ordinal);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(call);
+        Assert.Equal((sentence, code), (sentence, error.StatusCode));
+        Assert.Contains(sentence, error.Status.Detail, StringComparison.Ordinal);
     }
 
     private static async Task<byte[]> BackUpAsync(NodeDaemon node)
@@ -146,10 +146,10 @@ public sealed class NodeRefusalTests
     private static byte[] Newer(byte[] backup)
     {
         using MemoryStream content = new(backup), newer = new();
-        StoreSnapshot state = SnapshotReader.Read(content, CancellationToken.None);
+        StoreSnapshot state = StateReader.Read(content, CancellationToken.None);
         WorkingTransaction transaction = new(state, state.Time + TimeSpan.FromTicks(1));
         transaction.Put(state.Cluster! with { FeatureLevel = FeatureLevels.Supported + 1 });
-        SnapshotWriter.Write(transaction.Seal(), newer, CancellationToken.None);
+        StateWriter.Write(transaction.Seal(), newer, CancellationToken.None);
         return newer.ToArray();
     }
 }

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
 using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Node.Roles;
 using Cluster.Rpc;
-using Cluster.UnitTests.Manager;
 using Cluster.Rpc.Server;
+using Cluster.UnitTests.Manager;
 using RestoreRequest = Cluster.Node.Roles.RestoreRequest;
 using Task = System.Threading.Tasks.Task;
 using TaskId = Cluster.Model.Ids.TaskId;
@@ -18,11 +19,11 @@ namespace Cluster.UnitTests.Node.Lifecycle;
 /// </summary>
 internal sealed class RecordedRoles(RunningManager cluster) : INodeRoles
 {
-    private readonly Channel<ManagerRoleSettings> _managers = Channel.CreateUnbounded<ManagerRoleSettings>();
+    private readonly Channel<ManagerRoleOptions> _managers = Channel.CreateUnbounded<ManagerRoleOptions>();
 
-    public ChannelReader<ManagerRoleSettings> Managers => _managers.Reader;
+    public ChannelReader<ManagerRoleOptions> Managers => _managers.Reader;
 
-    public AgentRoleSettings Agent { get; private set; } = null!;
+    public AgentRoleOptions Agent { get; private set; } = null!;
 
     /// <summary>Managers are not up before it has ended.</summary>
     public Task ManagersMayStart { get; set; } = Task.CompletedTask;
@@ -33,18 +34,22 @@ internal sealed class RecordedRoles(RunningManager cluster) : INodeRoles
     /// <summary>Why not all that tasks have left can be removed.</summary>
     public string? Obstacle { get; set; }
 
-    public Task<Result<Foundation>> FoundAsync(FoundationRequest request, CancellationToken ct) => throw new NotSupportedException();
+    public Task<Result<BootstrapState>> BootstrapAsync(BootstrapRequest request, CancellationToken ct) => throw new NotSupportedException();
 
-    public ulong Revive(RevivalRequest request) => throw new NotSupportedException();
+    public ulong ForceNewCluster(ForceNewClusterRequest request) => throw new NotSupportedException();
 
     public Task<Result<RestoredCluster>> RestoreAsync(RestoreRequest request, CancellationToken ct) => throw new NotSupportedException();
 
-    public async Task<IManagerRole> StartManagerAsync(ManagerRoleSettings settings, CancellationToken ct)
+    public async Task<IManagerRole> StartManagerAsync(ManagerRoleOptions settings, CancellationToken ct)
     {
         settings.JoinBegins();
         await using RpcChannel channel = cluster.Connect(settings.ServerCertificate(), settings.Trust);
         await new Managers.ManagersClient(channel).AnnounceAsync(
-            new AnnounceRequest { RaftMemberId = settings.RaftMemberId, Address = "127.0.0.1:9", Incarnation = settings.Incarnation },
+            new AnnounceRequest
+            {
+                RaftMemberId = settings.RaftMemberId, Address = "127.0.0.1:9", FeatureLevel = FeatureLevels.Supported,
+                Incarnation = settings.Incarnation,
+            },
             cancellationToken: ct);
         await _managers.Writer.WriteAsync(settings, ct);
         await ManagersMayStart.WaitAsync(ct);
@@ -54,7 +59,7 @@ internal sealed class RecordedRoles(RunningManager cluster) : INodeRoles
     /// <summary>So often agents cannot start.</summary>
     public int Failures { get; set; }
 
-    public Task<IAgentRole> StartAgentAsync(AgentRoleSettings settings, CancellationToken ct)
+    public Task<IAgentRole> StartAgentAsync(AgentRoleOptions settings, CancellationToken ct)
     {
         if (Failures-- > 0) throw new IOException("no space left on device");
         Agent = settings;

@@ -7,7 +7,7 @@ namespace Cluster.UnitTests.Node.Lifecycle;
 /// <summary>Tells of each renewal that a node has taken in, which it logs when its keys are on the disk.</summary>
 internal sealed class RenewalLog : ILogger<NodeLifecycle>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly SemaphoreSlim _renewals = new(0);
 
@@ -22,5 +22,5 @@ internal sealed class RenewalLog : ILogger<NodeLifecycle>
     }
 
     /// <summary>The next one.</summary>
-    public async Task RenewedAsync() => Assert.True(await _renewals.WaitAsync(Patience));
+    public async Task RenewedAsync() => Assert.True(await _renewals.WaitAsync(Timeout));
 }

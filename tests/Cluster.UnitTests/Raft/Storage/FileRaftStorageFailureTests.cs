@@ -52,6 +52,49 @@ public sealed class FileRaftStorageFailureTests : IDisposable
     }
 
     [Fact]
+    public void Waits_for_room_and_takes_terms_votes_and_beginnings_meanwhile()
+    {
+        var disk = new FullDiskFiles();
+        ulong stored = 0;
+        using (var storage = _directory.Open(disk: disk))
+        {
+            disk.IsFull = true;
+            RaftStorageException? full = null;
+            while (full is null)
+            {
+                try
+                {
+                    storage.Persist(new PersistBatch(
+                        stored + 1, new HardState(1, default, stored), null, RaftStorageContract.Entries(stored + 1, 1, 1, bytes: 500)));
+                    stored++;
+                }
+                catch (RaftStorageException e)
+                {
+                    full = e;
+                }
+            }
+
+            Assert.Equal((RaftStorageError.DiskFull, true, false), (full.Error, full.MayBeRepeated, storage.HasFailed));
+            Assert.Empty(_directory.Files("*.tmp"));
+            storage.Persist(new PersistBatch(
+                stored + 1, new HardState(2, new MemberId(4), stored), null, [new LogEntry(stored + 1, 2, EntryKind.Empty, default)]));
+        }
+
+        // A start needs no room either, and what was refused is taken when there is some.
+        using (var storage = _directory.Open(disk: disk))
+        {
+            Assert.Equal((stored + 1, 2UL), (storage.Recovered.Last.Index, storage.Recovered.HardState.Term));
+            var next = new PersistBatch(1, null, null, RaftStorageContract.Entries(stored + 2, 2, 1, bytes: 5_000));
+            Assert.True(Assert.Throws<RaftStorageException>(() => storage.Persist(next)).MayBeRepeated);
+            disk.IsFull = false;
+            storage.Persist(next);
+        }
+
+        using var again = _directory.Open();
+        Assert.Equal(stored + 2, again.Recovered.Last.Index);
+    }
+
+    [Fact]
     public void Survives_a_snapshot_that_cannot_be_written()
     {
         var disk = new FailingDiskFiles(0);
@@ -66,6 +109,19 @@ public sealed class FileRaftStorageFailureTests : IDisposable
         Assert.Empty(_directory.Files("snap-*"));
         Assert.False(storage.HasFailed);
         storage.Persist(new PersistBatch(1, null, null, RaftStorageContract.Entries(1, 1, 1)));
+    }
+
+    /// <summary>There is no room for more files.</summary>
+    private sealed class FullDiskFiles : DiskFiles
+    {
+        public bool IsFull { get; set; }
+
+        public override void Allocate(Microsoft.Win32.SafeHandles.SafeFileHandle file, long length, string path)
+        {
+            if (IsFull)
+                throw new RaftStorageException($"Cannot allocate {path}: No space left on device.", RaftStorageError.DiskFull);
+            base.Allocate(file, length, path);
+        }
     }
 
     private ulong RunUntilFailure(DiskFiles disk)

@@ -9,6 +9,7 @@ using Xunit;
 namespace Cluster.UnitTests.Rpc.Interop;
 
 /// <summary>Both ways with grpcio, the implementation in C with Python's face.</summary>
+[Trait("Needs", "packages")]
 public sealed class PythonInteropTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("rpc-interop-");
@@ -23,7 +24,7 @@ public sealed class PythonInteropTests : IDisposable
         await using PythonProcess client = await PythonProcess.StartAsync(
             "interop_client.py", Text(server.PlainPort), Text(server.TlsPort), server.SocketPath, ca, certificate, key);
 
-        string output = await client.Output.ReadToEndAsync(CancellationToken.None).WaitAsync(RpcTestServer.Patience);
+        string output = await client.Output.ReadToEndAsync(CancellationToken.None).WaitAsync(RpcTestServer.Timeout);
 
         Assert.True(await client.WaitAsync() == 0, output + client.Errors);
         Assert.Equal(73, output.Split('\n').Count(line => line.StartsWith("ok ", StringComparison.Ordinal)));
@@ -35,7 +36,7 @@ public sealed class PythonInteropTests : IDisposable
         var authority = new TestAuthority();
         (string ca, string certificate, string key) = Save(authority, authority.IssueServer("python"));
         await using PythonProcess server = await PythonProcess.StartAsync("interop_server.py", ca, certificate, key);
-        string? ready = await server.Output.ReadLineAsync(CancellationToken.None).AsTask().WaitAsync(RpcTestServer.Patience);
+        string? ready = await server.Output.ReadLineAsync(CancellationToken.None).AsTask().WaitAsync(RpcTestServer.Timeout);
         Assert.True(ready?.StartsWith("ready ", StringComparison.Ordinal), server.Errors);
         string[] ports = ready!.Split(' ');
 

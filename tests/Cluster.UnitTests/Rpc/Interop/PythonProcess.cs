@@ -43,7 +43,7 @@ internal sealed class PythonProcess : IAsyncDisposable
 
     public async Task<int> WaitAsync()
     {
-        await _process.WaitForExitAsync(CancellationToken.None).WaitAsync(RpcTestServer.Patience);
+        await _process.WaitForExitAsync(CancellationToken.None).WaitAsync(RpcTestServer.Timeout);
         return _process.ExitCode;
     }
 

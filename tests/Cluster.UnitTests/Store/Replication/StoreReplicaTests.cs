@@ -40,8 +40,8 @@ public sealed class StoreReplicaTests
             if (ReferenceEquals(head, after)) continue;
             head = after;
             ApplyResult first = one.Apply(entry), second = two.Apply(entry);
-            Assert.Equal(SnapshotWriter.Digest(head), SnapshotWriter.Digest(one.Committed));
-            Assert.Equal(SnapshotWriter.Digest(head), SnapshotWriter.Digest(two.Committed));
+            Assert.Equal(StateWriter.Digest(head), StateWriter.Digest(one.Committed));
+            Assert.Equal(StateWriter.Digest(head), StateWriter.Digest(two.Committed));
             Assert.Equal(first.Batch!.Changes, second.Batch!.Changes);
         }
 

@@ -56,7 +56,7 @@ internal sealed class SequencerFixture : IHeadObserver
         }
     }
 
-    public Answer Submit(Func<WorkingTransaction, Refusal?> body, ulong request = 0, string operation = "test", Func<UInt128>? answer = null)
+    public Answer Submit(Func<WorkingTransaction, ClusterError?> body, ulong request = 0, string operation = "test", Func<UInt128>? answer = null)
     {
         Answer given = new();
         Sequencer.Submit(new()

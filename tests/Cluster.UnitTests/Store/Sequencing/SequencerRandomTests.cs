@@ -90,7 +90,7 @@ public sealed class SequencerRandomTests
         private void Ask(ulong request) => _asked.Add((request, _fixture.Submit(tx => Change(tx, request), request)));
 
         /// <summary>Every request leaves its marker, which may be there once only.</summary>
-        private Refusal? Change(WorkingTransaction tx, ulong request)
+        private ClusterError? Change(WorkingTransaction tx, ulong request)
         {
             _workload.Change(tx, _random.Next(1, 6));
             if (request == 0) return null;
@@ -104,7 +104,7 @@ public sealed class SequencerRandomTests
             Answer answer = _fixture.Submit(tx =>
             {
                 _workload.Change(tx, 3);
-                return Refusal.Invalid("as planned");
+                return ClusterError.Invalid("as planned");
             });
             Assert.NotEqual(SubmitStatus.Committed, answer.Status);
         }
@@ -139,7 +139,7 @@ public sealed class SequencerRandomTests
             Assert.Equal(_fixture.Replica.Committed.Version, _follower.Replica.Committed.Version);
             if (_compared == _follower.Replica.Committed.Version) return;
             _compared = _follower.Replica.Committed.Version;
-            Assert.Equal(SnapshotWriter.Digest(_fixture.Replica.Committed), SnapshotWriter.Digest(_follower.Replica.Committed));
+            Assert.Equal(StateWriter.Digest(_fixture.Replica.Committed), StateWriter.Digest(_follower.Replica.Committed));
         }
 
         private void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;

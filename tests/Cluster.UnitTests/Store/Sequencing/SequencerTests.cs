@@ -56,7 +56,7 @@ public sealed class SequencerTests
         Answer refused = fixture.Submit(tx =>
         {
             tx.Put(StoreRows.Task(50));
-            return Refusal.AlreadyExists("no");
+            return ClusterError.AlreadyExists("no");
         });
         Answer nothing = fixture.Submit(_ => null);
         Assert.Equal((null, null, 1), (refused.Status, nothing.Status, fixture.Sequencer.Head.TaskCount));
@@ -64,7 +64,7 @@ public sealed class SequencerTests
         fixture.Commit();
         Assert.Equal(SubmitStatus.Refused, refused.Status);
         Assert.Equal((SubmitStatus.Committed, 1ul), (nothing.Status, nothing.Outcome!.Version));
-        Assert.Equal(SubmitStatus.Refused, fixture.Submit(_ => Refusal.Invalid("no")).Status);
+        Assert.Equal(SubmitStatus.Refused, fixture.Submit(_ => ClusterError.Invalid("no")).Status);
     }
 
     /// <summary>It may have stood still while another one led.</summary>
@@ -76,13 +76,13 @@ public sealed class SequencerTests
         fixture.Commit();
         Assert.Equal(SubmitStatus.Committed, first.Status);
         fixture.Log.Confirms = false;
-        Assert.Equal(SubmitStatus.NotLeader, fixture.Submit(_ => Refusal.Invalid("no")).Status);
+        Assert.Equal(SubmitStatus.NotLeader, fixture.Submit(_ => ClusterError.Invalid("no")).Status);
         Assert.Equal(SubmitStatus.NotLeader, fixture.Submit(_ => null).Status);
         Assert.Equal(SubmitStatus.NotLeader, fixture.SubmitTask(7).Status);
 
         // What was proposed before commits, perhaps by answers from before another one led.
         fixture.SubmitTask(8);
-        Answer refused = fixture.Submit(_ => Refusal.Invalid("no"));
+        Answer refused = fixture.Submit(_ => ClusterError.Invalid("no"));
         fixture.Commit();
         Assert.Equal(SubmitStatus.NotLeader, refused.Status);
     }
@@ -190,7 +190,7 @@ public sealed class SequencerTests
     public void Runs_a_retry_of_a_refused_request_again()
     {
         SequencerFixture fixture = new SequencerFixture().Leading();
-        Assert.Equal(SubmitStatus.Refused, fixture.Submit(_ => Refusal.Invalid("no"), 7).Status);
+        Assert.Equal(SubmitStatus.Refused, fixture.Submit(_ => ClusterError.Invalid("no"), 7).Status);
         Answer retry = fixture.SubmitTask(request: 7);
         fixture.Commit();
         Assert.Equal((SubmitStatus.Committed, false), (retry.Status, retry.Outcome!.Repeated));
@@ -203,7 +203,7 @@ public sealed class SequencerTests
         fixture.SubmitTask(request: 7);
         fixture.Commit();
         Answer other = fixture.Submit(_ => null, 7, "other");
-        Assert.Equal((SubmitStatus.Refused, RefusalKind.Invalid), (other.Status, other.Outcome!.Refusal!.Kind));
+        Assert.Equal((SubmitStatus.Refused, ErrorKind.Invalid), (other.Status, other.Outcome!.Error!.Kind));
     }
 
     [Fact]
@@ -248,14 +248,14 @@ public sealed class SequencerTests
     {
         SequencerFixture fixture = new SequencerFixture(new() { MaxUnacknowledgedEntries = 1, MaxWaiting = 2 }).Leading();
         for (int i = 0; i < 3; i++) Assert.Null(fixture.SubmitTask().Status);
-        Assert.Equal(RefusalKind.Busy, fixture.SubmitTask().Outcome!.Refusal!.Kind);
+        Assert.Equal(ErrorKind.Busy, fixture.SubmitTask().Outcome!.Error!.Kind);
     }
 
     [Fact]
     public void Refuses_a_change_that_is_too_large_for_one_entry()
     {
         SequencerFixture fixture = new SequencerFixture(new() { MaxEntryBytes = 20 }).Leading();
-        Assert.Equal(RefusalKind.LimitExceeded, fixture.SubmitTask().Outcome!.Refusal!.Kind);
+        Assert.Equal(ErrorKind.LimitExceeded, fixture.SubmitTask().Outcome!.Error!.Kind);
         Assert.Equal((0, 0), (fixture.Log.ProposedCount, fixture.Sequencer.Head.TaskCount));
     }
 
@@ -319,7 +319,7 @@ public sealed class SequencerTests
         {
             tx.Put(StoreRows.Task(9));
             seen = tx.NextVersion;
-            return Refusal.Invalid("no");
+            return ClusterError.Invalid("no");
         });
         fixture.SubmitTask();
         Assert.True(fixture.Sequencer.Head.Version > seen);
@@ -352,7 +352,7 @@ public sealed class SequencerTests
             {
                 Actor = "tester",
                 Now = fixture.Now,
-                Body = tx => tx.TaskCount == 1 ? null : Refusal.Invalid("not seen"),
+                Body = tx => tx.TaskCount == 1 ? null : ClusterError.Invalid("not seen"),
                 Completion = inner.Set,
             }),
         });

@@ -30,11 +30,11 @@ public sealed class SnapshotTests
     private static byte[] Written(StoreSnapshot snapshot)
     {
         using MemoryStream stream = new();
-        SnapshotWriter.Write(snapshot, stream, CancellationToken.None);
+        StateWriter.Write(snapshot, stream, CancellationToken.None);
         return stream.ToArray();
     }
 
-    private static StoreSnapshot Read(byte[] bytes) => SnapshotReader.Read(new MemoryStream(bytes), CancellationToken.None);
+    private static StoreSnapshot Read(byte[] bytes) => StateReader.Read(new MemoryStream(bytes), CancellationToken.None);
 
     [Theory]
     [InlineData(31)]
@@ -65,8 +65,8 @@ public sealed class SnapshotTests
     public void Ends_with_the_digest_of_the_state()
     {
         StoreSnapshot snapshot = Random(33);
-        Assert.Equal(SnapshotWriter.Digest(snapshot), Written(snapshot)[^32..]);
-        Assert.NotEqual(SnapshotWriter.Digest(snapshot), SnapshotWriter.Digest(Random(34)));
+        Assert.Equal(StateWriter.Digest(snapshot), Written(snapshot)[^32..]);
+        Assert.NotEqual(StateWriter.Digest(snapshot), StateWriter.Digest(Random(34)));
     }
 
     [Fact]
@@ -109,6 +109,6 @@ public sealed class SnapshotTests
         StoreSnapshot snapshot = Random(37, 2);
         using CancellationTokenSource source = new();
         source.Cancel();
-        Assert.Throws<OperationCanceledException>(() => SnapshotWriter.Write(snapshot, Stream.Null, source.Token));
+        Assert.Throws<OperationCanceledException>(() => StateWriter.Write(snapshot, Stream.Null, source.Token));
     }
 }

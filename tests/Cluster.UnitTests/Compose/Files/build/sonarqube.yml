@@ -42,6 +42,6 @@ networks:
 #    volume:app_sonarqube_data:/opt/sonarqube/data volume:app_sonarqube_temp:/opt/sonarqube/temp; readOnlyRoot; ports *:9000->9000/tcp; networks
 #    app_dual
 # gives network app_dual: subnet 192.168.2.0/24; isDualStack; ipv6Subnet 2001:db8:2::/64; gateway 192.168.2.1
-# warns 26: networks.ipv4.driver: this has no effect: networks reach over all nodes
-# warns 29: networks.dual.driver: this has no effect: networks reach over all nodes
+# warns 26: networks.ipv4.driver: this has no effect: networks span all nodes
+# warns 29: networks.dual.driver: this has no effect: networks span all nodes
 # warns 37: networks.dual.ipam.config[1].gateway: this has no effect: IPv6 addresses follow from those of IPv4

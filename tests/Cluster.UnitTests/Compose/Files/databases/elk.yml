@@ -43,7 +43,7 @@ configs:
 #    bind:/var/lib/docker/containers:/var/lib/docker/containers(readOnly, createsSource); restart.condition onfailure; logDriver json-file
 #    max-size=50m; networks app_elk
 # gives app_kibana: image kibana:8.15.0; restart.condition onfailure; ports *:5601->5601/tcp; logDriver json-file max-size=50m; networks app_elk
-# gives app_logstash: image logstash:8.15.0; env 'LS_JAVA_OPTS=-Xms256m -Xmx256m'; files app_pipeline:/usr/share/logstash/pipeline/logstash.conf;
+# gives app_logstash: image logstash:8.15.0; env 'LS_JAVA_OPTS=-Xms256m -Xmx256m'; secrets app_pipeline:/usr/share/logstash/pipeline/logstash.conf;
 #    restart.condition onfailure; ports *:5044->5044/tcp *:50000->50000/tcp *:50000->50000/udp; logDriver json-file max-size=50m; networks app_elk
 # gives network app_elk
 # gives config app_pipeline: content 'input { beats { port => 5044 } }\noutput { elasticsearch { hosts => "elasticsearch:9200" } }\n'

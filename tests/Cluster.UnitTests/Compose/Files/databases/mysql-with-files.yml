@@ -29,7 +29,7 @@ volumes:
   data:
     driver: local
 # shell MYSQL_ROOT=hush
-# gives app_mysql: image mysql:8; env MYSQL_ROOT_PASSWORD_FILE=/run/secrets/mysql-root; mounts volume:app_data:/var/lib/mysql(noCopy); files
+# gives app_mysql: image mysql:8; env MYSQL_ROOT_PASSWORD_FILE=/run/secrets/mysql-root; mounts volume:app_data:/var/lib/mysql(noCopy); secrets
 #    app_root:/run/secrets/mysql-root(mode 400) app_my-cnf:/etc/mysql/conf.d/my.cnf(uid 999, gid 999)
 # gives secret app_root: content hush
 # gives config app_my-cnf: content '[mysqld]\nmax_connections = 500\n'

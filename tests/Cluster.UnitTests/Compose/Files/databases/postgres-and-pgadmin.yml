@@ -16,7 +16,7 @@ services:
 volumes:
   postgres:
 # shell POSTGRES_PASSWORD=x
-# warns 5: services.postgres.container_name: this has no effect on containers, which are named by service, number and task; others find the service by
-#    it
-# refuses 11: services.postgres.ports[0]: a port cannot be published on 127.0.0.1 alone: all addresses of all nodes would answer. Leave the port out,
-#    as services reach each other without, or leave the address out
+# gives app_pgadmin: image dpage/pgadmin4; env PGADMIN_DEFAULT_EMAIL=me@example.org PGADMIN_DEFAULT_PASSWORD=admin; ports *:5050->80/tcp
+# gives app_postgres: image postgres:16; env PGDATA=/data/postgres POSTGRES_PASSWORD=x POSTGRES_USER=postgres; mounts
+#    volume:app_postgres:/data/postgres; ports 127.0.0.1:5432->5432/tcp(isLoopbackOnly)
+# warns 5: services.postgres.container_name: it becomes a network alias; containers keep their task names

@@ -26,7 +26,7 @@ secrets:
   db_password:
     file: ./secrets/db_password.txt
 # gives app_db: image postgres:16; env POSTGRES_PASSWORD_FILE=/run/secrets/db_password POSTGRES_USER=shop; mounts
-#    volume:app_data:/var/lib/postgresql/data; files app_db_password:db_password; resources.limits.nanoCpus 2000000000; resources.limits.memoryBytes
+#    volume:app_data:/var/lib/postgresql/data; secrets app_db_password:db_password; resources.limits.nanoCpus 2000000000; resources.limits.memoryBytes
 #    2147483648; resources.reservations.nanoCpus 250000000; resources.reservations.memoryBytes 536870912; placement.constraints 'node.labels.disk ==
 #    ssd'
 # gives secret app_db_password: content 'hush\n'

@@ -16,5 +16,5 @@ volumes: {data: {external: true, name: shop-data}}
 secrets: {restic: {external: true}}
 # gives app_backup: image example/restic:0.17; mode replicatedjob; schedule.cron '30 2 * * *'; schedule.timeZone Europe/Berlin; args backup /data; env
 #    RESTIC_PASSWORD_FILE=/run/secrets/restic RESTIC_REPOSITORY=s3:https://s3.example.org/backup; mounts volume:shop-data:/data(readOnly, isExternal);
-#    files restic:restic; restart.condition onfailure; restart.maxAttempts 3
+#    secrets restic:restic; restart.condition onfailure; restart.maxAttempts 3
 # gives app_web: image example/web; mounts volume:shop-data:/data(isExternal)

@@ -3,4 +3,4 @@ services:
     image: nginx
     environment: {A: 1}
     environment: {B: 1}
-# refuses 5: the key 'environment' is there twice, first in line 4
+# refuses 5: the key 'environment' is given twice, first in line 4

@@ -20,13 +20,13 @@ services:
 # refuses 8: services.a.stop_grace_period: '10' is not a duration: write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h)
 # refuses 9: services.a.healthcheck.test: a list begins with CMD and a program, with CMD-SHELL and one line for the shell, or is [NONE]
 # refuses 9: services.a.healthcheck.interval: '5' is not a duration: write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h)
-# refuses 10: services.a.ports[0]: '80:80:80': publishing on one address of a node is not possible; write [published:]target[/tcp|udp|sctp], such as
-#    8080:80, or published=8080,target=80,protocol=tcp,mode=host
+# refuses 10: services.a.ports[0]: '80:80:80': publishing on one address of a node is not possible, except on 127.0.0.1; write
+#    [published:]target[/tcp|udp|sctp], such as 8080:80, or published=8080,target=80,protocol=tcp,mode=host
 # refuses 10: services.a.ports[1]: 'http' is not a port: write [published:]target[/tcp|udp|sctp], such as 8080:80, or
 #    published=8080,target=80,protocol=tcp,mode=host
 # refuses 11: services.a.tty: 'maybe' is not allowed: true or false
 # refuses 12: services.a.command: 'echo "open' has a quote that is not closed
 # refuses 13: services.a.extra_hosts[0]: 'somewhere' is not name:address, such as db:10.0.0.5
-# refuses 14: services.a.ulimits.nofile: a map has soft and hard, both
+# refuses 14: services.a.ulimits.nofile: a map needs both soft and hard
 # refuses 15: services.a.environment[0]: environment variable '=A': the name is empty; write NAME=value
 # refuses 15: services.a.environment[1]: environment variable 'B C=1': the name has white space in it; write NAME=value

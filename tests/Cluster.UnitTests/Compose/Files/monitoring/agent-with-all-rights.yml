@@ -15,4 +15,4 @@ services:
 # gives app_agent: image example/agent:7; env AGENT_API_KEY=abc AGENT_HOSTNAME={{.Node.Hostname}}; mounts
 #    bind:/sys/kernel/debug:/sys/kernel/debug(createsSource); capabilityAdd NET_RAW SYS_ADMIN SYS_PTRACE; privileges.isUnconfined;
 #    privileges.hasHostProcesses; privileges.hasHostIpc
-# warns 6: services.agent.cgroup: this has no effect: a container sees its own groups only
+# warns 6: services.agent.cgroup: this has no effect: a container sees its own cgroups only

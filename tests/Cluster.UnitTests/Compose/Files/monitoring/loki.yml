@@ -17,5 +17,4 @@ services:
 # gives app_loki: image grafana/loki:3.1.0; args -config.file=/etc/loki/local-config.yaml; ports *:3100->3100/tcp
 # gives app_promtail: image grafana/promtail:3.1.0; args -config.file=/etc/promtail/config.yml; mounts bind:/var/log:/var/log(createsSource);
 #    logDriver none
-# warns 14: services.app.logging.driver: nothing is sent there: what containers say stays on their nodes, for cluster service logs; syslog and
-#    journald send it on
+# warns 14: services.app.logging.driver: logs are not sent there: they stay on the nodes, for cluster service logs; syslog and journald forward them

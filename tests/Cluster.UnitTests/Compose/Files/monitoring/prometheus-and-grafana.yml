@@ -56,7 +56,7 @@ services:
 secrets:
   grafana: {external: true}
 # gives app_grafana: image grafana/grafana; env GF_SECURITY_ADMIN_PASSWORD__FILE=/run/secrets/grafana GF_USERS_ALLOW_SIGN_UP=false; user 472; mounts
-#    volume:app_grafana_data:/var/lib/grafana; files grafana:grafana; ports *:3000->3000/tcp; networks app_monitoring
+#    volume:app_grafana_data:/var/lib/grafana; secrets grafana:grafana; ports *:3000->3000/tcp; networks app_monitoring
 # gives app_node-exporter: image prom/node-exporter:latest; args --path.procfs=/host/proc --path.rootfs=/rootfs --path.sysfs=/host/sys
 #    --collector.filesystem.mount-points-exclude=^/(sys|proc|dev|host|etc)($|/); mounts bind:/proc:/host/proc(readOnly, createsSource)
 #    bind:/sys:/host/sys(readOnly, createsSource) bind:/:/rootfs(readOnly, createsSource); networks app_monitoring
@@ -64,8 +64,7 @@ secrets:
 #    --web.enable-lifecycle; mounts bind:/srv/monitoring/prometheus.yml:/etc/prometheus/prometheus.yml(createsSource)
 #    volume:app_prometheus_data:/prometheus; networks app_monitoring
 # gives network app_monitoring
-# warns 5: networks.monitoring.driver: this has no effect: networks reach over all nodes
-# warns 14: services.node-exporter.container_name: this has no effect on containers, which are named by service, number and task; others find the
-#    service by it
-# warns 34: services.prometheus.volumes[0]: /srv/monitoring/prometheus.yml is each node's own, and made where it is missing: what is in it here does
-#    not come along
+# warns 5: networks.monitoring.driver: this has no effect: networks span all nodes
+# warns 14: services.node-exporter.container_name: it becomes a network alias; containers keep their task names
+# warns 34: services.prometheus.volumes[0]: /srv/monitoring/prometheus.yml is a separate path on each node, created if missing: its local content is
+#    not copied

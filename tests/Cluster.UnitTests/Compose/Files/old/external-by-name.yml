@@ -17,4 +17,4 @@ volumes:
 secrets:
   token: {external: {name: token-v3}}
 # gives app_agent: image example/agent; network host; networks none
-# gives app_web: image example/web; mounts volume:shared-data:/data(isExternal); files token-v3:token; networks shared-front
+# gives app_web: image example/web; mounts volume:shared-data:/data(isExternal); secrets token-v3:token; networks shared-front

@@ -24,6 +24,6 @@ services:
 #    536870912; resources.reservations.memoryBytes 268435456; resources.swapBytes -1
 # gives app_db: image postgres:9; healthCheck.test CMD-SHELL pg_isready; healthCheck.retries 5; restart.condition onfailure; restart.maxAttempts 5
 # warns 7: services.app.mem_swappiness: this has no effect: memswap_limit says how much swap a container has
-# warns 12: services.app.oom_kill_disable: this has no effect: a container that has more memory than its limit is ended; oom_score_adj says who is
-#    first when a node has none left
-# warns 15: services.app.external_links: this has no effect: a service finds another stack's by its full name, on a network that both are on
+# warns 12: services.app.oom_kill_disable: this has no effect: a container that exceeds its memory limit is killed; oom_score_adj sets which is killed
+#    first when a node runs out
+# warns 15: services.app.external_links: this has no effect: use the full name of the other stack's service, on a shared network

@@ -23,7 +23,7 @@ configs:
     template_driver: golang
     content: "node={{.Node.Hostname}}"
 # shell TOKEN=hush STAGE=test
-# gives app_app: image example/app; files app_from_file:from_file test-token:from_outside app_from_environment:token(uid 103, gid 103, mode 440)
+# gives app_app: image example/app; secrets app_from_file:from_file test-token:from_outside app_from_environment:token(uid 103, gid 103, mode 440)
 #    app_template:/app.conf app_from_text:from_text
 # gives secret app_from_environment: content hush
 # gives secret app_from_file: labels of=app; content 'no line end'

@@ -8,4 +8,4 @@ secrets:
 # refuses 2: services.app.secrets[3]: secret 'd' is not declared under 'secrets' at the top of the file: do you mean a? Declared are a, b, c
 # refuses 4: secrets.a.file: there is no file /srv/security/nowhere.txt
 # refuses 5: secrets.b.environment: the variable NOWHERE is not set
-# refuses 6: secrets.c.file: the key 'file' is not known here; allowed are external, name
+# refuses 6: secrets.c.file: the key 'file' is not known here; you can use external, name

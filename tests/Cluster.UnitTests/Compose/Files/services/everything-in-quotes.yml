@@ -60,7 +60,7 @@ configs: {site: {external: "true", name: "site-v2"}}
 #    rollback.maxFailureRatio 0.1
 # gives app_web: image example/web:1; replicas 2; dependsOn app_job:started; workingDirectory /srv; mounts volume:data:/data(readOnly, isExternal,
 #    noCopy) tmpfs::/dev/shm(tmpfsSizeBytes 134217728) bind:/mnt:/mnt(propagation rshared) tmpfs::/tmp(tmpfsSizeBytes 67108864, tmpfsMode 700);
-#    readOnlyRoot; init; tty; openStdin; stopSignal SIGINT; ulimits nofile=10:20 nproc=5:5; oomScoreAdj 10; files token:/token(mode 400)
+#    readOnlyRoot; init; tty; openStdin; stopSignal SIGINT; ulimits nofile=10:20 nproc=5:5; oomScoreAdj 10; secrets token:/token(mode 400)
 #    site-v2:/site(mode 400); healthCheck.test CMD-SHELL true; healthCheck.retries 2; healthCheck.startInterval 1s; resources.limits.nanoCpus
 #    1500000000; resources.limits.memoryBytes 1073741824; resources.reservations.memoryBytes 67108864; resources.pidsLimit 50; resources.swapBytes
 #    1073741824; ports *:8080->80/tcp; networks front

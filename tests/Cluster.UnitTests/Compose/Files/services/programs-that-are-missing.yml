@@ -1,5 +1,5 @@
 services:
   a: {image: busybox, command: []}
   b: {image: busybox, entrypoint: ""}
-# refuses 2: services.a.command: an empty one cannot take the place of the image's: leave the key out, or name a program under entrypoint
-# refuses 3: services.b.entrypoint: an empty one takes the image's away: name a program here, or under command
+# warns 2: services.a.command: this has no effect: as with Docker, the image's command runs unless entrypoint names a program
+# refuses 3: services.b.entrypoint: an empty entrypoint clears the image's: name a program here, or under command

@@ -68,46 +68,43 @@ services:
 # gives app_a: image example/a; mounts bind:/a:/a(createsSource) volume::/b(volumeLabels a=b)
 # gives app_b: image example/b; mounts volume::/b(volumeLabels a=b); privileges.devices nvidia.com/gpu=0 nvidia.com/gpu=all; logDriver journald tag=b
 # gives app_c: image example/c; privileges.devices nvidia.com/gpu=0 nvidia.com/gpu=all
-# warns 5: services.a.container_name: this has no effect on containers, which are named by service, number and task; others find the service by it
+# warns 5: services.a.container_name: it becomes a network alias; containers keep their task names
 # warns 6: services.a.annotations: this has no effect: containers have labels only
-# warns 7: services.a.attach: this has no effect: nobody is attached; cluster service logs shows what a service says
-# warns 8: services.a.blkio_config: this has no effect: containers share a node's disks alike
-# warns 15: services.a.cgroup_parent: this has no effect: a node puts its containers into a group of its own
-# warns 16: services.a.cgroupns_mode: this has no effect: a container sees its own groups only
-# warns 17: services.a.cpu_count: this has no effect: deploy.resources.limits.cpus says how much of the processors a container may have
-# warns 18: services.a.cpu_percent: this has no effect: deploy.resources.limits.cpus says how much of the processors a container may have
-# warns 19: services.a.cpu_shares: this has no effect: deploy.resources.limits.cpus says how much of the processors a container may have
+# warns 7: services.a.attach: this has no effect: no terminal is attached; cluster service logs shows a service's output
+# warns 8: services.a.blkio_config: this has no effect: containers share a node's disks equally
+# warns 15: services.a.cgroup_parent: this has no effect: a node puts its containers into its own cgroup
+# warns 16: services.a.cgroupns_mode: this has no effect: a container sees its own cgroups only
+# warns 17: services.a.cpu_count: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
+# warns 18: services.a.cpu_percent: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
+# warns 19: services.a.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 20: services.a.cpu_period: this has no effect without cpu_quota
-# warns 21: services.a.cpuset: this has no effect: containers run on all processors; deploy.resources.limits.cpus says how much of the processors a
-#    container may have
-# warns 22: services.a.external_links: this has no effect: a service finds another stack's by its full name, on a network that both are on
-# warns 23: services.a.mac_address: this has no effect: the cluster gives addresses
+# warns 21: services.a.cpuset: this has no effect: containers run on all processors; deploy.resources.limits.cpus limits a container's CPU use
+# warns 22: services.a.external_links: this has no effect: use the full name of the other stack's service, on a shared network
+# warns 23: services.a.mac_address: this has no effect: the cluster assigns addresses
 # warns 24: services.a.mem_swappiness: this has no effect: memswap_limit says how much swap a container has
-# warns 25: services.a.oom_kill_disable: this has no effect: a container that has more memory than its limit is ended; oom_score_adj says who is first
-#    when a node has none left
-# warns 26: services.a.pull_policy: this has no effect: nodes get what they lack
-# warns 27: services.a.pull_refresh_after: this has no effect: each deployment asks for the image that the name stands for at that time
-# warns 28: services.a.storage_opt: this has no effect: a container may write what its node's disk holds
-# warns 29: services.a.develop: this has no effect: it is for who works on the image
-# warns 30: services.a.build: nothing is built here: the image must be there already
-# warns 33: services.a.networks.default.ipv6_address: this has no effect: the cluster gives addresses; services find each other by name
-# warns 34: services.a.networks.default.link_local_ips: this has no effect: the cluster gives addresses; services find each other by name
+# warns 25: services.a.oom_kill_disable: this has no effect: a container that exceeds its memory limit is killed; oom_score_adj sets which is killed
+#    first when a node runs out
+# warns 26: services.a.pull_policy: this has no effect: nodes pull missing images
+# warns 27: services.a.pull_refresh_after: this has no effect: each deployment resolves the image name again
+# warns 28: services.a.storage_opt: this has no effect: a container can use all free space on its node's disk
+# warns 29: services.a.develop: this has no effect: it is only for development
+# warns 33: services.a.networks.default.ipv6_address: this has no effect: the cluster assigns addresses; services find each other by name
+# warns 34: services.a.networks.default.link_local_ips: this has no effect: the cluster assigns addresses; services find each other by name
 # warns 35: services.a.networks.default.driver_opts: this has no effect: options are given to the network, at the top of the file
-# warns 36: services.a.networks.default.priority: this has no effect: the order of a service's networks means nothing
-# warns 37: services.a.networks.default.gw_priority: this has no effect: what leaves the cluster goes by way of the node
-# warns 38: services.a.networks.default.mac_address: this has no effect: the cluster gives addresses; services find each other by name
-# warns 39: services.a.networks.default.ipv4_address: this has no effect: the cluster gives addresses; services find each other by name
-# warns 41: services.a.volumes[0].bind.selinux: this has no effect: containers have no label of SELinux
+# warns 36: services.a.networks.default.priority: this has no effect: the order of a service's networks has no effect
+# warns 37: services.a.networks.default.gw_priority: this has no effect: outgoing traffic is routed through the node
+# warns 38: services.a.networks.default.mac_address: this has no effect: the cluster assigns addresses; services find each other by name
+# warns 39: services.a.networks.default.ipv4_address: this has no effect: the cluster assigns addresses; services find each other by name
+# warns 41: services.a.volumes[0].bind.selinux: this has no effect: containers have no SELinux labels
 # warns 45: services.b.annotations: this has no effect: containers have labels only
-# warns 46: services.b.attach: this has no effect: nobody is attached; cluster service logs shows what a service says
-# warns 47: services.b.blkio_config: this has no effect: containers share a node's disks alike
-# warns 54: services.b.cpu_count: this has no effect: deploy.resources.limits.cpus says how much of the processors a container may have
-# warns 55: services.b.cpu_percent: this has no effect: deploy.resources.limits.cpus says how much of the processors a container may have
-# warns 56: services.b.cpu_shares: this has no effect: deploy.resources.limits.cpus says how much of the processors a container may have
+# warns 46: services.b.attach: this has no effect: no terminal is attached; cluster service logs shows a service's output
+# warns 47: services.b.blkio_config: this has no effect: containers share a node's disks equally
+# warns 54: services.b.cpu_count: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
+# warns 55: services.b.cpu_percent: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
+# warns 56: services.b.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 57: services.b.mem_swappiness: this has no effect: memswap_limit says how much swap a container has
-# warns 58: services.b.oom_kill_disable: this has no effect: a container that has more memory than its limit is ended; oom_score_adj says who is first
-#    when a node has none left
-# warns 59: services.b.build: nothing is built here: the image must be there already
+# warns 58: services.b.oom_kill_disable: this has no effect: a container that exceeds its memory limit is killed; oom_score_adj sets which is killed
+#    first when a node runs out
 # warns 61: services.b.gpus[0].options: this has no effect: a device is given as its node has it
 # warns 62: services.b.deploy.resources.reservations.devices[0].options: this has no effect: a device is given as its node has it
 # warns 66: services.c.gpus[0].options: this has no effect: a device is given as its node has it

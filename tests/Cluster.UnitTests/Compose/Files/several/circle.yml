@@ -1,3 +1,3 @@
 include: circle.yml
 services: {web: {image: nginx}}
-# refuses 1: include: /srv/several/circle.yml leads back to itself
+# refuses 1: include: /srv/several/circle.yml refers back to itself

@@ -21,5 +21,5 @@ services:
 # gives app_cache: image redis:7; args redis-server --maxmemory 1gb; mounts bind:/srv/several/shared/cache/redis:/data(createsSource)
 # gives app_web: image example/app; env LEVEL=info MODE=plain; ulimits nofile=1024:1024; ports *:80->80/tcp
 # gives app_worker: image example/app; args work; env LEVEL=info MODE=work; ulimits nofile=1024:1024
-# warns /srv/several/shared/cache/cache.yml:5: services.cache.volumes[0]: /srv/several/shared/cache/redis is each node's own, and made where it is
-#    missing: what is in it here does not come along
+# warns /srv/several/shared/cache/cache.yml:5: services.cache.volumes[0]: /srv/several/shared/cache/redis is a separate path on each node, created if
+#    missing: its local content is not copied

@@ -16,4 +16,4 @@ services:
 # shell FROM_SHELL=yes
 # gives app_web: image example/web; env FROM_SHELL=yes 'GREETING=Hello, world\n' LEVEL=high PATHS=/a:/b PRICE= 'QUOTED=as it $is' 'TOKEN="x$y" # z';
 #    labels 'owner=team a' tier=web
-# warns /srv/several/common.env:7: the variable amount is not set: an empty text takes its place
+# warns /srv/several/common.env:7: the variable amount is not set: using an empty string

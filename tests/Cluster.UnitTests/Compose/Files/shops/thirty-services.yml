@@ -186,24 +186,24 @@ configs:
           dns_sd_configs: [{names: [tasks.node-exporter], type: A, port: 9100}]
 # shell REGISTRY=registry.example.org/shop TAG=2026.12
 # gives app_cart: image registry.example.org/shop/cart:2026.12; replicas 2; env DATABASE_URL=jdbc:postgresql://db:5432/cart
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps
 # gives app_catalogue: image registry.example.org/shop/catalogue:2026.12; env DATABASE_URL=jdbc:postgresql://db:5432/catalogue
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 2000000000;
-#    resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure; restart.maxAttempts 5;
-#    logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    2000000000; resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure;
+#    restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
 # gives app_checkout: image registry.example.org/shop/checkout:2026.12; replicas 3; env DATABASE_URL=jdbc:postgresql://db:5432/checkout
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps app_data
 # gives app_clean-carts: image registry.example.org/shop/cart:2026.12; mode replicatedjob; schedule.cron @hourly; args clean; networks app_apps
 # gives app_customers: image registry.example.org/shop/customers:2026.12; env DATABASE_URL=jdbc:postgresql://db:5432/customers
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps
 # gives app_db: image postgres:16; env POSTGRES_PASSWORD_FILE=/run/secrets/db_password; mounts volume:app_db:/var/lib/postgresql/data; stopGracePeriod
-#    2m0s; files db_password:db_password; healthCheck.test CMD-SHELL 'pg_isready -U postgres'; healthCheck.interval 15s; healthCheck.timeout 3s;
+#    2m0s; secrets db_password:db_password; healthCheck.test CMD-SHELL 'pg_isready -U postgres'; healthCheck.interval 15s; healthCheck.timeout 3s;
 #    healthCheck.retries 4; healthCheck.startPeriod 1m0s; resources.limits.nanoCpus 2000000000; resources.limits.memoryBytes 2147483648;
 #    resources.reservations.memoryBytes 1073741824; placement.constraints 'node.labels.disk == ssd'; networks app_apps(aliases postgres) app_data
 # gives app_edge: image traefik:v3.1; mode global; mounts volume:app_certificates:/certificates; restart.condition onfailure; restart.maxAttempts 5;
@@ -213,54 +213,54 @@ configs:
 # gives app_grafana: image grafana/grafana:11.2.0; user 472; networks app_apps app_edge
 # gives app_images: image minio/minio; args server /data; mounts volume:app_images:/data; networks app_apps
 # gives app_invoices: image registry.example.org/shop/invoices:2026.12; replicas 2; env DATABASE_URL=jdbc:postgresql://db:5432/invoices
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps
 # gives app_mail: image boky/postfix; env ALLOWED_SENDER_DOMAINS=shop.example.org; networks app_apps
-# gives app_migrations: image registry.example.org/shop/migrations:2026.12; mode replicatedjob; dependsOn app_db:healthy; files
+# gives app_migrations: image registry.example.org/shop/migrations:2026.12; mode replicatedjob; dependsOn app_db:healthy; secrets
 #    db_password:db_password; restart.condition onfailure; restart.maxAttempts 5; networks app_data
 # gives app_node-exporter: image prom/node-exporter; mode global; args --path.rootfs=/host; mounts bind:/:/host(readOnly, propagation rslave,
 #    createsSource); networks app_apps
 # gives app_orders: image registry.example.org/shop/orders:2026.12; replicas 2; env DATABASE_URL=jdbc:postgresql://db:5432/orders
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 2000000000;
-#    resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure; restart.maxAttempts 5;
-#    logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    2000000000; resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure;
+#    restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
 # gives app_payments: image registry.example.org/shop/payments:2026.12; replicas 3; env DATABASE_URL=jdbc:postgresql://db:5432/payments
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps
-# gives app_postgres-exporter: image prometheuscommunity/postgres-exporter; files db_password:db_password; networks app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps
+# gives app_postgres-exporter: image prometheuscommunity/postgres-exporter; secrets db_password:db_password; networks app_apps app_data
 # gives app_prices: image registry.example.org/shop/prices:2026.12; replicas 3; env DATABASE_URL=jdbc:postgresql://db:5432/prices
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps
-# gives app_prometheus: image prom/prometheus:v2.54.0; mounts volume:app_prometheus:/prometheus; files app_prometheus:/etc/prometheus/prometheus.yml;
-#    networks app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps
+# gives app_prometheus: image prom/prometheus:v2.54.0; mounts volume:app_prometheus:/prometheus; secrets
+#    app_prometheus:/etc/prometheus/prometheus.yml; networks app_apps app_data
 # gives app_rabbitmq: image rabbitmq:3; hostname rabbitmq; mounts volume:app_rabbitmq:/var/lib/rabbitmq; networks app_apps
 # gives app_recommendations: image registry.example.org/shop/recommendations:2026.12; replicas 2; env
-#    DATABASE_URL=jdbc:postgresql://db:5432/recommendations JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files
+#    DATABASE_URL=jdbc:postgresql://db:5432/recommendations JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets
 #    db_password:db_password; resources.limits.nanoCpus 250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure;
 #    restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
 # gives app_redis: image redis:7-alpine; args redis-server --maxmemory 256mb --maxmemory-policy allkeys-lru; networks app_apps
 # gives app_returns: image registry.example.org/shop/returns:2026.12; replicas 3; env DATABASE_URL=jdbc:postgresql://db:5432/returns
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 2000000000;
-#    resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure; restart.maxAttempts 5;
-#    logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    2000000000; resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure;
+#    restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
 # gives app_search: image opensearchproject/opensearch:2; mounts volume:app_search:/usr/share/opensearch/data; ulimits memlock=-1:-1; networks
 #    app_apps
 # gives app_search-api: image registry.example.org/shop/search-api:2026.12; env DATABASE_URL=jdbc:postgresql://db:5432/search-api
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps
 # gives app_shipping: image registry.example.org/shop/shipping:2026.12; env DATABASE_URL=jdbc:postgresql://db:5432/shipping
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 250000000;
-#    resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks
-#    app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    250000000; resources.limits.memoryBytes 134217728; restart.condition onfailure; restart.maxAttempts 5; logDriver json-file max-file=3
+#    max-size=10m; networks app_apps app_data
 # gives app_status: image louislam/uptime-kuma:1; mounts volume:app_status:/app/data; networks app_apps app_edge
 # gives app_stock: image registry.example.org/shop/stock:2026.12; env DATABASE_URL=jdbc:postgresql://db:5432/stock
-#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; files db_password:db_password; resources.limits.nanoCpus 2000000000;
-#    resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure; restart.maxAttempts 5;
-#    logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
+#    JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=75 SPRING_PROFILES_ACTIVE=production; secrets db_password:db_password; resources.limits.nanoCpus
+#    2000000000; resources.limits.memoryBytes 2147483648; resources.reservations.memoryBytes 1073741824; restart.condition onfailure;
+#    restart.maxAttempts 5; logDriver json-file max-file=3 max-size=10m; networks app_apps app_data
 # gives app_thumbnails: image darthsim/imgproxy; replicas 2; resources.limits.nanoCpus 250000000; resources.limits.memoryBytes 134217728; networks
 #    app_apps app_edge
 # gives app_web: image registry.example.org/shop/web:2026.12; replicas 3; dependsOn app_cart:started app_catalogue:started; healthCheck.test CMD curl

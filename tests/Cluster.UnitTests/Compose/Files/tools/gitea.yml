@@ -48,8 +48,7 @@ services:
 #    bind:/srv/tools/gitea:/data(createsSource) bind:/etc/localtime:/etc/localtime(readOnly, createsSource) bind:/etc/timezone:/etc/timezone(readOnly,
 #    createsSource); ports *:222->22/tcp *:3000->3000/tcp; networks app_gitea(aliases gitea)
 # gives network app_gitea
-# warns 10: services.server.container_name: this has no effect on containers, which are named by service, number and task; others find the service by
-#    it
-# warns 23: services.server.volumes[0]: /srv/tools/gitea is each node's own, and made where it is missing: what is in it here does not come along
-# warns 34: services.db.container_name: this has no effect on containers, which are named by service, number and task; others find the service by it
-# warns 43: services.db.volumes[0]: /srv/tools/postgres is each node's own, and made where it is missing: what is in it here does not come along
+# warns 10: services.server.container_name: it becomes a network alias; containers keep their task names
+# warns 23: services.server.volumes[0]: /srv/tools/gitea is a separate path on each node, created if missing: its local content is not copied
+# warns 34: services.db.container_name: it becomes a network alias; containers keep their task names
+# warns 43: services.db.volumes[0]: /srv/tools/postgres is a separate path on each node, created if missing: its local content is not copied

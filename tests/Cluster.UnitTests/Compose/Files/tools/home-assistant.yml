@@ -22,6 +22,5 @@ services:
 #    networks none
 # gives app_mosquitto: image eclipse-mosquitto:2; ports *:1883->1883/tcp
 # gives app_zigbee: image koenkk/zigbee2mqtt; env TZ=Europe/Berlin; groups dialout; privileges.devices /dev/ttyUSB0:/dev/ttyACM0
-# warns 3: services.homeassistant.container_name: this has no effect on containers, which are named by service, number and task; others find the
-#    service by it
-# warns 6: services.homeassistant.volumes[0]: /home/me/hass is each node's own, and made where it is missing: what is in it here does not come along
+# warns 3: services.homeassistant.container_name: it becomes a network alias; containers keep their task names
+# warns 6: services.homeassistant.volumes[0]: /home/me/hass is a separate path on each node, created if missing: its local content is not copied

@@ -37,4 +37,4 @@ volumes:
 #    'redis-cli ping || exit 1'
 # gives app_server: image ghcr.io/immich-app/immich-server:release; env DB_HOSTNAME=database REDIS_HOSTNAME=redis; mounts
 #    bind:/srv/tools/library:/usr/src/app/upload(createsSource); ports *:2283->2283/tcp
-# warns 5: services.server.volumes[0]: /srv/tools/library is each node's own, and made where it is missing: what is in it here does not come along
+# warns 5: services.server.volumes[0]: /srv/tools/library is a separate path on each node, created if missing: its local content is not copied

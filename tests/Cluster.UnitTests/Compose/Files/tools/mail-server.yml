@@ -22,7 +22,7 @@ services:
 #    bind:/srv/tools/docker-data/dms/config/:/tmp/docker-mailserver/(createsSource)
 #    bind:/srv/tools/docker-data/dms/mail-data/:/var/mail/(createsSource); stopGracePeriod 1m0s; healthCheck.test CMD-SHELL 'nc -z localhost 25 ||
 #    exit 1'; healthCheck.timeout 3s; healthCheck.retries 2; ports *:25->25/tcp *:143->143/tcp *:465->465/tcp *:587->587/tcp
-# warns 13: services.mailserver.volumes[0]: /srv/tools/docker-data/dms/mail-data/ is each node's own, and made where it is missing: what is in it here
-#    does not come along
-# warns 14: services.mailserver.volumes[1]: /srv/tools/docker-data/dms/config/ is each node's own, and made where it is missing: what is in it here
-#    does not come along
+# warns 13: services.mailserver.volumes[0]: /srv/tools/docker-data/dms/mail-data/ is a separate path on each node, created if missing: its local
+#    content is not copied
+# warns 14: services.mailserver.volumes[1]: /srv/tools/docker-data/dms/config/ is a separate path on each node, created if missing: its local content
+#    is not copied

@@ -36,13 +36,11 @@ networks:
 #    bind:/srv/tools/etc-pihole:/etc/pihole(createsSource); capabilityAdd NET_ADMIN; ports *:53->53/tcp *:53->53/udp *:67->67/udp *:80->80/tcp;
 #    networks app_lan
 # gives network app_lan: subnet 172.20.0.0/16; gateway 172.20.0.1
-# warns 5: services.pihole.container_name: this has no effect on containers, which are named by service, number and task; others find the service by
-#    it
-# warns 15: services.pihole.volumes[0]: /srv/tools/etc-pihole is each node's own, and made where it is missing: what is in it here does not come along
-# warns 16: services.pihole.volumes[1]: /srv/tools/etc-dnsmasq.d is each node's own, and made where it is missing: what is in it here does not come
-#    along
-# warns 22: services.pihole.networks.lan.ipv4_address: this has no effect: the cluster gives addresses; services find each other by name
-# warns 23: services.pihole.networks.lan.mac_address: this has no effect: the cluster gives addresses; services find each other by name
-# warns 26: networks.lan.driver: this has no effect: networks reach over all nodes
-# warns 28: networks.lan.driver_opts.com.docker.network.bridge.name: this has no effect: networks reach over all nodes
-# warns 29: networks.lan.driver_opts.com.docker.network.bridge.enable_icc: this has no effect: networks reach over all nodes
+# warns 5: services.pihole.container_name: it becomes a network alias; containers keep their task names
+# warns 15: services.pihole.volumes[0]: /srv/tools/etc-pihole is a separate path on each node, created if missing: its local content is not copied
+# warns 16: services.pihole.volumes[1]: /srv/tools/etc-dnsmasq.d is a separate path on each node, created if missing: its local content is not copied
+# warns 22: services.pihole.networks.lan.ipv4_address: this has no effect: the cluster assigns addresses; services find each other by name
+# warns 23: services.pihole.networks.lan.mac_address: this has no effect: the cluster assigns addresses; services find each other by name
+# warns 26: networks.lan.driver: this has no effect: networks span all nodes
+# warns 28: networks.lan.driver_opts.com.docker.network.bridge.name: this has no effect: networks span all nodes
+# warns 29: networks.lan.driver_opts.com.docker.network.bridge.enable_icc: this has no effect: networks span all nodes

@@ -23,5 +23,5 @@ secrets:
   password: {external: true, name: registry-password-v2}
 # gives app_registry: image registry:2; env REGISTRY_AUTH=htpasswd REGISTRY_AUTH_HTPASSWD_PATH=/auth/registry.password
 #    REGISTRY_AUTH_HTPASSWD_REALM=Registry REGISTRY_STORAGE_DELETE_ENABLED=true; mounts volume:app_registry:/var/lib/registry(storage.fileSystem nfs,
-#    storage.device :/export/registry, storage.options addr=10.0.0.9,nolock,soft,rw); files registry-password-v2:/auth/registry.password; ports
+#    storage.device :/export/registry, storage.options addr=10.0.0.9,nolock,soft,rw); secrets registry-password-v2:/auth/registry.password; ports
 #    *:5000->5000/tcp

@@ -8,5 +8,5 @@ services:
   worker:
     build: ./worker
     depends_on: [vote]
-# refuses 4: services.vote.build: nothing is built here: build the image elsewhere, and name it under image
-# refuses 9: services.worker.build: nothing is built here: build the image elsewhere, and name it under image
+# gives app_vote: image app-vote; ports *:5000->80/tcp
+# gives app_worker: image app-worker; dependsOn app_vote:started

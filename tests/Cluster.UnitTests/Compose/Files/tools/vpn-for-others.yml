@@ -11,4 +11,4 @@ services:
     network_mode: "service:vpn"
     depends_on: [vpn]
 # refuses 11: services.torrent.network_mode: 'service:vpn' is not possible, as tasks may be on different nodes: a container shares its network with no
-#    other; let both be on a network, where they find each other by name
+#    other; put both on one network, where they find each other by name

@@ -60,6 +60,6 @@ services:
 # gives app_worker: image apache/airflow:2.10.0; dependsOn app_redis:healthy; args celery worker; env AIRFLOW__CORE__EXECUTOR=CeleryExecutor
 #    AIRFLOW__CORE__FERNET_KEY= AIRFLOW__CORE__LOAD_EXAMPLES=true DUMB_INIT_SETSID=0 _PIP_ADDITIONAL_REQUIREMENTS=; user 50000:0; mounts
 #    bind:/srv/web/dags:/opt/airflow/dags(createsSource); healthCheck.test CMD-SHELL 'airflow jobs check --hostname "${HOSTNAME}"'
-# warns 11: services.webserver.volumes[0]: /srv/web/dags is each node's own, and made where it is missing: what is in it here does not come along
-# warns 11: services.worker.volumes[0]: /srv/web/dags is each node's own, and made where it is missing: what is in it here does not come along
-# warns 11: services.airflow-init.volumes[0]: /srv/web/dags is each node's own, and made where it is missing: what is in it here does not come along
+# warns 11: services.webserver.volumes[0]: /srv/web/dags is a separate path on each node, created if missing: its local content is not copied
+# warns 11: services.worker.volumes[0]: /srv/web/dags is a separate path on each node, created if missing: its local content is not copied
+# warns 11: services.airflow-init.volumes[0]: /srv/web/dags is a separate path on each node, created if missing: its local content is not copied

@@ -42,4 +42,4 @@ services:
 # gives app_web: image example/django:5; dependsOn app_db:healthy app_migrate:completed; args gunicorn shop.wsgi:application --bind 0.0.0.0:8000
 #    --workers 3; ports *:8000->8000/tcp
 # gives app_worker: image example/django:5; dependsOn app_db:started; args celery -A shop worker --loglevel=info
-# warns 5: services.db.volumes[0]: /srv/web/data/db is each node's own, and made where it is missing: what is in it here does not come along
+# warns 5: services.db.volumes[0]: /srv/web/data/db is a separate path on each node, created if missing: its local content is not copied

@@ -31,6 +31,5 @@ services:
 # gives app_db: image mysql:5.7; args --default-authentication-plugin=mysql_native_password --character-set-server=utf8mb4; env
 #    MYSQL_ROOT_PASSWORD=root; capabilityAdd SYS_NICE; ports *:->3306/tcp
 # gives app_php: image example/php-apache:8.3; dependsOn app_db:started; mounts bind:/srv/web/src:/var/www/html/(createsSource); ports *:8100->80/tcp
-# gives app_phpmyadmin: image phpmyadmin; env PMA_ARBITRARY=1 PMA_HOST=db; ports *:8101->80/tcp
-# warns 4: services.php.build: nothing is built here: the image must be there already
-# warns 12: services.php.volumes[0]: /srv/web/src is each node's own, and made where it is missing: what is in it here does not come along
+# gives app_phpmyadmin: image phpmyadmin; dependsOn app_db:started; env PMA_ARBITRARY=1 PMA_HOST=db; ports *:8101->80/tcp
+# warns 12: services.php.volumes[0]: /srv/web/src is a separate path on each node, created if missing: its local content is not copied

@@ -31,5 +31,5 @@ services:
 # gives app_proxy: image nginx:1.27-alpine; dependsOn app_api:started app_shop:started; mounts bind:/srv/web/certs:/etc/nginx/certs(readOnly,
 #    createsSource) bind:/srv/web/nginx.conf:/etc/nginx/nginx.conf(readOnly, createsSource); ports *:80->80/tcp *:443->443/tcp
 # gives app_shop: image example/shop:2.3
-# warns 11: services.proxy.volumes[0]: /srv/web/nginx.conf is each node's own, and made where it is missing: what is in it here does not come along
-# warns 12: services.proxy.volumes[1]: /srv/web/certs is each node's own, and made where it is missing: what is in it here does not come along
+# warns 11: services.proxy.volumes[0]: /srv/web/nginx.conf is a separate path on each node, created if missing: its local content is not copied
+# warns 12: services.proxy.volumes[1]: /srv/web/certs is a separate path on each node, created if missing: its local content is not copied

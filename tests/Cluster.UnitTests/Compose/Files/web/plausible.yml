@@ -34,5 +34,5 @@ volumes: {db-data: {driver: local}, event-data: {driver: local}}
 #    bind:/srv/web/clickhouse/logs.xml:/etc/clickhouse-server/config.d/logs.xml(readOnly, createsSource) volume:app_event-data:/var/lib/clickhouse;
 #    ulimits nofile=262144:262144; healthCheck.test CMD-SHELL 'wget --no-verbose --tries=1 -O - http://127.0.0.1:8123/ping || exit 1';
 #    healthCheck.startPeriod 1m0s
-# warns 12: services.plausible_events_db.volumes[1]: /srv/web/clickhouse/logs.xml is each node's own, and made where it is missing: what is in it here
-#    does not come along
+# warns 12: services.plausible_events_db.volumes[1]: /srv/web/clickhouse/logs.xml is a separate path on each node, created if missing: its local
+#    content is not copied

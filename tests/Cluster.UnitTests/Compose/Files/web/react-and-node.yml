@@ -46,5 +46,4 @@ volumes:
 # gives app_mongo: image mongo:7; mounts volume:app_mongo_data:/data/db; networks app_express-mongo
 # gives network app_express-mongo
 # gives network app_react-express
-# warns 4: services.frontend.build: nothing is built here: the image must be there already
-# warns 13: services.frontend.develop: this has no effect: it is for who works on the image
+# warns 13: services.frontend.develop: this has no effect: it is only for development

@@ -31,4 +31,4 @@ volumes:
 #    }'; mounts bind:/srv/web/.m2:/root/.m2(createsSource); tty; openStdin; restart.condition onfailure
 # gives app_mysqldb: image mysql:8; env MYSQL_DATABASE=shop 'MYSQL_ROOT_PASSWORD=a long one'; mounts volume:app_db:/var/lib/mysql; ports
 #    *:3307->3306/tcp
-# warns 23: services.app.volumes[0]: /srv/web/.m2 is each node's own, and made where it is missing: what is in it here does not come along
+# warns 23: services.app.volumes[0]: /srv/web/.m2 is a separate path on each node, created if missing: its local content is not copied

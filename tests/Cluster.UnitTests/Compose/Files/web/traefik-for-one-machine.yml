@@ -23,9 +23,11 @@ services:
 networks:
   proxy:
     driver: bridge
-# warns 5: services.proxy.container_name: this has no effect on containers, which are named by service, number and task; others find the service by it
+# gives app_app: image nginx; labels traefik.enable=true traefik.http.routers.app.rule=Host(`app.localhost`); networks app_proxy
+# gives app_proxy: image traefik:v2.11; mounts bind:/var/run/docker.sock:/var/run/docker.sock(readOnly); privileges.noNewPrivileges; ports
+#    *:80->80/tcp 127.0.0.1:8080->8080/tcp(isLoopbackOnly); networks app_proxy
+# gives network app_proxy
+# warns 5: services.proxy.container_name: it becomes a network alias; containers keep their task names
 # warns 13: services.proxy.volumes[0]: only nodes with a Docker engine, or with clusterd --docker-socket /var/run/docker.sock, have this socket: tasks
 #    fail on others
-# warns 25: networks.proxy.driver: this has no effect: networks reach over all nodes
-# refuses 11: services.proxy.ports[1]: a port cannot be published on 127.0.0.1 alone: all addresses of all nodes would answer. Leave the port out, as
-#    services reach each other without, or leave the address out
+# warns 25: networks.proxy.driver: this has no effect: networks span all nodes

@@ -12,5 +12,5 @@ services:
 # gives app_grafana: image grafana/grafana:11.2.0; labels of=3
 # gives app_proxy: image nginx:3; args 64mb; env CACHE_SIZE=64mb
 # gives app_web: image example/web:3
-# warns /srv/several/shared/cache/cache.yml:5: services.cache.volumes[0]: /srv/several/shared/redis is each node's own, and made where it is missing:
-#    what is in it here does not come along
+# warns /srv/several/shared/cache/cache.yml:5: services.cache.volumes[0]: /srv/several/shared/redis is a separate path on each node, created if
+#    missing: its local content is not copied

@@ -1,0 +1,39 @@
+# shellcheck shell=bash
+# The newest of Docker's clients, for the tier long. Debian's are years older, so these come from conda-forge.
+
+client_packages=(
+    docker-cli docker-compose docker-buildx docker-py ansible act traefik nodejs prometheus skopeo dive syft caddy)
+
+# newest_clients: prints a directory with the clients in bin/, and with docker's plugins in cli-plugins/. They are
+# installed once; remove the directory to get newer ones.
+newest_clients() {
+    local to=$out/clients said
+    if [[ $(cat "$to/packages" 2>/dev/null) != "${client_packages[*]}" ]]; then
+        command -v micromamba >/dev/null ||
+            { warn "micromamba is missing, so the tests of the newest clients will fail: it installs" \
+                "${client_packages[*]} from conda-forge"; return 0; }
+        step "getting ${client_packages[*]}"
+        rm -rf "$to"
+        said=$(micromamba create -y -q -p "$to" -c conda-forge "${client_packages[@]}" 2>&1 </dev/null) ||
+            { echo "$said" >&2; die "micromamba could not get the clients: check the network, then try again"; }
+        mkdir "$to/cli-plugins"
+        write_plugin "$to" buildx 'v0\.0\.0[^"]*'
+        write_plugin "$to" compose '\bdev\b'
+        echo "${client_packages[*]}" >"$to/packages"
+    fi
+    echo "$to"
+}
+
+# write_plugin DIRECTORY NAME PATTERN: conda-forge's buildx calls itself v0.0.0, and its Compose "dev", which Compose
+# and Ansible refuse. The script gives the version of the package instead of PATTERN, and passes everything else on.
+write_plugin() {
+    local version
+    version=$(basename "$1/conda-meta/docker-$2"-*.json | cut -d - -f 3)
+    install -m 755 /dev/stdin "$1/cli-plugins/docker-$2" <<TEXT
+#!/bin/sh
+case "\$*" in
+    docker-cli-plugin-metadata | *"$2 version --format json") "$1/bin/docker-$2" "\$@" | sed 's/$3/v$version/' ;;
+    *) exec "$1/bin/docker-$2" "\$@" ;;
+esac
+TEXT
+}

@@ -1,0 +1,48 @@
+using TaskStatus = Cluster.Model.Objects.TaskStatus;
+
+namespace Cluster.Agent.Tasks;
+
+/// <summary>
+/// Holds tasks back while their volumes are not ready, and stops them when the lease of a volume ends.
+/// </summary>
+internal sealed partial class TaskController
+{
+    private const string LeaseEnded = "stopped to protect its volume";
+
+    private readonly SortedSet<TaskId> _waitingForVolumes = [];
+
+    public required VolumeController Volumes { private get; init; }
+
+    /// <summary>Called at the end of every event, before the gates.</summary>
+    public void FollowVolumes(ClusterTime now)
+    {
+        if (!IsAdopted) return;
+        Volumes.Advance(now);
+        if (Volumes.IsEmpty && _waitingForVolumes.Count == 0) return;
+        foreach (StoredTask task in store.All.ToArray())
+        {
+            if (task is { MayRun: true, IsEnding: false } && Volumes.FindExpired(task, now) is { } volume)
+            {
+                task.Verdict = $"{LeaseEnded}: no majority of the managers has answered, and {volume} may fail over";
+                Advance(task, now);
+            }
+            else if (_waitingForVolumes.Remove(task.Id))
+            {
+                Advance(task, now);
+            }
+        }
+
+        _waitingForVolumes.RemoveWhere(id => store.Find(id) is null);
+    }
+
+    private bool WaitsForVolume(StoredTask task, ClusterTime now)
+    {
+        if (Volumes.FindWait(task, now) is not var (volume, error)) return false;
+        _waitingForVolumes.Add(task.Id);
+        store.Explain(task, $"waiting for volume {volume}", error);
+        return true;
+    }
+
+    private static string MessageOf(string verdict) =>
+        verdict.StartsWith(LeaseEnded, StringComparison.Ordinal) ? LeaseEnded : TaskStatus.Unhealthy;
+}

@@ -1,0 +1,222 @@
+using Cluster.Model.Volumes;
+
+namespace Cluster.Api.Codec;
+
+/// <summary>Encodes the records of volumes, and what agents and managers tell each other about them.</summary>
+public static class ManagedVolumeCodec
+{
+    public static V1.ManagedVolume ToProto(this VolumeRecord model) => new()
+    {
+        Id = model.Id.ToString(),
+        Name = model.Name,
+        NodeId = model.NodeId.ToString(),
+        NodeName = model.NodeName,
+        Epoch = model.Epoch,
+        Phase = (V1.VolumePhase)model.Phase,
+        SinceTicks = model.Since.Ticks,
+        Done = model.IsDone,
+        Error = model.Error,
+        Asked = model.Asked.ToProto(),
+        Policy = model.Policy.ToProto(),
+        Holders = { model.Holders.Select(ToProto) },
+        Guarded = model.IsGuarded,
+        NeedsRestart = model.NeedsRestart,
+        Restarted = model.WasRestarted,
+        LostAtTicks = model.LostAt.Ticks,
+        WantedNodeId = model.WantedNode.ToString(),
+        KeepsTasks = model.KeepsTasks,
+        SealedEpoch = model.SealedEpoch,
+        Images = { model.Images },
+        Move = model.Move is not { } move ? null : new()
+        {
+            TargetNodeId = move.Target.ToString(),
+            Reason = move.Reason,
+            SourceNodeId = move.Source.ToString(),
+            Snapshot = ToProto(move.Snapshot),
+            Failover = move.IsFailover,
+        },
+        Failures = model.Failures,
+        FailedNodeId = model.FailedNode.ToString(),
+        Loss = model.Loss is not { } loss ? null : new()
+        {
+            NodeId = loss.NodeId.ToString(),
+            NodeName = loss.NodeName,
+            FromTicks = loss.From.Ticks,
+            UntilTicks = loss.Until.Ticks,
+            Snapshot = loss.Snapshot,
+            Kept = loss.IsKept,
+        },
+        Event = model.Event is { } last
+            ? new() { Action = last.Action, Message = last.Message, AtTicks = last.At.Ticks }
+            : null,
+    };
+
+    public static VolumeRecord ToModel(this V1.ManagedVolume proto) => new()
+    {
+        Id = FieldReader.RequiredId<VolumeId>(proto.Id, "id"),
+        Name = proto.Name,
+        NodeId = FieldReader.RequiredId<NodeId>(proto.NodeId, "node_id"),
+        NodeName = proto.NodeName,
+        Epoch = proto.Epoch,
+        Phase = Known((VolumePhase)proto.Phase, "phase"),
+        Since = FieldReader.Time(proto.SinceTicks, "since_ticks"),
+        IsDone = proto.Done,
+        Error = proto.Error,
+        Asked = proto.Asked.ToModel(),
+        Policy = proto.Policy.ToModel(),
+        Holders = FieldReader.List(proto.Holders, "holders", ToModel),
+        IsGuarded = proto.Guarded,
+        NeedsRestart = proto.NeedsRestart,
+        WasRestarted = proto.Restarted,
+        LostAt = FieldReader.Time(proto.LostAtTicks, "lost_at_ticks"),
+        WantedNode = FieldReader.OptionalId<NodeId>(proto.WantedNodeId, "wanted_node_id"),
+        KeepsTasks = proto.KeepsTasks,
+        SealedEpoch = proto.SealedEpoch,
+        Images = FieldReader.Texts(proto.Images),
+        Move = FieldReader.OrDefault<V1.VolumeMove, VolumeMove?>(proto.Move, "move", ToModel, null),
+        Failures = proto.Failures,
+        FailedNode = FieldReader.OptionalId<NodeId>(proto.FailedNodeId, "failed_node_id"),
+        Loss = FieldReader.OrDefault<V1.VolumeLoss, VolumeLoss?>(proto.Loss, "loss", ToModel, null),
+        Event = proto.Event is { } last
+            ? new(last.Action, last.Message, FieldReader.Time(last.AtTicks, "event.at_ticks"))
+            : null,
+    };
+
+    public static V1.CopyPolicy? ToProto(this CopyPolicy model) =>
+        model == default ? null : new() { Copies = model.Copies, EveryTicks = model.Every.Ticks };
+
+    public static CopyPolicy ToModel(this V1.CopyPolicy? proto) =>
+        proto is null ? default : new(proto.Copies, new TimeSpan(proto.EveryTicks));
+
+    public static V1.VolumeAssignment ToProto(this VolumeAssignment model) => new()
+    {
+        Name = model.Name,
+        Epoch = model.Epoch,
+        Duty = (V1.VolumeDuty)model.Duty,
+        EveryTicks = model.Every.Ticks,
+        SourceNodeId = model.Source.ToString(),
+        Snapshot = ToProto(model.Snapshot),
+        KeepAs = model.KeepAs,
+        MustExist = model.MustExist,
+        Leased = model.IsLeased,
+        Images = { model.Images },
+    };
+
+    public static VolumeAssignment ToModel(this V1.VolumeAssignment proto, VolumeId id) =>
+        new(id, proto.Name, proto.Epoch, Known((VolumeDuty)proto.Duty, "duty"))
+        {
+            Every = new TimeSpan(proto.EveryTicks),
+            Source = FieldReader.OptionalId<NodeId>(proto.SourceNodeId, "source_node_id"),
+            Snapshot = ToModel(proto.Snapshot),
+            KeepAs = proto.KeepAs,
+            MustExist = proto.MustExist,
+            IsLeased = proto.Leased,
+            Images = FieldReader.Texts(proto.Images),
+        };
+
+    public static V1.VolumeStatus ToProto(this VolumeStatus model) => new()
+    {
+        VolumeId = model.Id.ToString(),
+        Epoch = model.Epoch,
+        Duty = (V1.VolumeDuty)model.Duty,
+        Done = model.IsDone,
+        Newest = ToProto(model.Newest),
+        Copy = ToProto(model.Copy),
+        Fetching = ToProto(model.Fetching),
+        FetchedBytes = model.FetchedBytes,
+        TotalBytes = model.TotalBytes,
+        Error = model.Error,
+        HasLease = model.HasLease,
+        Missing = model.IsMissing,
+        NeedsRestart = model.NeedsRestart,
+    };
+
+    public static VolumeStatus ToModel(this V1.VolumeStatus proto) => new(
+        FieldReader.RequiredId<VolumeId>(proto.VolumeId, "volume_id"), proto.Epoch,
+            Known((VolumeDuty)proto.Duty, "duty"))
+    {
+        IsDone = proto.Done,
+        Newest = ToModel(proto.Newest),
+        Copy = ToModel(proto.Copy),
+        Fetching = ToModel(proto.Fetching),
+        FetchedBytes = Math.Max(0, proto.FetchedBytes),
+        TotalBytes = Math.Max(0, proto.TotalBytes),
+        Error = proto.Error,
+        HasLease = proto.HasLease,
+        IsMissing = proto.Missing,
+        NeedsRestart = proto.NeedsRestart,
+    };
+
+    public static V1.VolumeAdvice ToProto(this VolumeAdvice model) => new()
+    {
+        VolumeId = model.Id.ToString(),
+        Epoch = model.Epoch,
+        RenewsLease = model.RenewsLease,
+        Newest = ToProto(model.Newest),
+        WantsSnapshot = model.WantsSnapshot,
+        Urgent = model.IsUrgent,
+        Needed = { (model.Needed ?? []).Select(ToProto).OfType<V1.CopyStamp>() },
+        NeededComplete = model.Needed is not null,
+    };
+
+    public static VolumeAdvice ToModel(this V1.VolumeAdvice proto) =>
+        new(FieldReader.RequiredId<VolumeId>(proto.VolumeId, "volume_id"), proto.Epoch)
+        {
+            RenewsLease = proto.RenewsLease,
+            Newest = ToModel(proto.Newest),
+            WantsSnapshot = proto.WantsSnapshot,
+            IsUrgent = proto.Urgent,
+            Needed = proto.NeededComplete ? proto.Needed.Select(ToModel).ToValueList() : default(ValueList<CopyStamp>?),
+        };
+
+    private static V1.VolumeHolder ToProto(VolumeHolder model) => new()
+    {
+        NodeId = model.NodeId.ToString(),
+        Copy = ToProto(model.Copy),
+        AnsweredEpoch = model.Answered,
+        RetireAs = model.RetireAs,
+        Leaving = model.IsLeaving,
+        Error = model.Error,
+    };
+
+    private static VolumeHolder ToModel(V1.VolumeHolder proto) =>
+        new(FieldReader.RequiredId<NodeId>(proto.NodeId, "node_id"))
+    {
+        Copy = ToModel(proto.Copy),
+        Answered = proto.AnsweredEpoch,
+        RetireAs = proto.RetireAs,
+        IsLeaving = proto.Leaving,
+        Error = proto.Error,
+    };
+
+    private static VolumeMove ToModel(V1.VolumeMove proto) =>
+        new(FieldReader.RequiredId<NodeId>(proto.TargetNodeId, "target_node_id"), proto.Reason)
+        {
+            Source = FieldReader.OptionalId<NodeId>(proto.SourceNodeId, "source_node_id"),
+            Snapshot = ToModel(proto.Snapshot),
+            IsFailover = proto.Failover,
+        };
+
+    private static VolumeLoss ToModel(V1.VolumeLoss proto) => new(
+        FieldReader.RequiredId<NodeId>(proto.NodeId, "node_id"), proto.NodeName,
+        FieldReader.Time(proto.FromTicks, "from_ticks"), FieldReader.Time(proto.UntilTicks, "until_ticks"),
+            proto.Snapshot)
+    {
+        IsKept = proto.Kept,
+    };
+
+    private static V1.VolumeCopy? ToProto(VolumeCopy? model) =>
+        model is null ? null : new() { Stamp = ToProto(model.Stamp), TakenAtTicks = model.TakenAt.Ticks };
+
+    private static VolumeCopy? ToModel(V1.VolumeCopy? proto) =>
+        proto is null ? null : new(ToModel(proto.Stamp), FieldReader.Time(proto.TakenAtTicks, "taken_at_ticks"));
+
+    private static V1.CopyStamp? ToProto(CopyStamp model) =>
+        model.IsNone ? null : new() { Epoch = model.Epoch, Number = model.Number, Draft = model.IsDraft };
+
+    private static CopyStamp ToModel(V1.CopyStamp? proto) =>
+        proto is null or { Epoch: 0 } ? default : new(proto.Epoch, proto.Number, proto.Draft);
+
+    private static T Known<T>(T value, string field) where T : struct, Enum =>
+        Enum.IsDefined(value) ? value : throw new CodecException(field, $"{value} is not known to this version");
+}

@@ -1,0 +1,109 @@
+using Cluster.Model.Routes;
+
+namespace Cluster.Api.Codec;
+
+/// <summary>
+/// Encodes routes and their settings. <see cref="RouteValidator"/> checks the values of enumerations.
+/// </summary>
+public static class RouteCodec
+{
+    public static V1.Route ToProto(this RouteSpec model) => new()
+    {
+        Host = model.Host,
+        Path = model.Path,
+        Match = (V1.RoutePathMatch)model.Match,
+        TcpPort = model.TcpPort,
+        Port = model.Port,
+        Tls = (V1.RouteTlsMode)model.Tls,
+        Scheme = (V1.RouteTaskScheme)model.Scheme,
+        Strip = { model.Strip },
+        Prefix = model.Prefix,
+        Redirect = model.Redirect,
+        RedirectFrom = model.RedirectFrom,
+        Permanent = model.IsPermanent,
+        RequestHeaders = { model.RequestHeaders },
+        ResponseHeaders = { model.ResponseHeaders },
+        TimeoutTicks = model.Timeout.Ticks,
+        MaxBodyBytes = model.MaxBodyBytes,
+        Users = { model.Users },
+        Allow = { model.Allow },
+        Deny = { model.Deny },
+        StickyCookie = model.StickyCookie,
+        Certificate = model.Certificate,
+        Key = model.Key,
+        ProxyProtocol = model.SendsProxyHeader,
+        Priority = model.Priority,
+        Closed = model.IsClosed,
+    };
+
+    public static RouteSpec ToModel(this V1.Route proto) => new()
+    {
+        Host = proto.Host,
+        Path = proto.Path,
+        Match = (PathMatch)proto.Match,
+        TcpPort = proto.TcpPort,
+        Port = proto.Port,
+        Tls = (RouteTls)proto.Tls,
+        Scheme = (RouteScheme)proto.Scheme,
+        Strip = FieldReader.Texts(proto.Strip),
+        Prefix = proto.Prefix,
+        Redirect = proto.Redirect,
+        RedirectFrom = proto.RedirectFrom,
+        IsPermanent = proto.Permanent,
+        RequestHeaders = FieldReader.Texts(proto.RequestHeaders),
+        ResponseHeaders = FieldReader.Texts(proto.ResponseHeaders),
+        Timeout = TimeSpan.FromTicks(proto.TimeoutTicks),
+        MaxBodyBytes = proto.MaxBodyBytes,
+        Users = FieldReader.Texts(proto.Users),
+        Allow = FieldReader.Texts(proto.Allow),
+        Deny = FieldReader.Texts(proto.Deny),
+        StickyCookie = proto.StickyCookie,
+        Certificate = proto.Certificate,
+        Key = proto.Key,
+        SendsProxyHeader = proto.ProxyProtocol,
+        Priority = proto.Priority,
+        IsClosed = proto.Closed,
+    };
+
+    public static V1.RoutesOfService ToProto(this ServiceRoutes model) => new()
+    {
+        ServiceId = model.Id.ToString(),
+        Name = model.Name,
+        Routes = { model.Routes.Select(ToProto) },
+        Wakes = model.Wakes,
+    };
+
+    public static ServiceRoutes ToModel(this V1.RoutesOfService proto) => new(
+        FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"), proto.Name,
+        FieldReader.List(proto.Routes, "routes", ToModel)) { Wakes = proto.Wakes };
+
+    /// <summary>Leaves out the keys.</summary>
+    public static V1.RouteConfig ToPublicProto(this RouteSettings model) => new()
+    {
+        AcmeServer = model.AcmeServer,
+        AcmeEmail = model.AcmeEmail,
+        AcmeRoots = model.AcmeRoots,
+        Challenge = (V1.RouteChallenge)model.Challenge,
+        TraefikLabels = model.ReadsTraefikLabels,
+        SiteRoot = model.SiteRoot,
+    };
+
+    /// <summary>Returns the settings with those that a user can set and the message contains.</summary>
+    public static RouteSettings With(this RouteSettings model, V1.RouteConfig proto) => model with
+    {
+        AcmeServer = proto.HasAcmeServer ? proto.AcmeServer : model.AcmeServer,
+        AcmeEmail = proto.HasAcmeEmail ? proto.AcmeEmail : model.AcmeEmail,
+        AcmeRoots = proto.HasAcmeRoots ? proto.AcmeRoots : model.AcmeRoots,
+        Challenge = proto.HasChallenge ? (AcmeChallenge)proto.Challenge : model.Challenge,
+        ReadsTraefikLabels = proto.HasTraefikLabels ? proto.TraefikLabels : model.ReadsTraefikLabels,
+    };
+
+    internal static Storage.Sites? ToStorageProto(this RouteSettings model) => model == RouteSettings.Default
+        ? null
+        : new() { Config = model.ToPublicProto(), SiteRootKey = model.SiteRootKey, AccountKey = model.AccountKey };
+
+    internal static RouteSettings ToModel(Storage.Sites? proto) => proto?.Config is not { } config
+        ? RouteSettings.Default
+        : RouteSettings.Default.With(config)
+            with { SiteRoot = config.SiteRoot, SiteRootKey = proto.SiteRootKey, AccountKey = proto.AccountKey };
+}

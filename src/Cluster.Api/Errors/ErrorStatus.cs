@@ -1,0 +1,41 @@
+using Grpc.Core;
+
+namespace Cluster.Api.Errors;
+
+/// <summary>Maps each kind of error to its gRPC status. The message is passed unchanged.</summary>
+public static class ErrorStatus
+{
+    public static RpcException ToRpcException(this ClusterError error) => new(error.ToStatus());
+
+    public static Status ToStatus(this ClusterError error) => new(CodeOf(error.Kind), error.Message);
+
+    public static T OrThrow<T>(this Result<T> result) => result.Error is { } error ? throw error.ToRpcException() : result.Value;
+
+    private static StatusCode CodeOf(ErrorKind kind) => kind switch
+    {
+        ErrorKind.Invalid => StatusCode.InvalidArgument,
+        ErrorKind.NotFound => StatusCode.NotFound,
+        ErrorKind.AlreadyExists => StatusCode.AlreadyExists,
+        ErrorKind.FailedPrecondition => StatusCode.FailedPrecondition,
+        ErrorKind.OutOfSequence => StatusCode.Aborted,
+        ErrorKind.PermissionDenied => StatusCode.PermissionDenied,
+        ErrorKind.LimitExceeded => StatusCode.ResourceExhausted,
+        ErrorKind.Busy => StatusCode.Unavailable,
+        ErrorKind.Unsupported => StatusCode.Unimplemented,
+        _ => StatusCode.Unknown,
+    };
+}
+
+/// <summary>Describes a failed call to the user, using the server's own message if there is one.</summary>
+public static class RpcErrorText
+{
+    public static string Of(RpcException e) => e.StatusCode switch
+    {
+        StatusCode.Unavailable => $"the cluster does not answer: {Detail(e)}; it may have no leader at the moment, try again",
+        StatusCode.DeadlineExceeded => "the cluster did not answer in time; the request may still take effect: check before trying again",
+        StatusCode.Unimplemented when e.Status.Detail.Length == 0 => "the daemon does not know this command: is it an older version?",
+        _ => Detail(e),
+    };
+
+    private static string Detail(RpcException e) => e.Status.Detail.Length > 0 ? e.Status.Detail : e.StatusCode.ToString();
+}

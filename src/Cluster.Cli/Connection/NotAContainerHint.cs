@@ -1,0 +1,103 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Stacks;
+using Grpc.Core;
+
+namespace Cluster.Cli.Connection;
+
+/// <summary>
+/// Explains that an unknown container name may be a service or a task, since Docker users think of all of them as
+/// containers.
+/// </summary>
+internal static class NotAContainerHint
+{
+    private const string Missing = "No such container: ";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Whether the error is the daemon's "no such container".</summary>
+    public static bool IsAbout(string error) => error.StartsWith(Missing, StringComparison.Ordinal);
+
+    /// <summary>Adds the intended command to the daemon's "no such container" error.</summary>
+    /// <param name="daemon">Null if no connection was made.</param>
+    /// <param name="verb">The verb that was typed.</param>
+    /// <param name="error">Any error. Other errors are returned unchanged.</param>
+    /// <param name="ct">Cancels the call.</param>
+    public static async Task<string> ExplainAsync(DaemonConnection? daemon, string verb, string error, CancellationToken ct)
+    {
+        if (daemon is null || !IsAbout(error)) return error;
+        string name = error[Missing.Length..];
+        if (await IsWorkerAsync(daemon, ct))
+            return $"{error} (this node is a worker: for a service or its tasks, run the command on a manager)";
+        if (await FindServiceAsync(daemon, name, ct) is { } service) return $"{name} is a service: {OfService(verb, service.Spec.Name)}";
+        return await FindTaskAsync(daemon, name, ct) is { } task && await FindServiceAsync(daemon, task.ServiceId, ct) is { } owner
+            ? $"{name} is a task: {OfTask(verb, name, owner.Spec.Name)}"
+            : await daemon.DescribeStackAsync(name, ct) ?? error;
+    }
+
+    /// <summary>Returns null if there is none, or if this node cannot find out.</summary>
+    public static async Task<Service?> FindServiceAsync(DaemonConnection daemon, string name, CancellationToken ct)
+    {
+        try
+        {
+            return (await daemon.Control.GetServiceAsync(new GetServiceRequest { Service = name }, Shortly(daemon, ct))).Service;
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns null if there is none, or if this node cannot find out.</summary>
+    public static async Task<Api.V1.Task?> FindTaskAsync(DaemonConnection daemon, string name, CancellationToken ct)
+    {
+        try
+        {
+            return (await daemon.Control.GetTaskAsync(new GetTaskRequest { Task = name }, Shortly(daemon, ct))).Task;
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<bool> IsWorkerAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        if (daemon.IsRemote) return false;
+        try
+        {
+            return await daemon.Node.GetStatusAsync(new GetNodeStatusRequest(), Shortly(daemon, ct))
+                is { State: LocalNodeState.Active, Role: NodeRole.Worker };
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    private static CallOptions Shortly(DaemonConnection daemon, CancellationToken ct) =>
+        new(deadline: daemon.Within(Timeout), cancellationToken: ct);
+
+    private static string OfService(string verb, string name) => verb switch
+    {
+        "rm" => $"'cluster service rm {name}' removes it",
+        "stop" or "kill" => $"'cluster service scale {name}=0' stops its tasks",
+        "restart" => $"'cluster service update --force {name}' restarts its tasks",
+        "inspect" => $"'cluster service inspect {name}' shows it",
+        "attach" => $"'cluster service logs -f {name}' shows what its tasks print",
+        "stats" => $"'cluster service stats {name}' shows what its tasks use",
+        "port" => $"'cluster service inspect --pretty {name}' shows its ports",
+        _ => $"'cluster service ps {name}' shows its tasks",
+    };
+
+    private static string OfTask(string verb, string name, string service) => verb switch
+    {
+        "rm" or "stop" or "kill" =>
+            $"'cluster task kill {name}' ends it, and its service starts another one; "
+            + $"'cluster service scale {service}=NUMBER' changes how many there are",
+        "restart" => $"'cluster service update --force {service}' restarts the tasks of its service",
+        "attach" => $"'cluster service logs -f {name}' shows what it prints",
+        "stats" => $"'cluster service stats {service}' shows what it uses",
+        "cp" => $"'cluster task exec {name} tar -c PATH' prints files of it as an archive",
+        _ => $"'cluster task inspect {name}' shows it",
+    };
+}

@@ -1,0 +1,43 @@
+using Cluster.Api.V1;
+using Cluster.Model.Addresses;
+using Cluster.Model.Specs;
+using LocalPort = Cluster.Api.V1.LocalPort;
+
+namespace Cluster.Cli.Containers;
+
+/// <summary><c>port</c>: lists a standalone container's published ports.</summary>
+internal sealed class ContainerPortCommand : CliCommand
+{
+    private readonly Argument<string> _container;
+    private readonly Argument<string?> _port;
+
+    public ContainerPortCommand(CliContext context)
+        : base(context, "port", "Show where the ports of a container are published on this machine")
+    {
+        _container = One(ContainerText.Argument, ContainerText.Form);
+        _port = Added(new Argument<string?>("PORT")
+        {
+            Description = "Only one port of the container, such as 80 or 53/udp (default: all)", Arity = ArgumentArity.ZeroOrOne,
+        });
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        LocalContainer container = await daemon.FindContainerAsync(flags.GetRequiredValue(_container), ct);
+        IEnumerable<LocalPort> open = container.Status.State == LocalContainerState.Running ? container.Spec.Ports : [];
+        if (flags.GetValue(_port) is not { } text)
+        {
+            foreach (LocalPort port in open) await Output.WriteLineAsync($"{NameOf(port)} -> {AddressOf(port)}");
+            return;
+        }
+
+        string wanted = text.Contains('/', StringComparison.Ordinal) ? text.ToLowerInvariant() : text + "/tcp";
+        LocalPort[] found = [.. open.Where(port => NameOf(port) == wanted)];
+        if (found.Length == 0) throw new CliException($"no port {wanted} of {container.Spec.Name} is published");
+        foreach (LocalPort port in found) await Output.WriteLineAsync(AddressOf(port));
+    }
+
+    private static string NameOf(LocalPort port) => $"{port.TargetPort}/{PortSyntax.Name(port.Protocol.ToModel("protocol"))}";
+
+    private static string AddressOf(LocalPort port) => $"{LocalContainerText.AddressOf(port)}:{port.PublishedPort}";
+}

@@ -1,0 +1,45 @@
+using Cluster.Model.Objects;
+using Cluster.Model.Time;
+
+namespace Cluster.Cli.Explanations;
+
+/// <summary>
+/// Reports task problems to the user: what happened, the program's last output, and the command that helps, which is
+/// printed once.
+/// </summary>
+internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
+{
+    private readonly HashSet<string> _advice = [];
+
+    /// <param name="trouble">The problem to report.</param>
+    /// <param name="withOutput">Whether to include the program's last lines.</param>
+    /// <param name="ct">Cancels the call.</param>
+    public async Task<IReadOnlyList<string>> TellAsync(TaskTrouble trouble, bool withOutput, CancellationToken ct)
+    {
+        List<string> lines = [$"{trouble.Name}: {trouble.Describe(ClusterTime.FromUtc(time.GetUtcNow()))}"];
+        if (withOutput && trouble.Ended is { } ended)
+            lines.AddRange((await LastLines.OfAsync(daemon, ended, ct)).Select(static line => "    " + line));
+        if (trouble.Advice() is { } advice && _advice.Add(advice)) lines.Add("  " + advice);
+        return lines;
+    }
+
+    /// <summary>
+    /// Prints the problems below a task list, whose columns are short, in human-readable output only. One task
+    /// represents all tasks of its service with the same reason.
+    /// </summary>
+    public static async Task WriteAsync(
+        DaemonConnection daemon, CliContext context, IEnumerable<(ServiceRecord Service, TaskRecord Task)> tasks, CancellationToken ct)
+    {
+        await context.Output.FlushAsync(ct);
+        TroubleReport report = new(daemon, context.Time);
+        ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
+        IEnumerable<TaskTrouble> troubles = tasks.GroupBy(static row => row.Service.Id).SelectMany(service =>
+            TaskTrouble.Of(service.First().Service, service.Select(static row => row.Task), now)
+                .Where(static trouble => trouble.HasReason).DistinctBy(static trouble => trouble.Reason));
+        foreach (TaskTrouble trouble in troubles)
+        {
+            foreach (string line in await report.TellAsync(trouble, withOutput: true, ct)) await context.Error.WriteLineAsync(line);
+            if (trouble.WaitsForNode) await context.Error.WriteLineAsync($"  'cluster explain {trouble.Service.Spec.Name}' says what would help");
+        }
+    }
+}

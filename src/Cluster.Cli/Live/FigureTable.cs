@@ -1,0 +1,64 @@
+using System.Globalization;
+using Cluster.Api.V1;
+using Cluster.Model.Time;
+
+namespace Cluster.Cli.Live;
+
+/// <summary>The table of <c>top --since</c> and <c>service stats --since</c>: mean usage, oldest first.</summary>
+internal static class FigureTable
+{
+    public const string Help = "Give a duration of at most 24h, or a time";
+
+    private const int Rows = 24;
+
+    private static readonly TimeSpan Kept = TimeSpan.FromHours(24);
+
+    private static readonly ListFormat Format = new(
+        [
+            new("Time", "TIME"), new("CPUPerc", "CPU %"), new("MemUsage", "MEM USAGE"),
+            new("NetIO", "NET I/O PER SECOND"),
+            new("BlockIO", "BLOCK I/O PER SECOND"), new("Requests", "REQUESTS/S"), new("Errors", "ERRORS/S"),
+        ],
+        "{{.Time}}\t{{.CPUPerc}}\t{{.MemUsage}}\t{{.NetIO}}\t{{.BlockIO}}\t{{.Requests}}\t{{.Errors}}");
+
+    /// <param name="request">Names the subject.</param>
+    /// <param name="since">The value of <c>--since</c>.</param>
+    public static async Task WriteAsync(
+        CliContext context, DaemonConnection daemon, ReadFiguresRequest request, string since, string? format,
+        CancellationToken ct)
+    {
+        ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
+        TimeSpan span = now - PointInTime.Parse("--since", since, context.Time);
+        if (span <= TimeSpan.Zero) throw new CliException($"--since {since} is not in the past");
+        if (span > Kept)
+            throw new CliException($"--since {since} is too long ago: nodes keep 24h, and Prometheus can keep more");
+        (request.Seconds, request.Points) = ((int)Math.Ceiling(span.TotalSeconds), Rows);
+        ReadFiguresResponse read =
+            await daemon.CallAsync(() => daemon.Insight.ReadFiguresAsync(request, daemon.Soon(ct)));
+        await Format.WriteAsync(context.Output, format, quiet: false, read.Points.Select(point => Row(
+            new ClusterTime(read.FromTicks) + TimeSpan.FromSeconds(point.Step * read.StepSeconds), point.Figures)));
+        await context.Output.FlushAsync(ct);
+        if (read.Coverage.Silent.Count > 0)
+        {
+            await context.Error.WriteLineAsync(
+                "The figures lack the nodes that are down, do not answer or run an older version: "
+                + string.Join(", ", read.Coverage.Silent));
+        }
+
+        if (read.Coverage.NotAsked > 0)
+            await context.Error.WriteLineAsync($"The figures lack {read.Coverage.NotAsked} nodes that were not asked.");
+    }
+
+    private static JsonObject Row(ClusterTime at, UsageFigures figures) => new()
+    {
+        ["Time"] = HumanText.Minute(at),
+        ["CPUPerc"] = HumanText.Percent(figures.Cpus),
+        ["MemUsage"] = Size(figures.MemoryBytes),
+        ["NetIO"] = $"{Size(figures.ReceivedBytes)} / {Size(figures.SentBytes)}",
+        ["BlockIO"] = $"{Size(figures.ReadBytes)} / {Size(figures.WrittenBytes)}",
+        ["Requests"] = figures.Requests.ToString("0.##", CultureInfo.InvariantCulture),
+        ["Errors"] = figures.Errors.ToString("0.##", CultureInfo.InvariantCulture),
+    };
+
+    private static string Size(float bytes) => HumanText.DecimalSize((long)bytes);
+}

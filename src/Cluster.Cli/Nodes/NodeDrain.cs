@@ -1,0 +1,52 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Volumes;
+using Cluster.Model.Ids;
+using Cluster.Model.Naming;
+using Cluster.Model.Objects;
+using TaskState = Cluster.Model.States.TaskState;
+
+namespace Cluster.Cli.Nodes;
+
+/// <summary>
+/// Waits until a node is empty, and reports the tasks that still run there and the volumes that move.
+/// </summary>
+internal sealed class NodeDrain(CliContext context, DaemonConnection daemon)
+{
+    private const int Named = 5;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
+
+    public async Task WaitAsync(string name, CancellationToken ct)
+    {
+        Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
+        string shown = "";
+        while (true)
+        {
+            TaskRecord[] left =
+            [
+                .. (await daemon.ListTasksAsync("", node.Id, ct))
+                    .Where(static task => task.Status.State is >= TaskState.Assigned and <= TaskState.Running),
+            ];
+            ManagedVolumeState? moving = (await VolumeMoves.ListAsync(daemon, new() { Node = node.Id }, ct) ?? [])
+                .FirstOrDefault(static state => state.Progress.Length > 0 && VolumeMoves.IsUnderWay(state.Volume));
+            if (left.Length == 0 && moving is null) break;
+            string text = moving is null
+                ? await DescribeAsync(left, ct) : $"volume {moving.Volume.Name} {moving.Progress}";
+            if (text != shown) await context.Error.WriteLineAsync(context.Fit(shown = text));
+            await Task.Delay(Period, context.Time, ct);
+        }
+
+        await context.Error.WriteLineAsync(context.Fit($"{node.Spec.Name} is empty"));
+    }
+
+    private async Task<string> DescribeAsync(TaskRecord[] left, CancellationToken ct)
+    {
+        Dictionary<ServiceId, string> services = (await daemon.ListServicesAsync(ct)).Select(static row => row.Service.ToModel())
+            .ToDictionary(static service => service.Id, static service => service.Spec.Name);
+        IEnumerable<string> names = left
+            .Select(task => TaskName.Short(services.GetValueOrDefault(task.ServiceId, task.ServiceId.ToString()), task.Slot, task.SlotNode))
+            .Order(StringComparer.Ordinal).Take(Named);
+        string more = left.Length > Named ? ", …" : "";
+        return $"{left.Length} {(left.Length == 1 ? "task runs" : "tasks run")} there: {string.Join(", ", names)}{more}";
+    }
+}

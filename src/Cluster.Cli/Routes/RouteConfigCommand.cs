@@ -1,0 +1,81 @@
+using Cluster.Api.V1;
+
+namespace Cluster.Cli.Routes;
+
+/// <summary>
+/// <c>route config</c>: shows or changes the cluster's settings for certificates and Traefik's labels.
+/// </summary>
+internal sealed class RouteConfigCommand : CliCommand
+{
+    private const int MaxRootBytes = 32 << 10;
+
+    private static readonly string[] Challenges = ["auto", "http", "tls-alpn", "dns"];
+
+    private readonly Option<string> _server, _email, _roots, _challenge;
+    private readonly Option<bool> _labels, _root;
+
+    public RouteConfigCommand(CliContext context)
+        : base(context, "config", "Show or change where certificates come from, and whether Traefik's labels count")
+    {
+        _server = Text(
+            "--acme",
+            "Order certificates from this ACME server, and accept its terms: letsencrypt, letsencrypt-staging, the "
+                + "URL of a directory, or off");
+        _email = Text("--acme-email", "The contact address of a new ACME account");
+        _roots = Text(
+            "--acme-ca", "A PEM file with the root of a private ACME server; empty: trust the system's roots");
+        _challenge = Text("--acme-challenge",
+            "How names are proven: auto (default), http, tls-alpn, or dns with 'clusterd --acme-dns-hook'");
+        _challenge.AcceptOnlyFromAmong(Challenges);
+        _labels = Switch(
+            "--traefik-labels", "Make routes of the traefik.* labels of services; --traefik-labels=false stops that");
+        _root = Switch("--print-root", "Print only the cluster's own root for sites, in PEM");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        RouteConfig change = await ReadChangeAsync(flags, ct);
+        RouteConfig config = change.CalculateSize() > 0
+            ? await daemon.ChangeAsync(
+                _ => daemon.Routes.UpdateRouteSettingsAsync(new() { Config = change }, daemon.Soon(ct)), ct)
+            : (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct)))).Config;
+        if (flags.GetValue(_root))
+        {
+            if (config.SiteRoot.Length == 0)
+                throw new CliException("the cluster makes its root for sites with the first route that has TLS");
+            await Output.WriteLineAsync(config.SiteRoot);
+            return;
+        }
+
+        await Output.WriteLineAsync($"ACME server:     {(config.AcmeServer.Length > 0 ? config.AcmeServer : "off")}");
+        if (config.AcmeEmail.Length > 0) await Output.WriteLineAsync($"ACME email:      {config.AcmeEmail}");
+        await Output.WriteLineAsync($"ACME challenge:  {Challenges.ElementAtOrDefault((int)config.Challenge)}");
+        await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
+    }
+
+    private async Task<RouteConfig> ReadChangeAsync(ParseResult flags, CancellationToken ct)
+    {
+        RouteConfig change = new();
+        if (flags.GetValue(_server) is { } server)
+        {
+            change.AcmeServer = server switch
+            {
+                "letsencrypt" => "https://acme-v02.api.letsencrypt.org/directory",
+                "letsencrypt-staging" => "https://acme-staging-v02.api.letsencrypt.org/directory",
+                "off" => "",
+                _ => server,
+            };
+        }
+
+        if (flags.GetValue(_email) is { } email) change.AcmeEmail = email;
+        if (flags.GetValue(_challenge) is { } challenge)
+            change.Challenge = (RouteChallenge)Array.IndexOf(Challenges, challenge);
+        if (flags.GetResult(_labels) is { Implicit: false }) change.TraefikLabels = flags.GetValue(_labels);
+        if (flags.GetValue(_roots) is not { } path) return change;
+        change.AcmeRoots = path.Length == 0 ? "" : await InputFile.ReadTextAsync(Context, path, MaxRootBytes, ct);
+        return path.Length == 0 || (change.AcmeRoots.Contains("BEGIN CERTIFICATE", StringComparison.Ordinal)
+            && !change.AcmeRoots.Contains("PRIVATE KEY", StringComparison.Ordinal))
+            ? change
+            : throw new CliException($"--acme-ca: {path} must have certificates in PEM, and no key");
+    }
+}

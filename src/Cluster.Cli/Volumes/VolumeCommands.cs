@@ -1,0 +1,162 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Volumes.Csi;
+using Labels = Cluster.Model.Specs.Labels;
+
+namespace Cluster.Cli.Volumes;
+
+/// <summary>
+/// <c>volume ls</c>: lists volumes. On a manager the table has all nodes, but output for scripts stays on this machine
+/// unless told otherwise: <c>volume rm $(volume ls -q)</c> must not reach further than it did.
+/// </summary>
+internal sealed class VolumeListCommand : VolumeCommand
+{
+    private const string ClusterTable =
+        "table {{.Name}}\t{{.CreatedAt}}\t{{.Containers}}\t{{.Size}}\t{{.Services}}\t{{.Node}}\t{{.Copies}}";
+
+    private static readonly ListFormat Format = new(
+        [
+            new("ID", "VOLUME NAME"), new("Name", "VOLUME NAME"), new("CreatedAt", "CREATED"), new("Containers", "CONTAINERS"),
+            new("Mountpoint", "PATH"), new("Labels", "LABELS"),
+            new("Size", "SIZE"), new("Services", "SERVICE"), new("Node", "NODE"), new("Copies", "COPIES"),
+        ],
+        "{{.Name}}\t{{.CreatedAt}}\t{{.Containers}}");
+
+    private readonly Option<string[]> _filter;
+    private readonly Option<string> _format;
+    private readonly Option<bool> _quiet, _allNodes, _cluster;
+
+    public VolumeListCommand(CliContext context)
+        : base(context, "ls", "List the volumes of all nodes, or those of this machine if it is no manager", "list")
+    {
+        _filter = Texts(
+            "--filter",
+                "Show only volumes with key=value: name (a pattern, such as ^data$), driver, label, dangling (true: no container uses it)", "-f");
+        _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Mountpoint}}'");
+        _quiet = Switch("--quiet", "Print only names", "-q");
+        _allNodes = Switch("--all-nodes", "List all nodes also with --quiet or --format, which otherwise stay on this machine");
+        _cluster = Switch("--cluster", "List only the volumes of CSI drivers, with their status");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ListFilter filter = ListFilter.Parse(flags.GetValue(_filter) ?? [], "name", "driver", "label", "dangling")
+            .WithPatterns("name").Only("dangling", "true", "false", "1", "0");
+        string? format = flags.GetValue(_format);
+        if (flags.GetValue(_cluster))
+        {
+            await CsiVolumeLists.WriteAsync(daemon, Context, filter, format, flags.GetValue(_quiet), ct);
+            return;
+        }
+
+        bool isPlain = format is null or "" or "table" && !flags.GetValue(_quiet);
+        bool withSize = isPlain || format == "json" || Names(".Size");
+        bool isWide = isPlain || daemon.IsRemote || flags.GetValue(_allNodes) || flags.GetValue(NodeFlag) is not null
+            || Names(".Node") || Names(".Services") || Names(".Copies");
+        List<VolumeNode> nodes = isWide
+            ? await ListNodesAsync(flags, daemon, "", withSize, ct)
+            : [await VolumeNode.HereAsync(daemon, new ListNodeVolumesRequest { WithSize = withSize }, ct)];
+        if (flags.GetValue(_allNodes) && !nodes[0].IsInCluster) throw new CliException("--all-nodes needs a manager, and this machine is none");
+        await VolumeNode.WarnAsync(Context, nodes);
+        Dictionary<(string, string), ManagedVolumeState> states = await VolumeNode.StatesAsync(nodes, ct);
+        IEnumerable<JsonObject> rows = nodes.SelectMany(static node => node.Found.Volumes.Select(volume => (node, volume)))
+            .Where(one => IsWanted(one.volume, filter))
+            .Select(one => Row(one.node, one.volume, states.GetValueOrDefault((one.node.Found.NodeId, one.volume.Name))));
+        if (nodes[0].IsInCluster && flags.GetValue(NodeFlag) is null)
+            rows = rows.Concat(await CsiVolumeLists.RowsAsync(daemon, Context, filter, ct));
+        if (nodes.Count > 1) rows = rows.OrderBy(static row => (string?)row["Name"], StringComparer.Ordinal);
+        await Format.WriteAsync(Output, isPlain && nodes[0].IsInCluster ? ClusterTable : format, flags.GetValue(_quiet), rows);
+
+        bool Names(string field) => format?.Contains(field, StringComparison.Ordinal) == true;
+    }
+
+    private JsonObject Row(VolumeNode node, Volume volume, ManagedVolumeState? state)
+    {
+        bool isKnown = node.Found.Error.Length == 0 && volume.Path.Length > 0;
+        return new JsonObject
+        {
+            ["ID"] = volume.Name,
+            ["Name"] = volume.Name,
+            ["CreatedAt"] = isKnown ? HumanText.Ago(new(volume.CreatedAtTicks), Context.Time) : "",
+            ["Containers"] = volume.Containers.Count,
+            ["Mountpoint"] = volume.Path,
+            ["Labels"] = string.Join(',', LabelsOf(volume).Items.Select(static label => $"{label.Key}={label.Value}")),
+            ["Size"] = isKnown && volume.Storage is null ? HumanText.DecimalSize(volume.SizeBytes) : "",
+            ["Services"] = node.Found.Services.GetValueOrDefault(volume.Name, ""),
+            ["Node"] = node.Found.NodeName,
+            ["Copies"] = state is null ? "" : CopiesOf(state),
+        };
+    }
+
+    /// <summary>Such as "2/2: w1 4s old". The number counts the volume itself.</summary>
+    private string CopiesOf(ManagedVolumeState state)
+    {
+        if (state.Progress.Length > 0) return state.Progress;
+        if (state.Volume.Policy is not { Copies: > 1 } policy) return "";
+        long now = Context.Time.GetUtcNow().UtcTicks;
+        string[] copies =
+        [
+            .. state.Volume.Holders.Where(static holder => holder is { Leaving: false, Copy: not null } && holder.Copy.Stamp?.Draft != true)
+                .Select(holder => $"{state.NodeNames.GetValueOrDefault(holder.NodeId, holder.NodeId)} {AgeOf(holder.Copy)} old"),
+        ];
+        return $"{copies.Length + 1}/{policy.Copies}{(copies.Length > 0 ? ": " : "")}{string.Join(", ", copies)}";
+
+        string AgeOf(VolumeCopy copy) =>
+            GoDuration.Format(TimeSpan.FromSeconds(Math.Max(0, (now - copy.TakenAtTicks) / TimeSpan.TicksPerSecond)));
+    }
+
+    private static Labels LabelsOf(Volume volume) => Labels.From(volume.Labels);
+
+    private static bool IsWanted(Volume volume, ListFilter filter) =>
+        filter.AllowsPattern("name", volume.Name)
+        && filter.AllowsLabels("label", LabelsOf(volume))
+        && filter.Allows("driver", driver => driver == "local")
+        && filter.Allows("dangling", value => (value.ToLowerInvariant() is "true" or "1") == (volume.Containers.Count == 0));
+}
+
+/// <summary><c>volume inspect</c>: shows the details of volumes.</summary>
+internal sealed class VolumeInspectCommand : VolumeCommand
+{
+    private readonly Option<string> _format;
+    private readonly Argument<string[]> _volumes;
+
+    public VolumeInspectCommand(CliContext context)
+        : base(context, "inspect", "Show the details of volumes: node, path, size, containers, snapshots; a volume of this machine is meant first")
+    {
+        _format = Text("--format", "json, or a TEMPLATE such as '{{.Mountpoint}}'", "-f");
+        _volumes = OneOrMore("VOLUME", "A volume's name");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        List<JsonObject> wanted = [];
+        foreach (string name in flags.GetRequiredValue(_volumes))
+        {
+            if (await FindCsiAsync(flags, daemon, name, ct) is { } csi)
+            {
+                wanted.Add(CsiVolumeJson.Of(csi));
+                continue;
+            }
+
+            List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, name, withSize: true, ct);
+            VolumeNode node = nodes.Find(one => one.IsHere && one.Find(name) is not null)
+                ?? VolumeNode.Choose(nodes, $"volume {name}", one => one.Find(name) is not null)
+                ?? throw VolumeNode.NoVolume(nodes, name);
+            ManagedVolumeState? state = (await VolumeNode.StatesAsync([node], ct)).GetValueOrDefault((node.Found.NodeId, name));
+            wanted.Add(Describe(node, node.Find(name)!, state));
+        }
+
+        await InspectFormat.WriteAsync(Output, flags.GetValue(_format), [.. wanted]);
+    }
+
+    private static JsonObject Describe(VolumeNode node, Volume volume, ManagedVolumeState? state)
+    {
+        JsonObject json = VolumeJson.Of(volume);
+        json["Node"] = node.Found.NodeName;
+        json["Services"] = JsonText.Of(node.Found.Services.GetValueOrDefault(volume.Name, "").Split(',', StringSplitOptions.RemoveEmptyEntries));
+        json["Snapshots"] = JsonText.Of(
+            node.SnapshotsOf(volume.Name).Select(static one => one.Name).Where(static name => !Model.Specs.VolumeSnapshotNames.IsCopy(name)));
+        json["SnapshotLack"] = node.Found.Lack;
+        (json["Copies"], json["Move"], json["Loss"]) = (state?.Copies ?? "", state?.Progress ?? "", state?.Loss ?? "");
+        return json;
+    }
+}

@@ -1,0 +1,254 @@
+using Cluster.Api.V1;
+using Cluster.Rpc;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Cluster.Cli.Volumes;
+
+/// <summary>A node with its volumes and snapshots, and the way to ask it for work on them.</summary>
+/// <param name="Daemon">The connection.</param>
+/// <param name="Found">What the node has.</param>
+/// <param name="IsHere">The node is this machine.</param>
+internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bool IsHere)
+{
+    private const int PartBytes = 128 << 10;
+
+    public string Name => Found.NodeName.Length > 0 ? Found.NodeName : "this machine";
+
+    /// <summary>False if no manager was asked, so that only this machine is known.</summary>
+    public bool IsInCluster => Found.NodeId.Length > 0;
+
+    public Volume? Find(string volume) => Found.Volumes.FirstOrDefault(one => one.Name == volume);
+
+    public IEnumerable<NodeSnapshot> SnapshotsOf(string volume) => Found.Snapshots.Where(one => one.Volume == volume);
+
+    /// <summary>Asks the nodes through a manager. A machine that is no manager answers only for itself.</summary>
+    /// <param name="daemon">The connection.</param>
+    /// <param name="request">Selects volumes and nodes.</param>
+    /// <param name="ct">Cancels the calls.</param>
+    public static async Task<List<VolumeNode>> ListAsync(
+        DaemonConnection daemon, ListNodeVolumesRequest request, CancellationToken ct)
+    {
+        List<NodeVolumes> nodes = [];
+        try
+        {
+            using AsyncServerStreamingCall<NodeVolumes> call =
+                daemon.VolumeData.ListNodeVolumes(request, cancellationToken: ct);
+            await foreach (NodeVolumes node in call.ResponseStream.ReadAllAsync(ct)) nodes.Add(node);
+        }
+        catch (RpcException e) when (!daemon.IsRemote && request.Node.Length == 0
+            && e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unimplemented or StatusCode.Unavailable)
+        {
+            return [await HereAsync(daemon, request, ct)];
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
+        {
+            throw daemon.Explain(e);
+        }
+
+        string self = daemon.IsRemote
+            ? ""
+            : (await daemon.CallAsync(() => daemon.Node.GetStatusAsync(new GetNodeStatusRequest(), daemon.Soon(ct))))
+                .NodeId;
+
+        // This machine knows its volumes also while its agent has no session.
+        if (nodes.Find(node => node.NodeId == self && node.Error.Length > 0) is { } silent)
+        {
+            NodeVolumes own = (await HereAsync(daemon, request, ct)).Found;
+            (own.NodeId, own.NodeName) = (silent.NodeId, silent.NodeName);
+            own.Managed.Add(silent.Managed);
+            nodes[nodes.IndexOf(silent)] = own;
+        }
+
+        return [.. nodes.OrderBy(static node => node.NodeName, StringComparer.Ordinal)
+            .Select(node => new VolumeNode(daemon, node, node.NodeId == self))];
+    }
+
+    /// <summary>Asks only this machine.</summary>
+    public static async Task<VolumeNode> HereAsync(
+        DaemonConnection daemon, ListNodeVolumesRequest request, CancellationToken ct)
+    {
+        VolumeNode here = new(daemon, new NodeVolumes(), IsHere: true);
+        VolumeRequest list = new() { Action = VolumeAction.List, Volume = request.Volume, WithSize = request.WithSize };
+        try
+        {
+            here.Found.MergeFrom(await here.AskAsync(list, ct));
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            // clusterd is older than this program.
+            ListVolumesRequest old = new() { WithSize = request.WithSize };
+            here.Found.Volumes.Add(
+                (await daemon.CallAsync(() => daemon.Volumes.ListVolumesAsync(old, cancellationToken: ct))).Volumes
+                .Where(volume => request.Volume.Length == 0 || volume.Name == request.Volume));
+        }
+
+        return here;
+    }
+
+    /// <summary>Returns the one node for which the condition holds, or null if there is none.</summary>
+    /// <exception cref="CliException">It holds for several nodes, or the node does not answer.</exception>
+    public static VolumeNode? Choose(IEnumerable<VolumeNode> nodes, string what, Func<VolumeNode, bool> has) =>
+        nodes.Where(has).ToList() switch
+        {
+            [] => null,
+            [{ Found.Error.Length: 0 } one] => one,
+            [var silent] => throw new CliException($"{what} is on node {silent.Name}, but {silent.Found.Error}"),
+            var several => throw new CliException(
+                $"{what} is on several nodes ({string.Join(", ", several.Select(static one => one.Name))}): choose one "
+                    + "with --node"),
+        };
+
+    public static CliException NoVolume(IReadOnlyList<VolumeNode> asked, string volume) => new(asked switch
+    {
+        [{ IsHere: true }] => $"No such volume on this node: {volume}",
+        [var one] => $"No such volume on node {one.Name}: {volume}",
+        _ => $"No such volume on any node: {volume}",
+    });
+
+    /// <summary>Finds the node that has a volume, or a snapshot of it if one is named.</summary>
+    public static async Task<VolumeNode> FindAsync(
+        DaemonConnection daemon, string volume, string? snapshot, string? node, CancellationToken ct)
+    {
+        List<VolumeNode> nodes =
+            await ListAsync(daemon, new ListNodeVolumesRequest { Volume = volume, Node = node ?? "" }, ct);
+        if (nodes.All(one => one.Find(volume) is null) && await Csi.CsiVolumeLists.FindAsync(daemon, volume, node, ct) is { } csi)
+            throw new CliException($"volume {volume} belongs to the CSI driver {csi.Spec.Driver}: only a service that mounts it reaches its files");
+        if (snapshot is null)
+            return Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null)
+                ?? throw NoVolume(nodes, volume);
+        return Choose(
+            nodes, $"snapshot {snapshot}", one => one.SnapshotsOf(volume).Any(found => found.Name == snapshot))
+            ?? throw new CliException(
+                $"volume {volume} has no snapshot {snapshot}{Silent(nodes)}: 'cluster volume snapshot ls {volume}' "
+                    + "lists them");
+    }
+
+    /// <summary>Says which nodes are missing from a list, on standard error.</summary>
+    public static async Task WarnAsync(CliContext context, IEnumerable<VolumeNode> nodes)
+    {
+        foreach (VolumeNode node in nodes.Where(static node => node.Found.Error.Length > 0))
+            await context.Error.WriteLineAsync($"warning: node {node.Name} was not asked: {node.Found.Error}");
+    }
+
+    /// <summary>
+    /// Returns what the leader knows of copies and moves, by node id and volume. Empty without a leader.
+    /// </summary>
+    public static async Task<Dictionary<(string Node, string Volume), ManagedVolumeState>> StatesAsync(
+        IReadOnlyList<VolumeNode> nodes, CancellationToken ct)
+    {
+        Dictionary<(string, string), ManagedVolumeState> states = [];
+        if (nodes.All(static node => node.Found.Managed.Count == 0)) return states;
+        try
+        {
+            foreach (ManagedVolumeState state in await VolumeMoves.ListAsync(
+                nodes[0].Daemon, new ListManagedVolumesRequest(), ct) ?? [])
+                states[(state.Volume.NodeId, state.Volume.Name)] = state;
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            // The rest of the list is worth having.
+        }
+
+        return states;
+    }
+
+    public async Task<byte[]> AskAsync(VolumeRequest request, CancellationToken ct)
+    {
+        using MemoryStream answer = new();
+        await RunAsync(request, null, answer, ct);
+        return answer.ToArray();
+    }
+
+    /// <returns>The number of bytes sent and received.</returns>
+    public async Task<long> RunAsync(VolumeRequest request, Stream? input, Stream? output, CancellationToken ct)
+    {
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        using AsyncDuplexStreamingCall<ExecInput, ExecOutput> call = IsHere && Found.NodeId.Length == 0
+            ? Daemon.LocalVolumeData.RunOnVolume(cancellationToken: ending.Token)
+            : Daemon.VolumeData.RunOnVolume(cancellationToken: ending.Token);
+        Task<long> receiving = ReceiveAsync(call.ResponseStream, output, ending.Token);
+        try
+        {
+            ExecInput start =
+                new() { Start = new ExecStart { NodeId = Found.NodeId, VolumeRequest = request.ToByteString() } };
+            bool isWanted = await TrySendAsync(start);
+            long sent = 0;
+            byte[] part = new byte[input is null ? 0 : PartBytes];
+            while (isWanted && input is not null
+                && await input.ReadAtLeastAsync(part, PartBytes, false, ct) is > 0 and var count)
+            {
+                isWanted = await TrySendAsync(new ExecInput { Data = ByteString.CopyFrom(part, 0, count) });
+                sent += count;
+            }
+
+            if (isWanted && input is not null) await TrySendAsync(new ExecInput { End = true });
+            return sent + await receiving;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
+        {
+            throw Daemon.Explain(e);
+        }
+        finally
+        {
+            await ending.CancelAsync();
+        }
+
+        async Task<bool> TrySendAsync(ExecInput message)
+        {
+            try
+            {
+                return await RequestParts.WriteUnlessAnsweredAsync(
+                    call.RequestStream.WriteAsync(message, ending.Token), receiving);
+            }
+            catch (Exception e) when (e is IOException or InvalidOperationException or RpcException)
+            {
+                return false; // the answer has the reason
+            }
+        }
+    }
+
+    private static string Silent(List<VolumeNode> nodes) =>
+        nodes.Any(static node => node.Found.Error.Length > 0) ? " on the nodes that answer" : "";
+
+    private static async Task<long> ReceiveAsync(
+        IAsyncStreamReader<ExecOutput> answers, Stream? output, CancellationToken ct)
+    {
+        long received = 0;
+        while (await answers.MoveNext(ct))
+        {
+            if (answers.Current.Error.Length > 0) throw new CliException(answers.Current.Error);
+            if (answers.Current.HasExitCode) return received;
+            if (output is not null) await output.WriteAsync(answers.Current.Stdout.Memory, ct);
+            received += answers.Current.Stdout.Length;
+        }
+
+        throw new CliException("the connection to the node was lost");
+    }
+}
+
+/// <summary>A command for a volume on any node.</summary>
+internal abstract class VolumeCommand : CliCommand
+{
+    protected VolumeCommand(CliContext context, string name, string description, params string[] aliases)
+        : base(context, name, description, aliases) =>
+        NodeFlag = Text("--node", "The node to work on; needed when several nodes have a volume of this name");
+
+    protected Option<string> NodeFlag { get; }
+
+    protected Argument<string?> Optional(string name, string description) =>
+        Added(new Argument<string?>(name) { Description = description, Arity = ArgumentArity.ZeroOrOne });
+
+    /// <summary>Makes a name for a snapshot from the time in UTC.</summary>
+    protected string Stamp() =>
+        Context.Time.GetUtcNow().ToString("yyyyMMdd-HHmmss", System.Globalization.CultureInfo.InvariantCulture);
+
+    /// <summary>Returns null if the name does not mean a volume of a CSI driver.</summary>
+    protected Task<Model.Csi.CsiVolume?> FindCsiAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct) =>
+        Csi.CsiVolumeLists.FindAsync(daemon, name, flags.GetValue(NodeFlag), ct);
+
+    protected Task<List<VolumeNode>> ListNodesAsync(
+        ParseResult flags, DaemonConnection daemon, string volume, bool withSize, CancellationToken ct) =>
+        VolumeNode.ListAsync(
+            daemon, new() { Volume = volume, Node = flags.GetValue(NodeFlag) ?? "", WithSize = withSize }, ct);
+}

@@ -1,0 +1,163 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Volumes.Csi;
+using Cluster.Model.Specs;
+using Labels = Cluster.Model.Specs.Labels;
+
+namespace Cluster.Cli.Volumes;
+
+/// <summary><c>volume rm</c>: removes volumes that no container uses.</summary>
+internal sealed class VolumeRemoveCommand : VolumeCommand
+{
+    private readonly Option<bool> _force;
+    private readonly Argument<string[]> _volumes;
+
+    public VolumeRemoveCommand(CliContext context)
+        : base(context, "rm",
+            "Remove volumes with their data, copies and snapshots; those of another node need --node", "remove")
+    {
+        _volumes = OneOrMore("VOLUME", "A volume's name");
+        _force = Switch("--force", "Do not fail if a volume does not exist; forget a CSI volume whose removal is stuck", "-f");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
+        await ForEachAsync(flags.GetRequiredValue(_volumes), async name =>
+        {
+            if (await FindCsiAsync(flags, daemon, name, ct) is not { } csi) await RemoveAsync(flags, daemon, name, ct);
+            else await new CsiVolumeActions(daemon).RemoveAsync(csi, flags.GetValue(_force), ct);
+            await Output.WriteLineAsync(name);
+        }, ct);
+
+    private async Task RemoveAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct)
+    {
+        if (name.Length == 0) throw new CliException("No such volume: the name is empty");
+        List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, name, withSize: false, ct);
+        List<VolumeNode> owners = nodes.FindAll(node => node.Find(name) is not null);
+        List<VolumeNode> keepers = nodes.Except(owners).Where(node => node.SnapshotsOf(name).Any()).ToList();
+        if (owners.Count + keepers.Count == 0 && !flags.GetValue(_force)) throw VolumeNode.NoVolume(nodes, name);
+        List<VolumeNode> spared = [];
+        if (flags.GetValue(NodeFlag) is null && !daemon.IsRemote)
+        {
+            // Scripts rely on this command staying on their machine.
+            List<VolumeNode> meant = owners.Count > 0 ? owners : keepers;
+            if (!meant.Exists(static node => node.IsHere))
+            {
+                if (flags.GetValue(_force)) return;
+                throw new CliException(Elsewhere(name, owners.Count > 0 ? "is" : "has snapshots", meant));
+            }
+
+            spared = keepers.FindAll(node => !node.IsHere
+                && node.SnapshotsOf(name).Any(static one => !VolumeSnapshotNames.IsCopy(one.Name)));
+            keepers.RemoveAll(static node => !node.IsHere);
+        }
+
+        VolumeNode? owner = owners.Find(static node => node.IsHere)
+            ?? (owners is [{ Found.Managed.Count: > 0 } only]
+                ? only
+                : VolumeNode.Choose(owners, $"volume {name}", static _ => true));
+        if (owner is not null) await VolumeRemoval.RemoveAsync(owner, name, ct);
+
+        // Snapshots stay behind when a volume moves. With several volumes of one name, nobody knows whose they are.
+        if (owners.Count > 1) return;
+        foreach (VolumeNode keeper in keepers)
+            await keeper.AskAsync(new VolumeRequest { Action = VolumeAction.Remove, Volume = name }, ct);
+        if (spared.Count > 0) await Context.Error.WriteLineAsync(Elsewhere(name, "still has snapshots", spared));
+    }
+
+    private static string Elsewhere(string name, string verb, List<VolumeNode> nodes) =>
+        $"volume {name} {verb} on {string.Join(", ", nodes.Select(static node => node.Name))}: "
+            + $"add --node {(nodes is [var only] ? only.Name : "NODE")}";
+}
+
+/// <summary>Removes a volume from its node.</summary>
+internal static class VolumeRemoval
+{
+    public static async Task RemoveAsync(VolumeNode node, string name, CancellationToken ct)
+    {
+        DaemonConnection daemon = node.Daemon;
+        if (node.Found.Managed.Contains(name))
+        {
+            RemoveManagedVolumeRequest request = new() { Name = name, Node = node.Found.NodeId };
+            await daemon.CallAsync(() => daemon.Control.RemoveManagedVolumeAsync(request, daemon.Soon(ct)));
+
+            // A node that is down deletes the volume when it is back.
+            ListNodeVolumesRequest list = new() { Volume = name, Node = node.Found.NodeId };
+            while ((node = (await VolumeNode.ListAsync(daemon, list, ct))[0])
+                .Found is { Error: "", Managed.Count: > 0 })
+                await Task.Delay(VolumeMoves.Period, daemon.Clock, ct);
+            if (node.Found.Error.Length > 0 || !node.SnapshotsOf(name).Any()) return;
+        }
+
+        if (node.IsHere && !node.SnapshotsOf(name).Any())
+            await daemon.CallAsync(
+                () => daemon.Volumes.RemoveVolumeAsync(new RemoveVolumeRequest { Name = name }, cancellationToken: ct));
+        else
+            await node.AskAsync(new VolumeRequest { Action = VolumeAction.Remove, Volume = name }, ct);
+    }
+}
+
+/// <summary>
+/// <c>volume prune</c>: removes unused volumes. A service may return to a named volume, so those are kept unless the
+/// user asks for all. On a node it stays on that machine unless told otherwise, since scripts rely on that.
+/// </summary>
+internal sealed class VolumePruneCommand : VolumeCommand
+{
+    private readonly Option<bool> _all, _allNodes, _force;
+    private readonly Option<string[]> _filter;
+
+    public VolumePruneCommand(CliContext context)
+        : base(context, "prune", "Remove anonymous volumes that no container uses, including their data; those with "
+            + "snapshots or copies stay")
+    {
+        _all = Switch("--all", "Also remove named volumes, even though services may return to them", "-a");
+        _allNodes = Switch("--all-nodes", "On all nodes, instead of this machine; the default with a context");
+        _force = Switch("--force", "Do not prompt for confirmation", "-f");
+        _filter = Texts("--filter", "Only volumes with label=KEY or label=KEY=VALUE, or without (label!=...)");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ListFilter filter = ListFilter.Parse(flags.GetValue(_filter) ?? [], "label", "label!");
+        PruneVolumesRequest request =
+            new() { Labels = { filter.Of("label") }, WithoutLabels = { filter.Of("label!") } };
+        string which = flags.GetValue(_all) ? "all volumes" : "the anonymous volumes";
+        if (request.Labels.Count + request.WithoutLabels.Count > 0)
+            which = which.Replace("volumes", "volumes with these labels", StringComparison.Ordinal);
+        if (!flags.GetValue(_all)) request.Labels.Add(AnonymousVolume.Label);
+        string? node = flags.GetValue(NodeFlag);
+        bool isHere = node is null && !daemon.IsRemote && !flags.GetValue(_allNodes);
+        string where = isHere ? "on this machine" : node is null ? "on any node" : $"on node {node}";
+        if (!flags.GetValue(_force))
+            await Confirmation.AskAsync(
+                Context, $"This removes {which} that no container {where} uses, including their data. Continue?", ct);
+        IReadOnlyList<string> names = isHere
+            ? (await daemon.CallAsync(() => daemon.Volumes.PruneVolumesAsync(request, cancellationToken: ct))).Names
+            : await PruneNodesAsync(flags, daemon, request, ct);
+        if (names.Count > 0) await Output.WriteLineAsync("Deleted Volumes:");
+        foreach (string name in names) await Output.WriteLineAsync(name);
+    }
+
+    private async Task<IReadOnlyList<string>> PruneNodesAsync(
+        ParseResult flags, DaemonConnection daemon, PruneVolumesRequest request, CancellationToken ct)
+    {
+        List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, "", withSize: false, ct);
+        if (nodes is [{ IsInCluster: false }])
+            throw new CliException("--all-nodes needs a manager, and this machine is none");
+        await VolumeNode.WarnAsync(Context, nodes);
+        List<string> removed = [];
+        foreach (VolumeNode node in nodes.Where(static node => node.Found.Error.Length == 0))
+        {
+            IEnumerable<Volume> unused = node.Found.Volumes.Where(volume =>
+                volume.Containers.Count == 0 && !node.SnapshotsOf(volume.Name).Any()
+                    && !node.Found.Managed.Contains(volume.Name)
+                && Labels.From(volume.Labels) is var labels
+                && request.Labels.All(labels.Match) && !request.WithoutLabels.Any(labels.Match));
+            await ForEachAsync(unused.Select(static volume => volume.Name), async name =>
+            {
+                await node.AskAsync(new VolumeRequest { Action = VolumeAction.Remove, Volume = name }, ct);
+                removed.Add($"{name} on {node.Name}");
+            }, ct);
+        }
+
+        return removed;
+    }
+}

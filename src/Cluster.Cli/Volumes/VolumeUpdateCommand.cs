@@ -1,0 +1,123 @@
+using Cluster.Api.V1;
+using CopyPolicy = Cluster.Model.Volumes.CopyPolicy;
+
+namespace Cluster.Cli.Volumes;
+
+/// <summary><c>volume update</c>: changes how many copies a volume has, and how often they are made.</summary>
+internal sealed class VolumeUpdateCommand : CliCommand
+{
+    private readonly Csi.CsiUpdateFlags _csi;
+    private readonly VolumeCopyFlags _copies;
+    private readonly Argument<string> _volume;
+
+    public VolumeUpdateCommand(CliContext context)
+        : base(context, "update", "Change the copies of a local volume, or the availability and size of a CSI driver's volume")
+    {
+        _copies = new VolumeCopyFlags(this, isUpdate: true);
+        _csi = new Csi.CsiUpdateFlags(this);
+        _volume = One("VOLUME", "A volume's name");
+    }
+
+    protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
+        !_csi.AreGiven(flags) ? _copies.UpdateAsync(flags.GetRequiredValue(_volume), flags, daemon, Context, ct)
+        : _copies.AreGiven(flags) ? throw new CliException(Csi.CsiUpdateFlags.NoCopies)
+        : _csi.UpdateAsync(flags.GetRequiredValue(_volume), flags, daemon, Context, ct);
+}
+
+/// <summary>The flags of <c>volume create</c> and <c>volume update</c> that ask for copies.</summary>
+internal sealed class VolumeCopyFlags
+{
+    public const string NodeHelp = "The node that has the volume, if several have one of this name";
+
+    private const string Inherit = "default";
+
+    private readonly Option<string> _copies = new("--copies");
+    private readonly Option<string> _every = new("--every");
+    private readonly Option<string> _node = new("--node") { Description = NodeHelp };
+
+    public VolumeCopyFlags(Command command, bool isUpdate)
+    {
+        string back = isUpdate ? $"; '{Inherit}' follows the service or the cluster again" : "";
+        _copies.Description =
+            $"How many nodes have the volume, 1 to {CopyPolicy.MaxCopies}; with 2, its service survives the loss of a node{back}";
+        _every.Description =
+            $"How often the copies get the changes, which is what the loss of a node can cost (default: 1m){back}";
+        command.Add(_copies);
+        command.Add(_every);
+        if (isUpdate) command.Add(_node);
+    }
+
+    public bool AreGiven(ParseResult flags) =>
+        flags.GetValue(_copies) is not null || flags.GetValue(_every) is not null;
+
+    public async Task UpdateAsync(string name, ParseResult flags, DaemonConnection daemon, CliContext context,
+        CancellationToken ct)
+    {
+        if (!AreGiven(flags)) throw new CliException("nothing to update: give --copies or --every");
+        UpdateManagedVolumeRequest request = Read(name, flags);
+        request.Node = await FindNodeAsync(daemon, flags.GetValue(_node), ct);
+        await SendAsync(request, daemon, context, ct);
+    }
+
+    /// <summary>
+    /// Creates the volume on this node, unless another node has it with copies, and asks for its copies.
+    /// </summary>
+    public async Task CreateAsync(
+        CreateVolumeRequest volume, ParseResult flags, DaemonConnection daemon, CliContext context,
+            CancellationToken ct)
+    {
+        UpdateManagedVolumeRequest request = Read(volume.Name, flags);
+        if (volume.Storage is not null)
+            throw new CliException("a volume with --opt mounts other storage, which the cluster does not copy");
+        if (request.Copies == 0) throw new CliException("--every needs --copies");
+
+        // Both calls fail on a node that is no manager, before anything is created.
+        IReadOnlyList<ManagedVolumeState> known = await VolumeMoves.ListAsync(daemon, new() { Name = volume.Name }, ct)
+            ?? throw new CliException(Model.FeatureLevels.TooLow("volumes cannot have copies").Message);
+        if (!known.Any(static state => state.Volume.Policy?.Copies > 1))
+        {
+            (request.Node, request.Created) = (await FindNodeAsync(daemon, "self", ct), true);
+            await daemon.CallAsync(() => daemon.Volumes.CreateVolumeAsync(volume, daemon.Soon(ct)));
+        }
+
+        await SendAsync(request, daemon, context, ct);
+    }
+
+    /// <summary>The leader would take "self" for its own node.</summary>
+    public static async Task<string> FindNodeAsync(DaemonConnection daemon, string? node, CancellationToken ct) =>
+        node == "self"
+        ? (await daemon.CallAsync(
+        () => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = node }, daemon.Soon(ct)))).Node.Id
+        : node ?? "";
+
+    private UpdateManagedVolumeRequest Read(string name, ParseResult flags)
+    {
+        string? copies = flags.GetValue(_copies), every = flags.GetValue(_every);
+        CopyPolicy policy = CopyPolicy.Parse(copies == Inherit ? null : copies, every == Inherit ? null : every)
+            .OrFail();
+        UpdateManagedVolumeRequest request = new() { Name = name };
+        if (copies is not null) request.Copies = policy.Copies;
+        if (every is not null) request.EveryTicks = policy.Every.Ticks;
+        return request;
+    }
+
+    private static async Task SendAsync(UpdateManagedVolumeRequest request, DaemonConnection daemon, CliContext context,
+        CancellationToken ct)
+    {
+        ManagedVolume volume =
+            (await daemon.CallAsync(() => daemon.Control.UpdateManagedVolumeAsync(request, daemon.Soon(ct)))).Volume;
+        await context.Output.WriteLineAsync(request.Name);
+        if (volume.Policy.Copies < 2) return;
+        await context.Output.FlushAsync(ct);
+        List<Node> nodes = await daemon.ListNodesAsync(ct);
+        if (nodes.Find(node => node.Id == volume.NodeId)?.Description.SnapshotLack is { Length: > 0 } lack)
+            await context.Error.WriteLineAsync(
+                $"no copies are made while the volume is on {volume.NodeName}, which cannot take snapshots: {lack}");
+        if (nodes.Count(static node => node.Description.CopiesVolumes) is var able && able < volume.Policy.Copies)
+            await context.Error.WriteLineAsync(
+                $"only {able} of {volume.Policy.Copies} copies are made until more nodes of this version join");
+        if (nodes.Count(static node => node.Manager is not null) < 3)
+            await context.Error.WriteLineAsync(
+                "tasks with this volume stop while no majority of the managers answers: three managers survive the loss of one");
+    }
+}

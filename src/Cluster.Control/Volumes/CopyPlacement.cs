@@ -1,0 +1,67 @@
+using Cluster.Control.Orchestrator;
+using Cluster.Control.Scheduler;
+
+namespace Cluster.Control.Volumes;
+
+/// <summary>
+/// Chooses the nodes that hold the copies of a settled volume. A holder that fails gets a replacement, and gives up its
+/// copy only when enough others have a complete one.
+/// </summary>
+internal static class CopyPlacement
+{
+    /// <summary>A holder that is down for less than this, as in a reboot, is not replaced.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The holders that may be added beyond the wanted ones, since their failure may be the home's fault.
+    /// </summary>
+    private const int Spare = 2;
+
+    /// <param name="due">Receives the time at which a holder that is down must be replaced.</param>
+    public static VolumeRecord Review(
+        WorkingTransaction view, NodeSet load, VolumeGroup group, VolumeRecord volume, ref ClusterTime? due)
+    {
+        if (volume is not { Phase: VolumePhase.Settled, LostAt.IsNone: true }
+            || view.GetNode(volume.NodeId) is not { Status.State: NodeState.Ready } home) return volume;
+        int wanted = Math.Max(0, volume.Policy.Copies - 1), up = 0;
+        List<VolumeHolder> sound = [];
+        foreach (VolumeHolder holder in volume.Holders.Where(static holder => !holder.IsLeaving))
+        {
+            NodeRecord node = view.GetNode(holder.NodeId)!;
+            if (node.Status.State != NodeState.Down) up++;
+            else if (holder.RetireAs.Length > 0 || node.Status.Since + Patience <= view.Now) continue;
+            else due = ReconcileResult.Earlier(due, node.Status.Since + Patience);
+            if (holder.Error.Length == 0 && node.Spec.Availability != NodeAvailability.Drain) sound.Add(holder);
+        }
+
+        VolumeHolder[] complete =
+        [
+            .. sound.Where(
+                holder => holder.Copy is not null && view.GetNode(holder.NodeId)!.Status.State != NodeState.Down)
+                .OrderByDescending(static holder => holder.Copy!.Stamp).Take(wanted),
+        ];
+        if (complete.Length == wanted)
+        {
+            foreach (VolumeHolder holder in volume.Holders.Except(complete))
+                volume = volume.With(holder with { IsLeaving = true });
+            return volume;
+        }
+
+        int missing = Math.Min(wanted - sound.Count, wanted + Spare - up);
+        if (missing <= 0 || home.Description.SnapshotLack.Length > 0 || !home.Description.CopiesVolumes) return volume;
+        VolumeTargets targets = new(view, load, group);
+        VolumeRecord[] siblings = group.Records(view);
+        NodeRecord[] chosen =
+        [
+            .. view.Nodes.Where(node => node.IsAvailable() && node.Description.CopiesVolumes && node.Id != home.Id
+                    && volume.FindHolder(node.Id) is null)
+                .OrderBy(node => targets.FindObstacle(node.Id) is not null)
+                .ThenBy(static node => node.Description.SnapshotLack.Length > 0)
+                .ThenByDescending(node => siblings.Count(other => other.FindHolder(node.Id) is { IsLeaving: false }))
+                .ThenBy(node => view.Volumes.Count(
+                other => other.NodeId == node.Id || other.FindHolder(node.Id) is not null))
+                .Take(missing),
+        ];
+        return chosen.Aggregate(volume, static (sum, node) => sum.With(new(node.Id)));
+    }
+}

@@ -1,0 +1,61 @@
+using System.Globalization;
+
+namespace Cluster.Control.Volumes;
+
+/// <summary>Derives from a volume's record what each node must do.</summary>
+internal static class VolumeDuties
+{
+    /// <summary>Returns the nodes that have a duty.</summary>
+    public static IEnumerable<NodeId> NodesOf(VolumeRecord volume) =>
+        volume.Holders.Select(static holder => holder.NodeId).Append(volume.NodeId);
+
+    /// <summary>Returns null if the node has no duty.</summary>
+    public static VolumeAssignment? Of(VolumeRecord volume, NodeId node)
+    {
+        VolumeAssignment duty = new(volume.Id, volume.Name, volume.Epoch, VolumeDuty.Hold)
+        {
+            Every = volume.HasCopies ? volume.Policy.Every : TimeSpan.Zero,
+        };
+        string replaced =
+            string.Create(CultureInfo.InvariantCulture, $"replaced-{volume.Since.ToUtc():yyyyMMdd-HHmmss}");
+        if (node == volume.NodeId && !volume.IsDeleted)
+        {
+            return duty with
+            {
+                Duty = OfHome(volume),
+                IsLeased = volume.IsLeased,
+                Snapshot = new(volume.SealedEpoch, 0),
+                KeepAs = volume.Phase == VolumePhase.Returning ? replaced : "",
+                MustExist = volume is { HasCopies: true, SealedEpoch: 0, Phase: not VolumePhase.Removing }
+                    && volume.Holders.Any(static holder => holder.Copy is not null),
+            };
+        }
+
+        if (volume.FindHolder(node) is not { } holder) return null;
+        if (holder.RetireAs.Length > 0)
+        {
+            bool isLost = holder.RetireAs.StartsWith("lost-", StringComparison.Ordinal);
+            return duty with { Duty = VolumeDuty.Retire, KeepAs = holder.RetireAs, MustExist = isLost };
+        }
+
+        if (volume is { Phase: VolumePhase.Arriving, Move: { } move } && move.Target == node)
+            return duty with { Duty = VolumeDuty.Arrive, Source = move.Source, Snapshot = move.Snapshot!.Stamp,
+                KeepAs = replaced };
+        if (volume.Phase == VolumePhase.Asking || volume.Move is { IsFailover: true })
+            return duty with { Duty = VolumeDuty.Answer };
+        return holder.IsLeaving
+            ? duty with { Duty = VolumeDuty.Drop }
+            : duty with { Duty = VolumeDuty.Follow, Source = volume.NodeId, Images = volume.Images };
+    }
+
+    private static VolumeDuty OfHome(VolumeRecord volume) => volume.Phase switch
+    {
+        VolumePhase.Settled when volume is { HasCopies: false, Holders.IsEmpty: true } => VolumeDuty.Clean,
+        VolumePhase.Settled or VolumePhase.Copying => VolumeDuty.Write,
+        VolumePhase.Sealing => VolumeDuty.Seal,
+        VolumePhase.Returning => VolumeDuty.Return,
+        VolumePhase.Preparing => VolumeDuty.Prepare,
+        VolumePhase.Removing => VolumeDuty.Delete,
+        _ => VolumeDuty.Hold,
+    };
+}

@@ -1,0 +1,155 @@
+using Cluster.Model.Validation;
+
+namespace Cluster.Control.Volumes;
+
+/// <summary>
+/// Takes the nodes' reports about volumes on the leader, and renews leases. Periodic snapshots and the progress of
+/// transfers stay in memory: only facts on which a step depends are written. A new leader knows none of that, and
+/// counts every lease from the moment at which it first hears of the volume. One owner calls it on the event loop.
+/// </summary>
+public sealed class VolumeSupervisor
+{
+    /// <summary>The stored copy of a holder is at most this far behind its real one.</summary>
+    private static readonly TimeSpan StoredEvery = TimeSpan.FromMinutes(10);
+
+    private const int MaxError = 500;
+
+    private readonly Dictionary<VolumeId, Heard> _volumes = [];
+
+    /// <summary>
+    /// Must run as a command whose answer is sent only after it is committed, or the leadership is confirmed.
+    /// </summary>
+    public Result<IReadOnlyList<VolumeAdvice>> Take(
+        WorkingTransaction transaction, NodeId node, IEnumerable<VolumeStatus> statuses)
+    {
+        List<VolumeAdvice> advice = [];
+        foreach (VolumeStatus status in statuses)
+        {
+            if (transaction.GetVolume(status.Id) is not { } before || VolumeDuties.Of(before, node) is not { } duty)
+                continue;
+            if (!_volumes.TryGetValue(status.Id, out Heard? heard)) _volumes[status.Id] = heard = new(transaction.Now);
+            bool isCurrent = status.Epoch == duty.Epoch && status.Duty == duty.Duty;
+            if (isCurrent) heard.Statuses[node] = status;
+            VolumeRecord volume = before;
+            bool isUp = transaction.GetNode(volume.NodeId) is { Status.State: not NodeState.Down };
+            bool renews = node == volume.NodeId && !status.IsMissing && (volume.LostAt.IsNone || (isUp && isCurrent));
+            if (renews)
+            {
+                heard.RenewedAt = transaction.Now;
+                volume = volume with { LostAt = default };
+            }
+            else if (volume is { IsGuarded: true, LostAt.IsNone: true, Phase: not VolumePhase.Removing }
+                && (!isUp || heard.Statuses.GetValueOrDefault(volume.NodeId) is { IsMissing: true })
+                && transaction.Now >= heard.RenewedAt + VolumeLease.FailOverAfter)
+            {
+                volume = volume with { LostAt = heard.RenewedAt };
+            }
+
+            if (isCurrent)
+                volume = node == volume.NodeId ? OfHome(volume, status) : OfHolder(transaction, volume, node, status);
+            VolumeLoop.Save(transaction, volume, new TransactionWriter(transaction));
+            advice.Add(Advise(transaction, volume, heard) with { RenewsLease = renews });
+        }
+
+        return advice;
+    }
+
+    /// <summary>Returns the last report of a node, or null. It may be from an earlier epoch.</summary>
+    public VolumeStatus? StatusOf(VolumeId volume, NodeId node) =>
+        _volumes.GetValueOrDefault(volume)?.Statuses.GetValueOrDefault(node);
+
+    /// <summary>Returns the record with the copies that the holders have last reported.</summary>
+    public VolumeRecord WithCopies(VolumeRecord volume) => volume with
+    {
+        Holders = volume.Holders
+            .Select(holder => StatusOf(volume.Id, holder.NodeId) is { } status
+            ? holder with { Copy = status.Copy } : holder)
+            .ToValueList(),
+    };
+
+    internal void Forget(VolumeId volume) => _volumes.Remove(volume);
+
+    private static VolumeRecord OfHome(VolumeRecord volume, VolumeStatus status) => volume with
+    {
+        IsDone = status.Duty is VolumeDuty.Write or VolumeDuty.Hold ? volume.IsDone
+            && volume.Move is not null : status.IsDone,
+        Error = ErrorOf(volume.Error, status),
+        IsGuarded = volume.IsGuarded || (volume.IsLeased && status.HasLease),
+        NeedsRestart = status.Duty == VolumeDuty.Write ? status.NeedsRestart : volume.NeedsRestart && volume.HasCopies,
+    };
+
+    private static VolumeRecord OfHolder(WorkingTransaction transaction, VolumeRecord volume, NodeId node,
+        VolumeStatus status)
+    {
+        VolumeHolder holder = volume.FindHolder(node)!;
+        holder = holder with { Error = ErrorOf(holder.Error, status) };
+        if (volume.Phase == VolumePhase.Asking
+            && (status is { Duty: VolumeDuty.Answer, IsDone: true } || status.Error.Length > 0))
+            holder = holder with { Copy = status.Copy, Answered = volume.Epoch };
+        switch (status)
+        {
+            case { Duty: VolumeDuty.Drop, IsDone: true }:
+                return volume.Without(node);
+            case { Duty: VolumeDuty.Retire, IsDone: true }:
+                if (volume.Loss is { } loss && loss.NodeId == node && loss.Snapshot == holder.RetireAs)
+                {
+                    loss = status.IsMissing ? loss with { Snapshot = "" } : loss with { IsKept = true };
+                    volume = volume
+                        with { Loss = loss, Event = new(VolumeEvent.Kept, VolumeTexts.Of(loss), transaction.Now) };
+                }
+
+                return volume.With(holder with { RetireAs = "" });
+            case { Duty: VolumeDuty.Follow, Copy: { } copy }
+                when holder.Copy is not { } stored || copy.Stamp.Epoch > stored.Stamp.Epoch
+                    || copy.TakenAt > stored.TakenAt + StoredEvery:
+                holder = holder with { Copy = copy };
+                break;
+        }
+
+        bool isDone = status.IsDone && volume.Move?.Target == node
+            && volume.Phase is VolumePhase.Copying or VolumePhase.Arriving;
+        return volume.With(holder) with { IsDone = volume.IsDone || isDone };
+    }
+
+    private static VolumeAdvice Advise(StoreView view, VolumeRecord volume, Heard heard)
+    {
+        VolumeAdvice advice = new(volume.Id, volume.Epoch);
+        if (Current(volume.NodeId) is not { } home) return advice;
+        VolumeHolder[] holders = [.. volume.Holders.Where(static holder => !holder.IsLeaving)];
+        bool isUrgent = volume is { Phase: VolumePhase.Copying, IsDone: false } && HasNewest(volume.Move!.Target);
+        bool isAllHeard = holders.All(holder => heard.Statuses.ContainsKey(holder.NodeId)
+            || view.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down });
+        IEnumerable<CopyStamp> needed = holders.Select(holder => heard.Statuses.GetValueOrDefault(holder.NodeId))
+            .Append(home)
+            .OfType<VolumeStatus>().SelectMany(static status => (CopyStamp[])[status.Newest, status.Fetching]);
+        return advice with
+        {
+            Newest = volume.IsClosed ? default : home.Newest,
+            WantsSnapshot = isUrgent || (volume.HasCopies && holders.Any(holder => HasNewest(holder.NodeId))),
+            IsUrgent = isUrgent,
+            Needed = isAllHeard
+                ? needed.Where(static stamp => !stamp.IsNone).Distinct().ToValueList() : default(ValueList<CopyStamp>?),
+        };
+
+        VolumeStatus? Current(NodeId node) =>
+            heard.Statuses.GetValueOrDefault(node) is { } status && status.Epoch == volume.Epoch ? status : null;
+
+        bool HasNewest(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow } status
+            && !home.Newest.IsAfter(status.Newest);
+    }
+
+    /// <summary>
+    /// The first text stays while the error lasts, since a text that varies would be written every second.
+    /// </summary>
+    private static string ErrorOf(string stored, VolumeStatus status) => status.Error.Length == 0 ? ""
+        : stored.Length > 0 ? stored
+        : TextRules.Printable(status.Error[..Math.Min(MaxError, status.Error.Length)]);
+
+    private sealed class Heard(ClusterTime now)
+    {
+        /// <summary>No lease of the volume began later than this.</summary>
+        public ClusterTime RenewedAt { get; set; } = now;
+
+        public Dictionary<NodeId, VolumeStatus> Statuses { get; } = [];
+    }
+}

@@ -1,0 +1,203 @@
+// The overview answers "is all well?": the verdict, what needs a look and what helps, the cluster, and its changes.
+
+import {button, rollBackButton, updateButtons} from './actions.js';
+import {latestChanges} from './changes.js';
+import {cluster, detail, reloadSoon, View} from './cluster.js';
+import {h} from './dom.js';
+import {complaintOf, healthOf, quorum, severity} from './judgement.js';
+import {t, tn} from './language.js';
+import {bar, card, icon, lazy, link, nodeLink, serviceLink, title} from './parts.js';
+import {bytesOf, nodeSilence, picture, sharesOf, usageOf} from './picture.js';
+import {byName, compareNames, mark, nothing, number, percent, quiet, reason, state} from './text.js';
+
+const mostTroubles = 6;
+const recentUpdate = 3600_000;
+const fullDisk = .9;
+const busyShare = .9;
+const busyMinutes = 10;
+
+/** The buttons that help a service, by the cause of its trouble. */
+export function helpFor(service) {
+  const {cause} = healthOf(service);
+  const {id, name, job, update} = service;
+  const logs = link(`#/services/${id}/logs`, t('Logs'));
+  if (update?.isPaused) return [update.hasFailed && logs, updateButtons(service)];
+  const edit = async () => (await import('./edit.js').catch(reloadSoon)).edit(service);
+  return [
+    cause === 'program' && logs,
+    cause === 'placement' && !location.hash.endsWith('/placement')
+      && link(`#/services/${id}/placement`, t('See what is missing')),
+    cause === 'settings' && cluster.viewer.mayChange && h('button', {type: 'button', onclick: edit}, t('Change')),
+    job ? button(t('Run now'), name, 'restart', {service: id})
+      : Date.now() - update?.startedAt < recentUpdate && !update.state.startsWith('rollback')
+        && rollBackButton(service),
+  ];
+}
+
+function* serviceTroubles() {
+  const services = cluster.all('service').filter(service => complaintOf(service) || healthOf(service).tone === 'bad')
+    .filter(service => service.update?.isPaused || healthOf(service).cause !== 'dependency')
+    .sort((a, b) => severity[healthOf(a).tone] - severity[healthOf(b).tone] || byName(a, b));
+  for (const service of services) {
+    const {tone, word, running, wanted} = healthOf(service);
+    yield {
+      key: service.id, tone, subject: serviceLink(service), text: complaintOf(service), help: () => helpFor(service),
+      word: service.job ? word : `${word}, ${number(running)}/${number(wanted)}`,
+    };
+  }
+}
+
+/** A short peak is no trouble, so the node's figures of the last minutes decide. */
+function hasBeenBusy({id}) {
+  const query = {node: id, seconds: 60 * busyMinutes};
+  const points = detail('figures', id, {query, every: 60000}).value?.points.filter(Boolean) ?? [];
+  return points.length >= busyMinutes && points.every(point => point.cpus / point.cpuLimit >= busyShare);
+}
+
+function* nodeTroubles() {
+  let busy = 0;
+  const group = quorum();
+  if (group && !group.leader) yield {
+    key: 'leader', tone: 'bad', subject: t('Managers'), word: t('no leader'),
+    help: () => link('#/nodes', t('All nodes')),
+    text: t('Containers keep running, but nothing can be changed until a majority of the managers is back.'),
+  };
+  for (const node of cluster.node.values()) {
+    const about = {key: node.id, subject: nodeLink(node.id), help: () => link(`#/nodes/${node.id}`, t('Show node'))};
+    if (node.state !== 'ready') yield {
+      ...about, tone: 'bad', word: nodeSilence(node),
+      text: t('The node does not answer. Check its power, its network and “systemctl status clusterd”.'),
+    };
+    else if (sharesOf(node).disk >= fullDisk) yield {
+      ...about, isHint: true, tone: 'waiting', word: t('disk {share} full', {share: percent(sharesOf(node).disk)}),
+      text: t('“cluster image prune” on the node frees the space of unused images.'),
+    };
+    if (sharesOf(node).cpu >= busyShare && ++busy <= mostTroubles && hasBeenBusy(node)) yield {
+      ...about, key: `${node.id} busy`, isHint: true, tone: 'waiting', word: t('processors busy'),
+      text: t('Its processors have been busy for {n} minutes. Its page shows what uses them.', {n: busyMinutes}),
+    };
+  }
+}
+
+/** The live stream does not carry the errors of certificates and of copies of volumes. */
+function* otherTroubles() {
+  const every = 30000;
+  const routes = cluster.all('service').some(service => service.hasRoutes)
+    && detail('routes', '', {every}).value?.routes;
+  for (const {host, error} of new Map((routes || []).filter(route => route.error).map(one => [one.host, one])).values())
+    yield {
+      key: host, isHint: true, tone: 'waiting', subject: host, word: t('no new certificate'), text: error,
+      help: () => link('#/routes', t('Routes')),
+    };
+  for (const {name, node, error, holders} of detail('copies', '', {every}).value ?? []) {
+    const text = error || holders.find(holder => holder.error)?.error;
+    if (text) yield {
+      key: name + node, isHint: true, tone: 'waiting', subject: name, word: t('copy failed'), text,
+      help: () => link('#/volumes', t('Volumes')),
+    };
+  }
+}
+
+/** Returns what needs a look. Hints come last: they are about things that still work. */
+export const findTroubles = () =>
+  [...nodeTroubles(), ...serviceTroubles(), ...otherTroubles()].sort((a, b) => !!a.isHint - !!b.isHint);
+
+function verdict(troubles, busy) {
+  const peaks = cluster.all('node').filter(node => sharesOf(node).cpu >= busyShare).length;
+  const tone = cluster.trouble ? 'waiting' : troubles.some(one => one.tone === 'bad') ? 'bad'
+    : troubles.length > 0 ? 'waiting' : 'up';
+  const heading = cluster.trouble ? t('The state is not known')
+    : troubles.length > 0 ? tn(troubles.length, '{n} thing needs a look', '{n} things need a look') : t('All is well');
+  const text = cluster.trouble || troubles.some(one => !one.isHint) ? ''
+    : busy > 0 ? tn(busy, '{n} service is starting or being updated.', '{n} services are starting or being updated.')
+    : troubles.length > 0 ? t('Apart from that, everything runs as it should.')
+    : peaks > 0 ? tn(peaks, 'Everything runs. {n} node is very busy at the moment: that is a problem only if it lasts.',
+      'Everything runs. {n} nodes are very busy at the moment: that is a problem only if it lasts.')
+    : t('Nothing needs a look: everything runs as it should.');
+  return h('section', {class: `card verdict ${tone}`, key: 'verdict'},
+    h('header', {role: 'none'}, h('span', {class: 'sign'}, icon(tone === 'up' ? 'well' : 'alert')),
+      h('div', {role: 'status'}, h('h2', null, heading), text && h('p', {class: 'quiet'}, text))),
+    troubles.length > 0 && h('ul', {class: 'troubles'},
+      troubles.slice(0, mostTroubles).map(one => h('li', {key: one.key},
+        h('div', null, h('strong', null, one.subject), state(one.tone, one.word)),
+        h('div', null, reason(one.text)),
+        h('div', {class: 'actions'}, one.help()))),
+      troubles.length > mostTroubles && h('li', {key: 'more'},
+        h('a', {href: '#/services'}, tn(troubles.length - mostTroubles, 'and {n} other', 'and {n} others')))));
+}
+
+const sum = (items, value) => items.reduce((total, item) => total + (value(item) || 0), 0);
+
+const figure = (name, value, note, share, tone) => h('li', {key: name},
+  h('span', {class: 'quiet'}, name), h('strong', null, value), share !== undefined && bar(share, tone),
+  h('span', {class: 'quiet'}, note));
+
+function figures(services) {
+  const nodes = cluster.all('node');
+  const ready = nodes.filter(node => node.state === 'ready');
+  const measured = ready.map(node => ({node, usage: usageOf('nodes', node.id)})).filter(one => one.usage.memory >= 0);
+  const used = name => sum(measured, one => one.usage[name]);
+  const size = name => sum(measured, one => one.node[name]);
+  const served = name => sum(services, service => usageOf('services', service.id)[name]);
+  const part = (name, amount, all, note) => figure(
+    name, [number(amount), quiet(` / ${number(all)}`)], note, all && amount / all, amount < all ? 'waiting' : 'up');
+  const share = (name, amount, all, note) =>
+    figure(name, all ? percent(amount / all) : '–', all ? note : t('not measured yet'), all && amount / all);
+  const requests = served('requests');
+  return h('ul', {class: 'numbers', key: 'numbers'},
+    part(t('Nodes'), ready.length, nodes.length, t('ready')),
+    part(t('Tasks'), sum(services, one => healthOf(one).running), sum(services, one => healthOf(one).wanted),
+      tn(services.length, 'of {n} service', 'of {n} services')),
+    share(t('Processor'), used('cpus'), size('cpus'), tn(size('cpus'), 'of {n} processor', 'of {n} processors')),
+    share(t('Memory'), used('memory'), size('memory'), bytesOf(used('memory'), size('memory'))),
+    share(t('Disk'), used('diskUsed'), used('disk'), bytesOf(used('diskUsed'), used('disk'))),
+    figure(t('Requests'), [number(requests, requests < 10 ? 1 : 0), quiet(' /s')],
+      requests > 0 ? t('{share} errors', {share: percent(served('errors') / requests, 1)}) : t('through routes'),
+      requests && 1 - served('errors') / requests, served('errors') > requests / 100 ? 'waiting' : 'up'));
+}
+
+export function managers() {
+  const group = quorum();
+  if (!group) return null;
+  const {leader, members, voters, spare} = group;
+  const sorted = members.toSorted((a, b) => compareNames(cluster.nodeName(a.node), cluster.nodeName(b.node)));
+  const word = member => member.node === leader ? t('leader') : !member.votes ? t('catching up')
+    : member.isReachable ? t('reachable') : t('unreachable');
+  return card(t('Managers'),
+    h('ul', {class: 'line'}, sorted.map(member => h('li', {key: member.node},
+      mark(member.isReachable ? 'up' : 'bad'), nodeLink(member.node), ' ', quiet(word(member))))),
+    h('p', {class: leader ? 'quiet' : 'reason'},
+      !leader ? t('Containers keep running, but nothing can be changed until a majority of the managers is back.')
+        : spare > 0 ? tn(spare, 'The cluster tolerates the loss of {n} manager.',
+          'The cluster tolerates the loss of {n} managers.')
+        : voters === 1
+          ? t('If this manager fails, nothing can be changed. Add two managers with “cluster node promote NODE”.')
+        : t('Nothing can be changed if one more manager fails: start those that are down, or promote another node.')));
+}
+
+export const deployLink = () =>
+  cluster.viewer.mayChange && link('#/deploy', [icon('add'), t('Deploy a stack')], 'primary');
+
+export const noServices = () => nothing(
+  t('No services yet. Deploy a stack, or create a service with three containers:'),
+  'cluster service create --name web --replicas 3 --publish 8080:80 nginx:1');
+
+class OverviewView extends View {
+  render() {
+    const services = cluster.all('service').filter(service => !service.job);
+    const busy = services.filter(service => ['starting', 'waiting'].includes(healthOf(service).tone)).length;
+    return h('article', null,
+      title(t('Overview'), {actions: deployLink()}),
+      verdict(findTroubles(), busy),
+      figures(services),
+      h('div', {class: 'split', key: 'split'},
+        h('div', {class: 'column'},
+          card([t('Nodes'), h('a', {href: '#/nodes'}, t('All nodes'))], picture()),
+          cluster.service.size === 0 && card(t('Services'), noServices()),
+          managers()),
+        card([t('Lately'), h('a', {href: '#/changes'}, t('All changes'))], latestChanges(7))),
+      card(t('Usage'), lazy('usage-charts', {scope: 'cluster'})));
+  }
+}
+
+customElements.define('overview-view', OverviewView);

@@ -1,0 +1,82 @@
+using Cluster.Api.V1;
+using Grpc.Core;
+
+namespace Cluster.Dashboard;
+
+/// <summary>The volumes of all nodes, their copies, and the volumes of CSI drivers.</summary>
+internal static class VolumeList
+{
+    /// <summary>Asks the nodes, which measure their volumes.</summary>
+    /// <param name="daemon">A connection with the viewer's permissions.</param>
+    /// <param name="node">Empty means all nodes.</param>
+    /// <param name="ct">Cancels the calls.</param>
+    public static async Task<JsonNode> ReadAsync(ClusterConnection daemon, string node, CancellationToken ct)
+    {
+        List<JsonObject> local = [];
+        List<string> errors = [];
+        using AsyncServerStreamingCall<NodeVolumes> nodes =
+            daemon.VolumeData.ListNodeVolumes(new() { Node = node, WithSize = true }, daemon.Soon(ct));
+        while (await nodes.ResponseStream.MoveNext(ct))
+        {
+            NodeVolumes answer = nodes.ResponseStream.Current;
+            if (answer.Error.Length > 0) errors.Add($"{answer.NodeName}: {answer.Error}");
+            local.AddRange(answer.Volumes.Select(volume => new JsonObject
+            {
+                ["name"] = volume.Name,
+                ["node"] = answer.NodeId,
+                ["size"] = answer.Error.Length > 0 || volume.Storage is not null ? null : volume.SizeBytes,
+                ["storage"] = volume.Storage?.FileSystem,
+                ["isUsed"] = volume.Containers.Count > 0,
+                ["snapshots"] = answer.Snapshots.Count(snapshot => snapshot.Volume == volume.Name),
+                ["services"] = JsonText.Of(answer.Services.GetValueOrDefault(volume.Name, "")
+                    .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)),
+            }));
+        }
+
+        return new JsonObject
+        {
+            ["local"] = new JsonArray([.. local]),
+            ["errors"] = JsonText.Of(errors),
+            ["csi"] =
+                new JsonArray([.. (await daemon.Csi.ListAsync(ct)).Select(static volume => Of(volume.ToProto()))]),
+        };
+    }
+
+    /// <summary>
+    /// Returns the volumes that have copies or are moving. No node is asked, so the page may ask often.
+    /// </summary>
+    public static async Task<JsonNode> ReadCopiesAsync(ClusterConnection daemon, CancellationToken ct)
+    {
+        ListManagedVolumesResponse all = await PageQueries.UnlessOlderAsync(
+            () => daemon.CallAsync(() => daemon.Control.ListManagedVolumesAsync(new(), daemon.Soon(ct))));
+        return new JsonArray([.. all.Volumes.Select(static state => new JsonObject
+        {
+            ["name"] = state.Volume.Name,
+            ["node"] = state.Volume.NodeId,
+            ["wanted"] = state.Volume.Policy?.Copies,
+            ["progress"] = state.Progress,
+            ["loss"] = state.Loss,
+            ["error"] = state.Volume.Error,
+            ["holders"] = new JsonArray([.. state.Volume.Holders.Where(static holder => !holder.Leaving).Select(
+                static holder => new JsonObject
+                {
+                    ["node"] = holder.NodeId,
+                    ["at"] = ObjectJson.Milliseconds(holder.Copy?.TakenAtTicks ?? 0),
+                    ["error"] = holder.Error,
+                })]),
+        })]);
+    }
+
+    /// <summary>The driver's options and context may contain credentials, so they are left out.</summary>
+    private static JsonObject Of(CsiVolume volume) => new()
+    {
+        ["name"] = volume.Spec.Name,
+        ["driver"] = volume.Spec.Driver,
+        ["size"] = volume.Info?.CapacityBytes,
+        ["isCreated"] = volume.Info is not null,
+        ["isRemoving"] = volume.Removing,
+        ["nodes"] = JsonText.Of(volume.Attachments.Select(static attachment => attachment.NodeId)),
+        ["snapshots"] = volume.Snapshots.Count,
+        ["error"] = volume.Problem?.Message,
+    };
+}

@@ -1,0 +1,23 @@
+namespace Cluster.DockerFormat.Events;
+
+/// <summary>
+/// Formats the actor of a change for display. Managers record it as <c>local:ID</c>, <c>node:ID</c>, <c>user:NAME</c>
+/// or the name of one of their components.
+/// </summary>
+public static class ActorText
+{
+    /// <param name="actor">The actor as recorded in the log.</param>
+    /// <param name="nameOf">Returns a node's name by its id.</param>
+    public static string Of(string actor, Func<string, string> nameOf) => actor.Split(':', 2) switch
+    {
+        ["local", var node] => $"root on {nameOf(node)}",
+        ["node", var node] => $"node {nameOf(node)}",
+        ["user", var name] => name,
+        ["kernel"] => "orchestrator",
+        ["liveness"] => "managers",
+        _ => actor,
+    };
+
+    /// <summary>Whether the actor is a part of the managers, and not a person or a node.</summary>
+    public static bool IsOfManagers(string actor) => actor is "kernel" or "liveness" or Model.Scaling.ScalingStep.Actor;
+}

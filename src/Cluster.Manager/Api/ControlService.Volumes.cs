@@ -1,0 +1,98 @@
+using Cluster.Api.Codec;
+using Cluster.Api.Errors;
+using Cluster.Api.V1;
+using Cluster.Control.Api;
+using Cluster.Control.Volumes;
+using Cluster.Store;
+using Grpc.Core;
+using VolumeRecord = Cluster.Model.Volumes.VolumeRecord;
+
+namespace Cluster.Manager.Api;
+
+/// <summary>The calls for local volumes that have copies or are moving.</summary>
+internal sealed partial class ControlService
+{
+    /// <summary>Knows what the leader has heard from the nodes.</summary>
+    public required Dispatcher.NodeReports Reports { private get; init; }
+
+    public override Task<ListManagedVolumesResponse> ListManagedVolumes(
+        ListManagedVolumesRequest request, ServerCallContext context) =>
+        Replies.Of(async () =>
+        {
+            StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+            NodeId node = FindHome(view, request.Node);
+            VolumeRecord[] volumes =
+            [
+                .. view.Volumes.Where(volume => !volume.IsDeleted && (node.IsNone || volume.NodeId == node)
+                        && (request.Name.Length == 0 || volume.Name == request.Name)
+                        && (request.Service.Length == 0
+                        || VolumeTexts.ServicesOf(view, volume).Contains(request.Service)))
+                    .OrderBy(static volume => volume.Name, StringComparer.Ordinal),
+            ];
+            return await control.AskAsync(
+                () => new ListManagedVolumesResponse { Volumes = { volumes.Select(volume => Describe(view, volume)) } },
+                context.CancellationToken);
+        });
+
+    public override Task<UpdateManagedVolumeResponse> UpdateManagedVolume(
+        UpdateManagedVolumeRequest request, ServerCallContext context) =>
+        Replies.Of(async () => new UpdateManagedVolumeResponse
+        {
+            Volume = await ChangeVolumeAsync(request.Node, context, (tx, node) => VolumeCommands.Update(
+                tx, request.Name, node, request.HasCopies ? request.Copies : null,
+                request.HasEveryTicks ? new TimeSpan(request.EveryTicks) : null, request.Created)),
+        });
+
+    public override Task<MoveManagedVolumeResponse> MoveManagedVolume(
+        MoveManagedVolumeRequest request, ServerCallContext context) =>
+        Replies.Of(async () =>
+        {
+            NodeId target = Lookup.Node(await control.ReadAsync(context.CancellationToken), request.TargetNode, self)
+                .OrThrow().Id;
+            return new MoveManagedVolumeResponse
+            {
+                Volume = await ChangeVolumeAsync(
+                    request.Node, context, (tx, node) => VolumeCommands.Move(tx, request.Name, node, target)),
+            };
+        });
+
+    public override Task<RemoveManagedVolumeResponse> RemoveManagedVolume(
+        RemoveManagedVolumeRequest request, ServerCallContext context) =>
+        Replies.Of(async () =>
+        {
+            await ChangeVolumeAsync(request.Node, context, (tx, node) => VolumeCommands.Remove(tx, request.Name, node));
+            return new RemoveManagedVolumeResponse();
+        });
+
+    private async Task<ManagedVolume> ChangeVolumeAsync(
+        string node, ServerCallContext context, Func<WorkingTransaction, NodeId, Result<VolumeRecord>> change)
+    {
+        NodeId home = FindHome(await control.ReadAsync(context.CancellationToken), node);
+        return (await control.SubmitAsync(ActorOf(context), tx => change(tx, home), context.CancellationToken))
+            .OrThrow().ToProto();
+    }
+
+    /// <summary>A volume keeps the name and id of a home that was removed.</summary>
+    private NodeId FindHome(StoreView view, string node) => node.Length == 0 ? default
+        : view.Volumes.FirstOrDefault(volume => view.GetNode(volume.NodeId) is null
+            && (volume.NodeName == node || volume.NodeId.ToString() == node))?.NodeId
+            ?? Lookup.Node(view, node, self).OrThrow().Id;
+
+    private ManagedVolumeState Describe(StoreView view, VolumeRecord stored)
+    {
+        VolumeSupervisor heard = Reports.Volumes;
+        VolumeRecord volume = heard.WithCopies(stored);
+        ManagedVolumeState state = new()
+        {
+            Volume = volume.ToProto(),
+            NodeNames = { [volume.NodeId.ToString()] = volume.NodeName },
+            Services = { VolumeTexts.ServicesOf(view, volume) },
+            Progress = VolumeTexts.Progress(view, volume, heard.StatusOf(volume.Id, volume.Move?.Target ?? default)),
+            Copies = VolumeTexts.Copies(view, volume, control.Core.Now),
+            Loss = volume.Loss is { } loss ? VolumeTexts.Of(loss) : "",
+        };
+        foreach (NodeId holder in volume.Holders.Select(static holder => holder.NodeId))
+            state.NodeNames[holder.ToString()] = VolumeTexts.NameOf(view, holder);
+        return state;
+    }
+}

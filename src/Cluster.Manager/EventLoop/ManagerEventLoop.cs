@@ -1,0 +1,226 @@
+using System.Threading.Channels;
+using Cluster.Control;
+using Cluster.Control.Api;
+using Cluster.Control.EventLoop;
+using Cluster.Manager.Raft;
+using Cluster.Raft;
+using Cluster.Store;
+using Cluster.Store.Sequencing;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Manager.EventLoop;
+
+/// <summary>
+/// Runs the iterations of an <see cref="EventLoopCore"/>, whenever work arrives or the core asks for one.
+/// </summary>
+internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposable
+{
+    private const int MaxQueued = 65_536;
+    private const int MaxBatch = 1_024;
+
+    private readonly Channel<Action> _work = Channel.CreateBounded<Action>(new BoundedChannelOptions(MaxQueued) { SingleReader = true });
+    private readonly TimeProvider _timeProvider;
+    private readonly ILogger _logger;
+    private readonly long _startedAt;
+    private readonly ITimer _wake;
+    private volatile bool _hasCaughtUp;
+    private RaftHost? _raft;
+    private Task _handedOver = Task.CompletedTask;
+
+    public ManagerEventLoop(
+        StoreSnapshot start, ulong appliedIndex, SequencerOptions sequencerOptions, IIdSource ids, Random random, TimeProvider timeProvider,
+        ILogger<ManagerEventLoop> logger)
+    {
+        (_timeProvider, _logger, _startedAt) = (timeProvider, logger, timeProvider.GetTimestamp());
+        _wake = timeProvider.CreateTimer(_ => _work.Writer.TryWrite(static () => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        Committed = new Observed<StoreSnapshot>(start);
+        Core = new EventLoopCore(start, appliedIndex, sequencerOptions, new ControlLoopOptions(), ids, random, this);
+        Core.LeadershipChanged += leads => LogLeadership(_logger, leads, Leadership.Current.Term);
+        Core.Restored += restored => LogRestored(_logger, restored.Index, restored.State.Version);
+    }
+
+    /// <summary>The core, whose events are raised and whose methods are called on the event loop.</summary>
+    public EventLoopCore Core { get; }
+
+    public Observed<StoreSnapshot> Committed { get; }
+
+    /// <summary>
+    /// The current leadership, published before <see cref="EventLoopCore.LeadershipChanged"/> is raised.
+    /// </summary>
+    public Observed<Leadership> Leadership { get; } = new(Control.EventLoop.Leadership.None);
+
+    /// <summary>
+    /// Whether this manager leads and <see cref="Committed"/> has everything that was committed before. Safe on any
+    /// thread.
+    /// </summary>
+    public bool IsLeading => Leadership.Current.IsHere;
+
+    /// <summary>
+    /// Whether this manager has caught up with a leader at least once since it started, and has a leader now. Safe on
+    /// any thread.
+    /// </summary>
+    public bool IsCurrent => _hasCaughtUp && !Leadership.Current.Leader.IsNone;
+
+    public async Task RunAsync(RaftHost raft, CancellationToken ct)
+    {
+        _raft = raft;
+        while (await _work.Reader.WaitToReadAsync(ct))
+        {
+            TimeSpan? next = Core.Run(Waiting(), _timeProvider.GetElapsedTime(_startedAt), _timeProvider.GetUtcNow());
+            _wake.Change(next ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+
+            // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
+            await _handedOver.WaitAsync(ct);
+        }
+    }
+
+    /// <summary>Called on Raft's loop.</summary>
+    public void RaftProgressed(Ready ready, Stream? snapshot)
+    {
+        // Raft must not wait for this loop: the window bounds what can be outstanding.
+        if (!_work.Writer.TryWrite(() => Core.Take(ready, snapshot))) throw new InvariantException("the event loop is too far behind Raft");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _work.Writer.TryComplete();
+        await _wake.DisposeAsync();
+    }
+
+    void IEventLoopHost.ReadIndex(ulong token) => _handedOver = _raft!.PostAsync(core => core.ReadIndex(token), CancellationToken.None).AsTask();
+
+    void IEventLoopHost.Propose(ulong term, IReadOnlyList<ReadOnlyMemory<byte>> entries, Action dropped) =>
+        _handedOver = _raft!.ProposeAsync(term, entries, () => _work.Writer.TryWrite(dropped), CancellationToken.None).AsTask();
+
+    void IEventLoopHost.Publish(StoreSnapshot committed) => Committed.Publish(committed);
+
+    void IEventLoopHost.Publish(Leadership leadership)
+    {
+        if (leadership.IsHere) _hasCaughtUp = true;
+        Leadership.Publish(leadership);
+    }
+
+    void IEventLoopHost.Explain(Report report) => LogReport(_logger, report.Loop, report.Subject, report.Message);
+
+    void IEventLoopHost.Fail(string actor, SubmitOutcome outcome) =>
+        LogFailed(_logger, actor, outcome.Error?.Message ?? outcome.Fault?.Message, outcome.Fault);
+
+    private IEnumerable<Action> Waiting()
+    {
+        for (int i = 0; i < MaxBatch && _work.Reader.TryRead(out Action? action); i++) yield return action;
+    }
+
+    // The entry points for other threads: running an action on the loop, reading, and submitting changes.
+
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReadRetryDelay = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Runs the action on the event loop. Waits if the loop is far behind.</summary>
+    public ValueTask PostAsync(Action action, CancellationToken ct) => _work.Writer.WriteAsync(action, ct);
+
+    /// <summary>
+    /// Runs a function on the event loop and returns its result, which reflects the loop's current state, not the
+    /// committed state.
+    /// </summary>
+    public async Task<T> AskAsync<T>(Func<T> question, CancellationToken ct)
+    {
+        TaskCompletionSource<T> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await PostAsync(() => answer.SetResult(question()), ct);
+        return await answer.Task.WaitAsync(ct);
+    }
+
+    /// <summary>Posts a recurring action, which is dropped if the loop is far behind.</summary>
+    public void TryPost(Action action) => _work.Writer.TryWrite(action);
+
+    /// <summary>
+    /// Returns a committed state with everything that any manager acknowledged before this call. Throws if no leader
+    /// confirms that, because this manager's state may then be stale.
+    /// </summary>
+    public async Task<StoreSnapshot> ReadAsync(CancellationToken ct)
+    {
+        using CancellationTokenSource timeout = new(ReadTimeout, _timeProvider);
+        using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        try
+        {
+            while (true)
+            {
+                Task moved = Leadership.Next;
+                TaskCompletionSource<bool> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                await PostAsync(() => Core.Read(isConfirmed => answer.TrySetResult(isConfirmed)), giveUp.Token);
+                if (await answer.Task.WaitAsync(giveUp.Token))
+                {
+                    _hasCaughtUp = true;
+                    return Committed.Current;
+                }
+
+                await Task.WhenAny(moved, Task.Delay(ReadRetryDelay, _timeProvider, giveUp.Token));
+            }
+        }
+        catch (OperationCanceledException) when (!ct.IsCancellationRequested)
+        {
+            throw new NoLeaderException();
+        }
+    }
+
+    /// <summary>
+    /// Runs an idempotent command and returns its result once the state is committed. The command's own error is
+    /// returned; lost leadership throws.
+    /// </summary>
+    public Task<Result<T>> SubmitAsync<T>(string actor, Func<WorkingTransaction, Result<T>> command, CancellationToken ct) =>
+        SubmitAsync(actor, default, null, command, ct);
+
+    /// <summary>
+    /// Runs a command that must take effect only once, however often it is requested. A retry gets the first response
+    /// unless that was an error.
+    /// </summary>
+    public async Task<Result<T>> SubmitAsync<T>(
+        string actor, RequestId request, RequestKind<T>? kind, Func<WorkingTransaction, Result<T>> command, CancellationToken ct)
+    {
+        if (!request.IsNone && WhyNoRoom("no change is accepted until there is room") is { } full) return full;
+        TaskCompletionSource<(SubmitOutcome Outcome, Result<T> Value)> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await PostAsync(() => Core.Submit(actor, request, kind, command, (outcome, value) => answer.SetResult((outcome, value))), ct);
+        while (!request.IsNone && _raft is { } raft && !answer.Task.IsCompleted)
+        {
+            Task changed = raft.Room.Next, changedElsewhere = _fullDisks.Next;
+            if (WhyNoRoom("this change waits, and is made when there is room") is { } filled) return filled;
+            await Task.WhenAny(answer.Task, changed, changedElsewhere).WaitAsync(ct);
+        }
+
+        (SubmitOutcome outcome, Result<T> result) = await answer.Task.WaitAsync(ct);
+        return outcome.Status switch
+        {
+            SubmitStatus.Committed => result,
+            SubmitStatus.Refused => outcome.Error!,
+            SubmitStatus.Faulted => throw new InvalidOperationException("a command failed", outcome.Fault),
+            _ => throw new LeadershipLostException(outcome.Status == SubmitStatus.Unknown),
+        };
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "This manager is the leader: {Leading} (term {Term})")]
+    private static partial void LogLeadership(ILogger logger, bool leading, ulong term);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "This manager loaded the leader's snapshot at index {Index}, version {Version}")]
+    private static partial void LogRestored(ILogger logger, ulong index, ulong version);
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "{Loop}: {Subject}: {Reason}")]
+    private static partial void LogReport(ILogger logger, string loop, string subject, string reason);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "A change by {Actor} failed unexpectedly, and was not stored: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string actor, string? reason, Exception? error);
+}
+
+/// <summary>
+/// Thrown when this manager is not, or no longer, the leader. The change was not made, unless
+/// <paramref name="OutcomeIsUnknown"/> is set, in which case it may still be committed.
+/// </summary>
+internal sealed class LeadershipLostException(bool OutcomeIsUnknown) : Exception(OutcomeIsUnknown
+    ? "leadership was lost while the change was in progress: it may have been made; retry with the same request id to get its outcome"
+    : "this manager is not the leader at the moment: try again");
+
+/// <summary>
+/// Thrown when no leader confirms the current state, so that the caller gets an error instead of stale data.
+/// </summary>
+internal sealed class NoLeaderException() : Exception(Text)
+{
+    public const string Text = "no manager leads the cluster at the moment: a majority of the managers must be up and see each other";
+}

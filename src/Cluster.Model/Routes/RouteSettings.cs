@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+
+namespace Cluster.Model.Routes;
+
+/// <summary>The cluster's settings for routes, with the keys that only managers have. Never printed.</summary>
+public sealed record RouteSettings
+{
+    public static readonly RouteSettings Default = new();
+
+    /// <summary>The URL of an ACME directory. Empty until the owner turns ACME on, and so accepts its terms.</summary>
+    public string AcmeServer { get; init; } = "";
+
+    public string AcmeEmail { get; init; } = "";
+
+    /// <summary>Certificates in PEM that are trusted for the ACME server, in place of the system's.</summary>
+    public string AcmeRoots { get; init; } = "";
+
+    public AcmeChallenge Challenge { get; init; }
+
+    public bool ReadsTraefikLabels { get; init; }
+
+    /// <summary>
+    /// The cluster's root for sites, in PEM. It is not the root of the nodes: every node gets the keys of all sites,
+    /// and must not be able to pass for a manager with one of them.
+    /// </summary>
+    public string SiteRoot { get; init; } = "";
+
+    public string SiteRootKey { get; init; } = "";
+
+    /// <summary>The key of the cluster's ACME account, in PEM.</summary>
+    public string AccountKey { get; init; } = "";
+
+    public override string ToString() => "***";
+}
+
+/// <summary>
+/// How the cluster proves to an ACME server that a name is its own. The numbers are those of the API.
+/// </summary>
+public enum AcmeChallenge
+{
+    /// <summary>HTTP-01 and TLS-ALPN-01 take turns until one succeeds. Wildcards use DNS-01.</summary>
+    Auto,
+    Http,
+    TlsAlpn,
+    Dns,
+}
+
+/// <summary>A secret as the proxies of all nodes get it. Never printed.</summary>
+/// <param name="Id">Not the secret's id, because a task of the node may use the same secret.</param>
+public sealed record SiteFile(SecretId Id, string Name, ImmutableArray<byte> Content)
+{
+    /// <summary>
+    /// The names of the cluster's own secrets begin with this. Users cannot give a name with a colon.
+    /// </summary>
+    public const string Prefix = "site:";
+
+    /// <summary>
+    /// The secret that exists while an ACME server checks a name: the host, a space, and the key authorization.
+    /// </summary>
+    public const string Challenge = "acme:challenge";
+
+    /// <summary>
+    /// The label of a site's secret that has the URL of the ACME server. Absent for the cluster's own root.
+    /// </summary>
+    public const string IssuerLabel = "cluster.site.issuer";
+
+    /// <summary>Returns the name of the secret with the certificate chain and the key of a host.</summary>
+    public static string NameOf(string host) => Prefix + host;
+
+    public override string ToString() => $"{Name} ***";
+}

@@ -1,0 +1,88 @@
+using Cluster.Model.Routes.Traefik;
+
+namespace Cluster.Model.Routes;
+
+/// <summary>The routes that are in effect for one service. Every node gets them.</summary>
+/// <param name="Routes">Those of the spec and those from Traefik's labels, each with its port.</param>
+public sealed record ServiceRoutes(ServiceId Id, string Name, ValueList<RouteSpec> Routes)
+{
+    /// <summary>Whether the service scales to zero, so that its requests wait for a task.</summary>
+    public bool Wakes { get; init; }
+
+    /// <summary>The ports of the tasks that the proxies connect to.</summary>
+    public IEnumerable<int> Ports => Routes.Where(static route => !route.IsClosed)
+        .Where(static route => route.Redirect.Length == 0 || route.RedirectFrom.Length > 0)
+        .Select(static route => route.Port).Distinct();
+}
+
+/// <summary>
+/// A routed service with the tasks that take requests, at the addresses at which one node reaches them.
+/// </summary>
+public sealed record RoutedService(
+    ServiceRoutes Service, ValueList<(TaskId Id, Addresses.NetworkAddress Address)> Tasks)
+{
+    /// <summary>The tasks that together get <see cref="CanaryShare"/> percent of the requests.</summary>
+    public ValueList<TaskId> Canaries { get; init; } = [];
+
+    public int CanaryShare { get; init; }
+}
+
+/// <summary>A remark for the user about labels or routes of a service that have no effect, or another one.</summary>
+public sealed record RouteNote(string Service, string Text);
+
+/// <summary>
+/// The routes of a whole cluster. A Traefik middleware may be defined on any service, so the routes of one service
+/// depend on the others. Pure.
+/// </summary>
+public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<RouteNote> Notes)
+{
+    /// <summary>Whether a service can have routes, which is cheaper to find out than the routes.</summary>
+    public static bool MayHaveRoutes(ServiceSpec spec, bool readsLabels) =>
+        !spec.Routes.IsEmpty || (readsLabels && TraefikLabels.AreOn(spec));
+
+    /// <param name="services">In order of precedence: of two conflicting routes the later one is left out.</param>
+    /// <param name="readsLabels">Whether Traefik's labels count.</param>
+    public static RouteTable Of(IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels)
+    {
+        TraefikRoutes? traefik = readsLabels ? new(services.Select(static service => service.Spec)) : null;
+        List<ServiceRoutes> routed = [];
+        List<RouteNote> notes = [];
+        Dictionary<string, List<(RouteSpec Route, string Service)>> taken = new(StringComparer.Ordinal);
+        foreach ((ServiceId id, ServiceSpec spec) in services)
+        {
+            List<string> remarks = [];
+            List<RouteSpec> routes = [];
+            int port = spec.Ports.FirstOrDefault(static port => port.Protocol == PortProtocol.Tcp)?.TargetPort ?? 0;
+            foreach (RouteSpec route in spec.Routes.Concat(traefik?.Read(spec, remarks) ?? []))
+            {
+                if (!taken.TryGetValue(route.Host, out var others)) taken[route.Host] = others = [];
+                if (others.Find(other => other.Route.ConflictsWith(route)).Service is { } holder)
+                {
+                    remarks.Add($"route '{RouteSyntax.AddressOf(route)}' is not used: service {holder} has it already");
+                    continue;
+                }
+
+                others.Add((route, spec.Name));
+                routes.Add(route.Port > 0 ? route : route with { Port = port > 0 ? port : DefaultPortOf(route) });
+            }
+
+            if (routes.Count > 0)
+                routed.Add(new(id, spec.Name, routes.ToValueList()) { Wakes = spec.Scaling is { Min: 0 } });
+            notes.AddRange(remarks.Distinct(StringComparer.Ordinal).Select(text => new RouteNote(spec.Name, text)));
+        }
+
+        return new(routed.ToValueList(), notes.ToValueList());
+    }
+
+    /// <summary>
+    /// The hosts for which the cluster gets certificates, sorted: those with TLS and no certificate of their own.
+    /// </summary>
+    public IEnumerable<string> CertifiedHosts => Services.SelectMany(static service => service.Routes)
+        .Where(static route => route.EndsTls).GroupBy(static route => route.Host, StringComparer.Ordinal)
+        .Where(static host => host.All(static route => route.Certificate.Length == 0))
+        .Select(static host => host.Key).Order(StringComparer.Ordinal);
+
+    private static int DefaultPortOf(RouteSpec route) => route.TcpPort > 0 ? route.TcpPort
+        : route.Tls == RouteTls.Passthrough || route.Scheme == RouteScheme.Https ? RouteSpec.HttpsPort
+        : RouteSpec.HttpPort;
+}

@@ -1,0 +1,80 @@
+namespace Cluster.Model.Routes.Traefik;
+
+/// <summary>
+/// The Traefik labels of one service, sorted into routers, services and middlewares. Traefik ignores the case of keys,
+/// except in the names of objects and of headers.
+/// </summary>
+internal sealed class TraefikLabels
+{
+    private const string Prefix = "traefik.";
+
+    private static readonly string[] Sections =
+        ["http.routers", "http.services", "http.middlewares", "tcp.routers", "tcp.services"];
+
+    /// <summary>These say how Traefik reaches tasks. The cluster's proxy reaches them on any network.</summary>
+    private static readonly string[] Needless = ["docker.network", "swarm.network", "docker.lbswarm", "swarm.lbswarm"];
+
+    private readonly SortedDictionary<string, SortedDictionary<string,
+        TraefikObject>> _sections = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Reads the service's labels as Traefik does for Swarm, or else the container's as it does for Docker.
+    /// </summary>
+    public TraefikLabels(ServiceSpec spec)
+    {
+        foreach (string section in Sections) _sections[section] = new(StringComparer.Ordinal);
+        foreach ((string label, string value) in (Has(spec.Labels) ? spec.Labels : spec.Container.Labels).Items)
+        {
+            if (!IsOwn(label)) continue;
+            string key = label[Prefix.Length..];
+            if (key.Equals("enable", StringComparison.OrdinalIgnoreCase))
+            {
+                IsEnabled = IsTrue(value);
+            }
+            else if (key.Split('.', 4) is [var protocol, var kind, var name, var rest]
+                && _sections.TryGetValue($"{protocol}.{kind}".ToLowerInvariant(), out var objects))
+            {
+                if (!objects.TryGetValue(name, out TraefikObject? found)) objects[name] = found = new(name);
+                found.Values[rest] = value.Trim();
+            }
+            else if (!Needless.Contains(key, StringComparer.OrdinalIgnoreCase))
+            {
+                Unknown.Add(label);
+            }
+        }
+    }
+
+    /// <summary>Null without the label <c>traefik.enable</c>.</summary>
+    public bool? IsEnabled { get; }
+
+    public List<string> Unknown { get; } = [];
+
+    /// <param name="section">Such as <c>http.routers</c>.</param>
+    public SortedDictionary<string, TraefikObject> this[string section] => _sections[section];
+
+    public static bool AreOn(ServiceSpec spec) => Has(spec.Labels) || Has(spec.Container.Labels);
+
+    public static bool IsTrue(string? value) => value?.Trim().ToLowerInvariant() is "true" or "1" or "t";
+
+    public static string[] ListOf(string? value) =>
+        value?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>
+    /// Removes the provider from the name of an object that labels define. Other providers stay in the name.
+    /// </summary>
+    public static string LocalName(string name) => name.Split('@') is [var own, "docker" or "swarm"] ? own : name;
+
+    private static bool Has(Labels labels) => labels.Items.Keys.Any(IsOwn);
+
+    private static bool IsOwn(string label) => label.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>A router, service or middleware, with the keys that follow its name.</summary>
+internal sealed class TraefikObject(string name)
+{
+    public string Name => name;
+
+    public SortedDictionary<string, string> Values { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    public string? this[string key] => Values.GetValueOrDefault(key);
+}

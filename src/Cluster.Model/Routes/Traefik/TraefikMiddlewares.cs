@@ -1,0 +1,125 @@
+using System.Globalization;
+
+namespace Cluster.Model.Routes.Traefik;
+
+/// <summary>
+/// Applies Traefik's middlewares to a route. Anything that is not understood is an error, which closes the route,
+/// unless it is known to keep nobody out.
+/// </summary>
+internal sealed class TraefikMiddlewares
+{
+    /// <summary>Chains may contain each other, so one router has a budget.</summary>
+    private const int MaxSteps = 64;
+
+    private static readonly string[] Harmless =
+        ["compress", "retry", "circuitbreaker", "errors", "contenttype", "ratelimit", "inflightreq", "buffering"];
+
+    private static readonly Dictionary<string, string> HeadersByValue = new(StringComparer.Ordinal)
+    {
+        ["customframeoptionsvalue"] = "X-Frame-Options",
+        ["custombrowserxssvalue"] = "X-XSS-Protection",
+        ["contentsecuritypolicy"] = "Content-Security-Policy",
+        ["referrerpolicy"] = "Referrer-Policy",
+        ["permissionspolicy"] = "Permissions-Policy",
+    };
+
+    private static readonly Dictionary<string, string> HeadersBySwitch = new(StringComparer.Ordinal)
+    {
+        ["framedeny"] = "X-Frame-Options:DENY",
+        ["contenttypenosniff"] = "X-Content-Type-Options:nosniff",
+        ["browserxssfilter"] = "X-XSS-Protection:1; mode=block",
+    };
+
+    /// <summary>Null for a name that services define in different ways.</summary>
+    private readonly Dictionary<string, TraefikObject?> _known = new(StringComparer.Ordinal);
+
+    public void Define(TraefikObject middleware) => _known[middleware.Name] =
+        !_known.TryGetValue(middleware.Name, out TraefikObject? other)
+            || other?.Values.SequenceEqual(middleware.Values) == true
+            ? middleware
+            : null;
+
+    public Result<RouteSpec> Apply(RouteSpec route, string[] names, List<string> notes)
+    {
+        Stack<string> open = new(names.Reverse());
+        for (int step = 0; open.TryPop(out string? name); step++)
+        {
+            if (step == MaxSteps) return ClusterError.Invalid($"it has more than {MaxSteps} middlewares");
+            if (!_known.TryGetValue(TraefikLabels.LocalName(name), out TraefikObject? middleware))
+                return ClusterError.Invalid($"no label defines middleware {name}");
+            if (middleware is null) return ClusterError.Invalid($"services define middleware {name} in different ways");
+            foreach (string inner in TraefikLabels.ListOf(middleware["chain.middlewares"]).Reverse()) open.Push(inner);
+            foreach ((string key, string value) in middleware.Values)
+            {
+                RouteSpec? next = Apply(route, middleware, key, value);
+                if (next is not null) route = next;
+                else if (IsHarmless(key.ToLowerInvariant())) notes.Add($"{key} of middleware {name} has no effect");
+                else return ClusterError.Invalid($"{key} of middleware {name} is not understood");
+            }
+
+            // Traefik answers here, so the middlewares that follow never see a request.
+            if (route is { Redirect: RouteSpec.ToHttps, Tls: RouteTls.Off }) break;
+        }
+
+        return route;
+    }
+
+    private static bool IsHarmless(string key) => Harmless.Contains(key.Split('.')[0], StringComparer.Ordinal)
+        || (key.StartsWith("headers.", StringComparison.Ordinal)
+            && !key.StartsWith("headers.allowedhosts", StringComparison.Ordinal));
+
+    /// <summary>Returns null if the key is not understood, or cannot be combined with what the route has.</summary>
+    private static RouteSpec? Apply(RouteSpec route, TraefikObject middleware, string key, string value)
+    {
+        bool isOn = TraefikLabels.IsTrue(value);
+        ValueList<string> list = [.. TraefikLabels.ListOf(value)];
+        return key.ToLowerInvariant().Split('.', 3) switch
+        {
+            ["chain", "middlewares"] or ["stripprefix", "forceslash"] => route,
+            ["basicauth", "realm"] when middleware["basicauth.users"] is not null => route,
+            ["redirectscheme", "permanent"] or ["redirectregex", "permanent" or "replacement"] => route,
+            ["redirectscheme", "port"] when value == "443" => route,
+            ["redirectscheme", "scheme"] when value == "https" =>
+                ToHttps(route, TraefikLabels.IsTrue(middleware["redirectscheme.permanent"])),
+            ["headers", "sslredirect"] => isOn ? ToHttps(route, isPermanent: true) : route,
+            ["redirectregex", "regex"] when route.Redirect.Length == 0 => route with
+            {
+                RedirectFrom = value,
+                Redirect = middleware["redirectregex.replacement"] ?? "",
+                IsPermanent = TraefikLabels.IsTrue(middleware["redirectregex.permanent"]),
+            },
+            ["basicauth", "users"] when route.Users.IsEmpty && !list.IsEmpty => route with { Users = list },
+            ["basicauth", "removeheader"] when middleware["basicauth.users"] is not null =>
+                isOn ? route with { RequestHeaders = [.. route.RequestHeaders, "Authorization:"] } : route,
+            ["ipallowlist" or "ipwhitelist", "sourcerange"] when route.Allow.IsEmpty && !list.IsEmpty =>
+                route with { Allow = list },
+            ["stripprefix", "prefixes"] when route is { Strip.IsEmpty: true, Prefix: "" } =>
+                route with { Strip = list },
+            ["addprefix", "prefix"] => route with { Prefix = value + route.Prefix },
+            ["buffering", "maxrequestbodybytes"]
+                when long.TryParse(value, CultureInfo.InvariantCulture, out long bytes) =>
+                route with { MaxBodyBytes = bytes },
+            ["headers", _, "connection" or "upgrade"] => null, // the proxy sets these for WebSockets itself
+            ["headers", "customrequestheaders", _] =>
+                route with { RequestHeaders = [.. route.RequestHeaders, $"{key.Split('.', 3)[2]}:{value}"] },
+            ["headers", "customresponseheaders", _] => Answering(route, $"{key.Split('.', 3)[2]}:{value}"),
+            ["headers", "stsincludesubdomains" or "stspreload" or "forcestsheader"] => route,
+            ["headers", "stsseconds"] => Answering(route, $"Strict-Transport-Security:max-age={value}"
+                + (TraefikLabels.IsTrue(middleware["headers.stsincludesubdomains"]) ? "; includeSubDomains" : "")
+                + (TraefikLabels.IsTrue(middleware["headers.stspreload"]) ? "; preload" : "")),
+            ["headers", "framedeny"] when middleware["headers.customframeoptionsvalue"] is not null => route,
+            ["headers", var name] when HeadersByValue.TryGetValue(name, out string? header) =>
+                Answering(route, $"{header}:{value}"),
+            ["headers", var name] when HeadersBySwitch.TryGetValue(name, out string? line) =>
+                isOn ? Answering(route, line) : route,
+            _ => null,
+        };
+    }
+
+    private static RouteSpec ToHttps(RouteSpec route, bool isPermanent) => route.Tls == RouteTls.Off
+        ? route with { Redirect = RouteSpec.ToHttps, RedirectFrom = "", IsPermanent = isPermanent }
+        : route with { Tls = RouteTls.Required };
+
+    private static RouteSpec Answering(RouteSpec route, string header) =>
+        route with { ResponseHeaders = [.. route.ResponseHeaders, header] };
+}

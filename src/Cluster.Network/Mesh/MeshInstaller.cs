@@ -1,0 +1,62 @@
+using Cluster.Network.Forwarding;
+using Cluster.Network.Overlay;
+using Cluster.Network.Rules;
+
+namespace Cluster.Network.Mesh;
+
+/// <summary>
+/// Installs the routing mesh on this node, so that it serves the cluster's published ports. Used under the network
+/// driver's lock.
+/// </summary>
+internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocket routes, Func<ILoadBalancer> chooseBalancer)
+{
+    private readonly AppliedRules _rules = new();
+    private ILoadBalancer? _balancer;
+
+    /// <summary>The mesh's tables in the kernel.</summary>
+    public IEnumerable<string> Tables => _rules.Tables;
+
+    /// <param name="subnet">The bridge's subnet.</param>
+    public void Apply(RoutingMesh state, Underlay underlay, IPNetwork subnet)
+    {
+        if (MeshTunnel.Ensure(state, underlay, bridge, routes)) _rules.Forget();
+        _balancer ??= chooseBalancer();
+        _balancer.Open(state.Ports);
+        RoutingMesh? ipv6 = underlay.CarriesIpv6(state.Network) ? state.OverIpv6() : null;
+        string rules = new MeshRuleset(bridge, subnet, underlay.Address, bypass, _balancer).Render(state, ipv6);
+        _rules.Apply(rules, () =>
+        {
+            Nftables.Apply(rules);
+            ForgetStuckFlows(
+                [.. state.Ports, .. ipv6?.Ports ?? [], .. state.LoopbackPorts, .. ipv6?.LoopbackPorts ?? []]);
+        });
+        _balancer.Close(state.Ports, state.RemoteTasks.Select(task => task.Address).ToHashSet());
+        MeshTunnel.KeepOnly(state, routes);
+    }
+
+    /// <summary>
+    /// Removes the mesh, and succeeds if there is none. The device is removed last, so that an interrupted removal can
+    /// be detected.
+    /// </summary>
+    public void Remove()
+    {
+        if (routes.FindLink(MeshRuleset.Tunnel) is null) return;
+        _rules.Forget();
+        _balancer ??= chooseBalancer();
+        Nftables.Apply(MeshRuleset.Removal);
+        _balancer.Close([], new HashSet<IPAddress>());
+        MeshTunnel.Remove(bridge, routes);
+    }
+
+    /// <summary>Also deletes the flows to stopping tasks, which still reply, but not for long.</summary>
+    private void ForgetStuckFlows(IReadOnlyList<MeshPort> ports)
+    {
+        HashSet<(PortProtocol?, int)> published = [.. ports.Select(port => ((PortProtocol?)port.Protocol, port.Port))];
+        HashSet<IPAddress> active = [.. ports.SelectMany(port => port.Active)];
+        using NetfilterSocket flows = new();
+        flows.ForgetStuck(published, active, routes.OwnAddresses());
+    }
+
+    /// <summary>Forces the rules to be rewritten, because another program may have changed them.</summary>
+    public void Forget() => _rules.Forget();
+}

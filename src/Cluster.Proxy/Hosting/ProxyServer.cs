@@ -1,0 +1,243 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using Cluster.Api.Codec;
+using Cluster.Proxy.Http;
+using Cluster.Proxy.Routing;
+using Cluster.Proxy.Tls;
+using Cluster.Rpc.Server.Listening;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace Cluster.Proxy.Hosting;
+
+/// <summary>
+/// Serves routes. Each port has a server of its own, so a port that another program holds affects no other. One caller
+/// at a time changes routes and secrets; requests read them without a lock.
+/// </summary>
+/// <param name="endpointOf">Returns where to listen for a port of the node. Tests use other ports.</param>
+internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider time) : IAsyncDisposable
+{
+    private const int MaxRequestLine = 16 << 10, MaxHeaderBytes = 64 << 10, MaxHeaders = 1000;
+
+    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(30), HandshakeTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<int, WebApplication> _servers = [];
+    private readonly List<Task> _closing = [];
+    private Dictionary<string, TaskPool> _pools = [];
+    private Dictionary<string, string> _contents = [];
+    private volatile RouteMap _map = RouteMap.Empty;
+    private volatile SiteSecrets _secrets = SiteSecrets.Empty;
+
+    public bool HasRoutes => _map.Routes.Count > 0;
+
+    /// <summary>Called when a request begins to wait for a service that has no task. It must not block.</summary>
+    public Action RequestWaits { get; init; } = static () => { };
+
+    /// <summary>Applies the request, and tries again to open the ports that were taken.</summary>
+    public async Task<V1.ProxyStatus> HandleAsync(V1.ProxyRequest request)
+    {
+        RouteMap map = request.Routes is { } routes ? MapOf(routes) : _map;
+        if (request.Secrets is { } secrets)
+            _contents = secrets.Contents.ToDictionary(
+                static file => file.Key, static file => file.Value.ToStringUtf8());
+        if (request.Secrets is not null || map != _map) _secrets = _secrets.Next(map, _contents, time);
+        _map = map;
+        return new()
+        {
+            Problems = { _secrets.Problems, await ListenAsync() },
+            Challenge = _secrets.Challenge?.Token ?? "",
+            Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
+        };
+    }
+
+    /// <summary>Closes the ports at once, and lets open requests finish.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll([.. _closing, .. _servers.Values.Select(CloseAsync)]);
+        foreach (TaskPool pool in _pools.Values) pool.Update(new Dictionary<string, string>());
+    }
+
+    /// <summary>Returns the present map if only tasks have changed.</summary>
+    private RouteMap MapOf(V1.ProxyRoutes message)
+    {
+        Dictionary<(TaskPool, RouteSpec), LiveRoute> known = [];
+        foreach (LiveRoute route in _map.Routes) known[(route.Tasks, route.Spec)] = route;
+        Dictionary<string, TaskPool> pools = [];
+        List<LiveRoute> routes = [];
+        foreach (V1.ProxyTarget target in message.Services)
+        {
+            ServiceRoutes service = target.Service.ToModel();
+            TaskPool pool = pools[service.Name] = _pools.GetValueOrDefault(service.Name) ?? new(service.Name, time);
+            pool.Waiting.Update(service.Wakes ? RequestWaits : null, target.Tasks.Count > 0);
+            pool.Update(target.Tasks, target.Canaries, target.CanaryShare);
+            routes.AddRange(
+                service.Routes.Select(spec => known.GetValueOrDefault((pool, spec)) ?? new LiveRoute(spec, pool)));
+        }
+
+        foreach (TaskPool gone in _pools.Values.Except(pools.Values)) gone.Update(new Dictionary<string, string>());
+        _pools = pools;
+        return routes.SequenceEqual(_map.Routes) ? _map : new RouteMap(routes);
+    }
+
+    private async Task<List<string>> ListenAsync()
+    {
+        HashSet<int> wanted = [.. _map.Routes.SelectMany(static route => route.Spec.NodePorts)];
+
+        // Without certificates, as after a reboot, a refusal sends a client to another node; a failed handshake does
+        // not.
+        if (_contents.Count == 0 && !_map.HasPassthrough) wanted.Remove(RouteSpec.HttpsPort);
+        _closing.RemoveAll(static closing => closing.IsCompleted);
+        foreach (int port in _servers.Keys.Except(wanted).ToList())
+        {
+            _closing.Add(CloseAsync(_servers[port]));
+            _servers.Remove(port);
+        }
+
+        List<string> problems = [];
+        foreach (int port in wanted.Except(_servers.Keys).Order().ToList())
+        {
+            try
+            {
+                _servers[port] = await OpenAsync(port);
+            }
+            catch (SocketException e)
+            {
+                problems.Add($"the proxy cannot listen on port {port}: {e.Message}");
+            }
+        }
+
+        return problems;
+    }
+
+    private static async Task CloseAsync(WebApplication server)
+    {
+        await using (server) await server.StopAsync(CancellationToken.None);
+    }
+
+    private async Task<WebApplication> OpenAsync(int port)
+    {
+        IPEndPoint endpoint = endpointOf(port);
+        Socket socket = Bind(endpoint);
+        WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(DrainTime);
+        builder.Services.AddHttpForwarder();
+        builder.WebHost.UseSockets(sockets =>
+        {
+            // A request never blocks, so it can run on the thread that has read it. That saves two thread switches.
+            (sockets.UnsafePreferInlineScheduling, sockets.Backlog) = (true, 4096);
+            sockets.CreateBoundListenSocket = _ => socket;
+        });
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            Limit(kestrel);
+            kestrel.Listen(endpoint, listen => Serve(listen, port));
+        });
+        WebApplication server = builder.Build();
+        server.Run(new RequestHandler(
+            () => _map, () => _secrets, server.Services.GetRequiredService<IHttpForwarder>(), time).HandleAsync);
+        await server.StartAsync(CancellationToken.None);
+        return server;
+    }
+
+    private static Socket Bind(IPEndPoint endpoint)
+    {
+        Socket socket = new(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            if (endpoint.Address.Equals(IPAddress.IPv6Any)) socket.DualMode = true;
+
+            // This sets SO_REUSEPORT too: after an upgrade the new proxy listens before the old one stops.
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 60);
+            socket.Bind(endpoint);
+            return socket;
+        }
+        catch (SocketException)
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static void Limit(KestrelServerOptions kestrel)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = static _ => Encoding.Latin1;
+        KestrelServerLimits limits = kestrel.Limits;
+        (limits.MaxRequestLineSize, limits.MaxRequestHeadersTotalSize, limits.MaxRequestHeaderCount) =
+            (MaxRequestLine, MaxHeaderBytes, MaxHeaders);
+        limits.Http2.MaxRequestHeaderFieldSize = MaxHeaderBytes;
+        (limits.RequestHeadersTimeout, limits.KeepAliveTimeout) = (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(75));
+
+        // A route's timeout ends a transfer that makes no progress; a slow one goes on.
+        (limits.MaxRequestBodySize, limits.MinRequestBodyDataRate, limits.MinResponseDataRate) = (null, null, null);
+    }
+
+    private void Serve(ListenOptions listen, int port)
+    {
+        listen.Protocols = port == RouteSpec.HttpsPort ? HttpProtocols.Http1AndHttp2 : HttpProtocols.Http1;
+        if (port == RouteSpec.HttpsPort)
+        {
+            listen.Use(next => connection =>
+                _map.HasPassthrough || _secrets.Challenge is not null ? SortAsync(connection, next) : next(connection));
+            listen.UseHttps(
+                new TlsHandshakeCallbackOptions { OnConnection = Handshake, HandshakeTimeout = HandshakeTimeout });
+        }
+        else if (port != RouteSpec.HttpPort)
+        {
+            listen.Run(connection => _map.Routes.FirstOrDefault(route => route.Spec.TcpPort == port) is { } route
+                ? StreamForwarder.RunAsync(connection, route)
+                : Task.CompletedTask);
+        }
+    }
+
+    /// <summary>Tells challenges and connections that are passed through from those whose TLS ends here.</summary>
+    private async Task SortAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        ClientHello hello;
+        using (CancellationTokenSource timeout = new(HandshakeTimeout, time))
+            hello = await ClientHello.PeekAsync(connection.Transport.Input, timeout.Token);
+        if (hello.IsChallenge && _secrets.Challenge is { } challenge && challenge.Host == hello.Name)
+            connection.Features.Set(challenge);
+        else if (_map.Of(hello.Name).Where(static route => route.Spec.Tls != RouteTls.Off)
+            .MinBy(static route =>
+                route.Spec.Host is ['*', .. var rest] ? -rest.Length : int.MinValue) is { Spec.IsStream: true } passed)
+        {
+            await StreamForwarder.RunAsync(connection, passed);
+            return;
+        }
+
+        await next(connection);
+    }
+
+    private ValueTask<SslServerAuthenticationOptions> Handshake(TlsHandshakeCallbackContext context)
+    {
+        if (context.Connection.Features.Get<SiteChallenge>() is { } challenge)
+        {
+            return new(new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = challenge.Certificate,
+                ApplicationProtocols = [new SslApplicationProtocol(SiteChallenge.Protocol)],
+            });
+        }
+
+        // A client that calls an address names no server.
+        string name = context.ClientHelloInfo.ServerName is { Length: > 0 } given
+            ? given
+            : RequestHandler.Unmapped(((IPEndPoint)context.Connection.LocalEndPoint!).Address).ToString();
+        return new(new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = _secrets.For(_map.Of(name))
+                ?? throw new AuthenticationException("no route has a certificate for this name"),
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        });
+    }
+}

@@ -1,0 +1,68 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Http;
+
+namespace Cluster.Proxy.Http;
+
+/// <summary>
+/// Refuses the malformed requests that Kestrel lets pass and nginx does not. Programs that were written to run behind
+/// nginx have never had to refuse them.
+/// </summary>
+internal static class RequestSyntax
+{
+    private static readonly SearchValues<char> Controls =
+        SearchValues.Create([.. Enumerable.Range(0, ' ').Select(static code => (char)code), '\x7f']);
+
+    /// <summary>Returns the status of the refusal, or null for a request that may go on.</summary>
+    public static int? Refusal(HttpRequest request, string target)
+    {
+        if (HttpMethods.IsTrace(request.Method)) return StatusCodes.Status405MethodNotAllowed;
+        if (target.AsSpan().ContainsAny(Controls) || !IsPath(RequestTarget.PathOf(target)))
+            return StatusCodes.Status400BadRequest;
+        if (request.Headers.TransferEncoding is not { Count: > 0 } encoding) return null;
+        if (!encoding.ToString().Equals("chunked", StringComparison.OrdinalIgnoreCase))
+            return StatusCodes.Status501NotImplemented;
+
+        // Kestrel renames a length that comes together with chunks.
+        return request.Headers.ContainsKey("X-Content-Length") || HttpProtocol.IsHttp10(request.Protocol)
+            ? StatusCodes.Status400BadRequest
+            : null;
+    }
+
+    /// <summary>Removes headers such as X_Forwarded_For, which CGI and its heirs take for those of the proxy.</summary>
+    public static void RemoveImitations(IHeaderDictionary headers)
+    {
+        List<string>? imitations = null;
+        foreach ((string name, _) in headers)
+        {
+            if (Imitates(name)) (imitations ??= []).Add(name);
+        }
+
+        imitations?.ForEach(name => headers.Remove(name));
+    }
+
+    private static bool Imitates(string header) =>
+        header.Contains('_', StringComparison.Ordinal) && header.Replace('_', '-').ToUpperInvariant() is var name
+        && (name == "X-REAL-IP" || name.StartsWith("X-FORWARDED-", StringComparison.Ordinal));
+
+    /// <summary>Whether each % has two hexadecimal digits, and no .. leads above the root.</summary>
+    private static bool IsPath(ReadOnlySpan<char> path)
+    {
+        bool isEscaped = path.Contains('%');
+        for (ReadOnlySpan<char> rest = path; rest.IndexOf('%') is >= 0 and var at; rest = rest[(at + 1)..])
+        {
+            if (at + 2 >= rest.Length || !char.IsAsciiHexDigit(rest[at + 1]) || !char.IsAsciiHexDigit(rest[at + 2]))
+                return false;
+        }
+
+        if (isEscaped) path = Uri.UnescapeDataString(path);
+        if (!path.Contains("/..", StringComparison.Ordinal)) return true;
+        int depth = 0;
+        foreach (Range segment in path.Split('/'))
+        {
+            depth += path[segment] switch { ".." => -1, "" or "." => 0, _ => 1 };
+            if (depth < 0) return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,76 @@
+using Cluster.Proxy.Routing;
+
+namespace Cluster.Proxy.Http;
+
+/// <summary>
+/// Chooses the route by a request's target, and the target that the task gets. That is the client's own text, unless
+/// programs could read it as paths of different routes: <c>/public/..%2Fadmin</c> must meet the guard of <c>/admin</c>.
+/// </summary>
+internal static class RequestTarget
+{
+    /// <param name="target">The path and query as the client sent them. Replaced by their normal form if need
+    /// be.</param>
+    public static LiveRoute? Route(LiveRoute[] routes, ref string target, bool isSecure)
+    {
+        ReadOnlySpan<char> path = PathOf(target);
+        if (!path.ContainsAny('%', '\\', ';') && !path.Contains("//", StringComparison.Ordinal)
+            && !path.Contains("/.", StringComparison.Ordinal))
+            return RouteMap.Find(routes, path, isSecure);
+
+        string decoded = Uri.UnescapeDataString(path), normal = Normalize(decoded, out bool goesUp);
+        LiveRoute? route = RouteMap.Find(routes, normal, isSecure);
+
+        // Servers disagree about the segment that ".." removes after "//" or "%2F".
+        bool isAmbiguous = (goesUp && routes.Length > 1) || route != RouteMap.Find(routes, decoded, isSecure)
+            || (route is { Spec: { Strip.IsEmpty: false } or { Prefix.Length: > 0 } }
+                && (goesUp || !path.StartsWith(route.Spec.Path, StringComparison.Ordinal)));
+        if (isAmbiguous)
+            target = string.Concat(
+                string.Join('/', normal.Split('/').Select(Uri.EscapeDataString)), target.AsSpan(path.Length));
+        return route;
+    }
+
+    /// <summary>Applies <see cref="RouteSpec.Strip"/> and <see cref="RouteSpec.Prefix"/>.</summary>
+    /// <param name="stripped">The prefix that was removed, or null.</param>
+    public static string Rewrite(RouteSpec route, string target, out string? stripped)
+    {
+        stripped = null;
+        foreach (string prefix in route.Strip)
+        {
+            if (!RouteMap.StartsWith(PathOf(target), prefix, route.Match == PathMatch.Segments)) continue;
+            (stripped, target) = (prefix, target[prefix.Length..]);
+            if (target is not ['/', ..]) target = "/" + target;
+
+            // Stripping /api from /api../x must not lead out of the prefix that is added next.
+            if (route.Prefix.Length > 0 && Uri.UnescapeDataString(PathOf(target))
+                .StartsWith("/..", StringComparison.Ordinal)) target = "/";
+            break;
+        }
+
+        return route.Prefix.Length == 0 ? target : route.Prefix.TrimEnd('/') + target;
+    }
+
+    public static ReadOnlySpan<char> PathOf(string target) =>
+        target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query
+        ? target.AsSpan(0, query)
+        : target;
+
+    /// <summary>
+    /// Reads the path as the most lenient servers do: a backslash separates, and ';' begins parameters.
+    /// </summary>
+    private static string Normalize(string path, out bool goesUp)
+    {
+        goesUp = false;
+        List<string> segments = [];
+        string last = "";
+        foreach (string part in path.Split('/', '\\'))
+        {
+            last = part.Split(';')[0];
+            goesUp |= last == "..";
+            if (last == ".." && segments.Count > 0) segments.RemoveAt(segments.Count - 1);
+            else if (last is not ("" or "." or "..")) segments.Add(last);
+        }
+
+        return "/" + string.Join('/', segments) + (segments.Count > 0 && last is "" or "." or ".." ? "/" : "");
+    }
+}

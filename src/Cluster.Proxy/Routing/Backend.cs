@@ -1,0 +1,123 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Cluster.Proxy.Routing;
+
+/// <summary>
+/// One task, with the connections to it. The pool and each request hold a reference. The last one closes the idle
+/// connections, which tells the task's node that the task is drained. Thread-safe.
+/// </summary>
+internal sealed class Backend
+{
+    private const int TcpLevel = 6, UserTimeout = 18;
+
+    /// <summary>
+    /// The port of a task that has just died is silent. This allows one retransmission, after a second.
+    /// </summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(1500);
+
+    private static readonly TimeSpan SuspectTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Shorter than the 5 s after which many servers close a connection, perhaps just as a request is sent.
+    /// </summary>
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(4);
+
+    private readonly TimeProvider _time;
+    private readonly Lazy<HttpMessageInvoker> _small, _large;
+    private int _references = 1;
+    private long _failedAt;
+
+    public Backend(string id, IPAddress address, TimeProvider time)
+    {
+        (Id, Address, _time, Host) = (id, address, time, address.ToString());
+        Cookie = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 8);
+        (_small, _large) = (new(() => CreateClient(isSmall: true)), new(() => CreateClient(isSmall: false)));
+    }
+
+    public string Id { get; }
+
+    public IPAddress Address { get; }
+
+    /// <summary>The address as text.</summary>
+    public string Host { get; }
+
+    /// <summary>The value of the sticky cookie, which is the same on all nodes.</summary>
+    public string Cookie { get; }
+
+    public Counters Counters { get; } = new();
+
+    public int Load => _references;
+
+    /// <summary>
+    /// Whether a connection has failed lately. The task then gets requests only if all others have too.
+    /// </summary>
+    public bool IsSuspect => _failedAt is not 0 and var at && _time.GetElapsedTime(at) < SuspectTime;
+
+    /// <param name="isSmall">Whether the request sends nothing but its head, and is no long stream.</param>
+    public HttpMessageInvoker ClientFor(bool isSmall) => (isSmall ? _small : _large).Value;
+
+    public bool TryAcquire()
+    {
+        for (int seen = _references; seen > 0; seen = _references)
+        {
+            if (Interlocked.CompareExchange(ref _references, seen + 1, seen) == seen) return true;
+        }
+
+        return false;
+    }
+
+    public void Release()
+    {
+        if (Interlocked.Decrement(ref _references) > 0) return;
+        if (_small.IsValueCreated) _small.Value.Dispose();
+        if (_large.IsValueCreated) _large.Value.Dispose();
+    }
+
+    /// <param name="isSmall">
+    /// Whether data that stays unacknowledged for 3 s means a lost node. With an upload it may mean a slow reader.
+    /// </param>
+    /// <exception cref="SocketException">Nothing was sent.</exception>
+    public async Task<Socket> ConnectAsync(int port, bool isSmall, CancellationToken ct)
+    {
+        Socket socket = new(Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        using CancellationTokenSource timeout = new(ConnectTimeout, _time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, isSmall ? 1 : 15);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, isSmall ? 1 : 3);
+            if (isSmall) socket.SetRawSocketOption(TcpLevel, UserTimeout, BitConverter.GetBytes(3000));
+            await socket.ConnectAsync(Address, port, either.Token);
+            _failedAt = 0;
+            return socket;
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            socket.Dispose();
+            ct.ThrowIfCancellationRequested();
+            _failedAt = _time.GetTimestamp();
+            if (e is SocketException) throw;
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
+
+    private HttpMessageInvoker CreateClient(bool isSmall) => new(new SocketsHttpHandler
+    {
+        UseProxy = false,
+        UseCookies = false,
+        AllowAutoRedirect = false,
+        ActivityHeadersPropagator = null,
+        EnableMultipleHttp2Connections = true,
+        PooledConnectionIdleTimeout = IdleTime,
+        RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
+        ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
+        ConnectCallback = async (context, ct) =>
+            new NetworkStream(await ConnectAsync(context.DnsEndPoint.Port, isSmall, ct), ownsSocket: true),
+
+        // The managers vouch for the address, and no certificate names it.
+        SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
+    });
+}

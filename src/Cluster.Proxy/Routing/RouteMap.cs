@@ -1,0 +1,149 @@
+using System.Text.RegularExpressions;
+using Cluster.Api.Codec;
+using Cluster.Proxy.Http;
+
+namespace Cluster.Proxy.Routing;
+
+/// <summary>All routes of the proxy, arranged for finding the one of a request. Immutable.</summary>
+internal sealed class RouteMap
+{
+    public static readonly RouteMap Empty = new([]);
+
+    /// <summary>For each host, in order of precedence: its own routes, and those of wildcards that cover it.</summary>
+    private readonly Dictionary<string, LiveRoute[]>.AlternateLookup<ReadOnlySpan<char>> _byHost, _byParent;
+    private readonly LiveRoute[] _ofAnyHost;
+
+    public RouteMap(IReadOnlyList<LiveRoute> routes)
+    {
+        Routes = routes;
+        ILookup<string, LiveRoute> hosts = routes.Where(static route => route.Spec.TcpPort == 0)
+            .ToLookup(static route => route.Spec.Host, StringComparer.Ordinal);
+        Dictionary<string, LiveRoute[]> byHost = new(StringComparer.OrdinalIgnoreCase),
+            byParent = new(StringComparer.OrdinalIgnoreCase);
+        foreach (string host in hosts.Select(static group => group.Key))
+        {
+            if (host is ['*', '.', .. var parent]) byParent[parent] = Ranked(host, RouteSpec.AnyHost);
+            else byHost[host] = Ranked(host, $"*.{ParentOf(host)}", RouteSpec.AnyHost);
+        }
+
+        (_byHost, _byParent) =
+            (byHost.GetAlternateLookup<ReadOnlySpan<char>>(), byParent.GetAlternateLookup<ReadOnlySpan<char>>());
+        _ofAnyHost = Ranked(RouteSpec.AnyHost);
+        HasPassthrough = routes.Any(static route => route.Spec.Tls == RouteTls.Passthrough);
+
+        LiveRoute[] Ranked(params string[] names) => [.. names.Distinct().SelectMany(name => hosts[name])
+            .OrderByDescending(static route => RankOf(route.Spec)).ThenByDescending(static route => route.Spec.IsClosed)
+            .ThenBy(route => Array.IndexOf(names, route.Spec.Host))
+            .ThenByDescending(static route => route.Spec.Path.Length)
+            .ThenByDescending(static route => route.Spec.Match == PathMatch.Exact)];
+    }
+
+    public IReadOnlyList<LiveRoute> Routes { get; }
+
+    public bool HasPassthrough { get; }
+
+    public LiveRoute[] Of(ReadOnlySpan<char> host)
+    {
+        host = host.TrimEnd('.');
+        return _byHost.TryGetValue(host, out LiveRoute[]? routes) || _byParent.TryGetValue(ParentOf(host), out routes)
+            ? routes
+            : _ofAnyHost;
+    }
+
+    /// <summary>
+    /// Returns the route of a request. For a plain request that may be one that requires TLS, which redirects it.
+    /// </summary>
+    public static LiveRoute? Find(LiveRoute[] routes, ReadOnlySpan<char> path, bool isSecure)
+    {
+        LiveRoute? secure = null;
+        RouteSpec? guardedPlain = null;
+        foreach (LiveRoute route in routes)
+        {
+            RouteSpec spec = route.Spec;
+            if (spec.IsStream || !Matches(spec, path)) continue;
+            if (isSecure && spec.Tls == RouteTls.Off)
+            {
+                if (IsGuarded(spec)) guardedPlain ??= spec;
+                continue;
+            }
+
+            // A wider route must not answer over HTTPS for a path that another route guards over HTTP.
+            if (guardedPlain is not null && IsWider(spec, guardedPlain)) return null;
+            if (isSecure || spec.Tls != RouteTls.Required)
+                return secure is null || IsAsNarrow(spec, secure.Spec) ? route : secure;
+            secure ??= route;
+        }
+
+        return secure;
+    }
+
+    public static bool StartsWith(ReadOnlySpan<char> path, string prefix, bool isSegment) =>
+        path.StartsWith(prefix, StringComparison.Ordinal)
+            && (!isSegment || path.Length == prefix.Length || prefix is [] or [.., '/'] || path[prefix.Length] == '/');
+
+    /// <summary>A wider route must not answer plain requests for a path that another route guards over HTTPS.</summary>
+    private static bool IsAsNarrow(RouteSpec plain, RouteSpec secure) =>
+        plain.Tls == RouteTls.Off && plain.Host == secure.Host && plain.Path == secure.Path;
+
+    private static bool IsGuarded(RouteSpec route) =>
+        route.IsClosed || !route.Users.IsEmpty || !route.Allow.IsEmpty || !route.Deny.IsEmpty;
+
+    /// <summary>Compares two routes that match the same request.</summary>
+    private static bool IsWider(RouteSpec route, RouteSpec other) =>
+        route.Path.Length < other.Path.Length || (other.Match == PathMatch.Exact && route.Match != PathMatch.Exact)
+            || (route.Host != other.Host && route.Host.StartsWith('*') && other.Host != RouteSpec.AnyHost);
+
+    private static bool Matches(RouteSpec route, ReadOnlySpan<char> path) => route.Match == PathMatch.Exact
+        ? path.SequenceEqual(route.Path)
+        : StartsWith(path, route.Path, route.Match == PathMatch.Segments);
+
+    private static ReadOnlySpan<char> ParentOf(ReadOnlySpan<char> host) =>
+        host.IndexOf('.') is > 0 and var dot ? host[(dot + 1)..] : "";
+
+    /// <summary>
+    /// Traefik ranks routers by the length of their rules. Any other route of one host ranks as its rule would, and
+    /// those of wildcards come last.
+    /// </summary>
+    private static int RankOf(RouteSpec route) => route.Priority > 0 ? route.Priority
+        : route.Host.StartsWith('*') ? 0
+        : $"Host(`{route.Host}`)".Length + (route.Path.Length == 0 ? 0 : $" && PathPrefix(`{route.Path}`)".Length);
+}
+
+/// <summary>A route with its options in the form in which requests use them, and with its service's tasks.</summary>
+internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks)
+{
+    private readonly IPNetwork[] _allowed = SubnetsOf(spec.Allow), _denied = SubnetsOf(spec.Deny);
+
+    public RouteSpec Spec => spec;
+
+    public TaskPool Tasks => tasks;
+
+    public BasicAuthentication? Authentication { get; } = spec.Users.IsEmpty ? null : new(spec.Users);
+
+    public Regex? RedirectFrom { get; } =
+        spec.RedirectFrom.Length == 0 ? null : RouteValidator.Compile(spec.RedirectFrom);
+
+    public (string Name, string Value)[] RequestHeaders { get; } = HeadersOf(spec.RequestHeaders);
+
+    public (string Name, string Value)[] ResponseHeaders { get; } = HeadersOf(spec.ResponseHeaders);
+
+    public bool Admits(IPAddress client) =>
+        !spec.IsClosed && (_allowed.Length == 0 || Contains(_allowed, client)) && !Contains(_denied, client);
+
+    private static bool Contains(IPNetwork[] subnets, IPAddress client)
+    {
+        foreach (IPNetwork subnet in subnets)
+        {
+            if (subnet.Contains(client)) return true;
+        }
+
+        return false;
+    }
+
+    private static IPNetwork[] SubnetsOf(IEnumerable<string> texts) =>
+        [.. texts.Select(static text =>
+            RouteValidator.ParseSubnet(text) ?? throw new CodecException("allow", $"'{text}' is no subnet"))];
+
+    private static (string, string)[] HeadersOf(IEnumerable<string> lines) =>
+        [.. lines.Select(static line => line.Split(':', 2)).Select(static parts => (parts[0], parts[1].Trim()))];
+}

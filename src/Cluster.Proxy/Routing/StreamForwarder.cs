@@ -1,0 +1,87 @@
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using System.Text;
+using Cluster.Proxy.Http;
+using Microsoft.AspNetCore.Connections;
+
+namespace Cluster.Proxy.Routing;
+
+/// <summary>Connects a client with a task, and passes bytes on without reading them.</summary>
+internal static class StreamForwarder
+{
+    private const int MaxAttempts = 3;
+
+    public static async Task RunAsync(ConnectionContext connection, LiveRoute route)
+    {
+        if (!route.Admits(RequestHandler.Unmapped(((IPEndPoint)connection.RemoteEndPoint!).Address))) return;
+        route.Tasks.Counters.Connection();
+        for (int attempt = 0; attempt < MaxAttempts
+            && await route.Tasks.Waiting.PassAsync(route.Spec.Port, connection.ConnectionClosed)
+            && route.Tasks.Acquire(null) is { } task; attempt++)
+        {
+            try
+            {
+                using Socket socket = await task.ConnectAsync(route.Spec.Port, isSmall: false, CancellationToken.None);
+                task.Counters.Connection();
+                await CarryAsync(connection, socket, route.Spec.SendsProxyHeader);
+                return;
+            }
+            catch (SocketException)
+            {
+                task.Counters.Error();
+            }
+            finally
+            {
+                task.Release();
+            }
+        }
+
+        route.Tasks.Counters.Error();
+    }
+
+    private static async Task CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader)
+    {
+        await using NetworkStream stream = new(socket);
+        using CancellationTokenSource ending = new();
+        Task sending = SendAsync();
+        await CopyAsync(() => stream.CopyToAsync(connection.Transport.Output, ending.Token));
+        await ending.CancelAsync();
+        await sending;
+
+        async Task SendAsync()
+        {
+            bool isWhole = await CopyAsync(async () =>
+            {
+                if (sendsHeader) await stream.WriteAsync(HeaderOf(connection), ending.Token);
+                await connection.Transport.Input.CopyToAsync(stream, ending.Token);
+                socket.Shutdown(SocketShutdown.Send);
+            });
+            if (!isWhole) await ending.CancelAsync();
+        }
+    }
+
+    /// <summary>Returns false if one side has broken the connection.</summary>
+    private static async Task<bool> CopyAsync(Func<Task> copy)
+    {
+        try
+        {
+            await copy();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Version 1 of the PROXY protocol, which all servers that know the protocol read.</summary>
+    private static byte[] HeaderOf(ConnectionContext connection)
+    {
+        (IPEndPoint client, IPEndPoint own) =
+            ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!);
+        (IPAddress from, IPAddress to) =
+            (RequestHandler.Unmapped(client.Address), RequestHandler.Unmapped(own.Address));
+        string family = from.AddressFamily == AddressFamily.InterNetwork ? "TCP4" : "TCP6";
+        return Encoding.ASCII.GetBytes($"PROXY {family} {from} {to} {client.Port} {own.Port}\r\n");
+    }
+}

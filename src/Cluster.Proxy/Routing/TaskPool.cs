@@ -1,0 +1,116 @@
+namespace Cluster.Proxy.Routing;
+
+/// <summary>
+/// The tasks of one service that take requests. It outlives changes of routes, and so do the counters and connections.
+/// One thread updates it, and any thread may choose a task.
+/// </summary>
+internal sealed class TaskPool(string service, TimeProvider time)
+{
+    private volatile Backend[] _tasks = [];
+    private uint _turn;
+
+    /// <summary>Null unless the service has both canaries and other tasks.</summary>
+    private volatile CanarySplit? _split;
+
+    public Counters Counters { get; } = new();
+
+    /// <summary>The thread that updates the pool reads it first.</summary>
+    public WaitingRoom Waiting => field ??= new(this, time);
+
+    public bool IsEmpty => _tasks.Length == 0;
+
+    public IEnumerable<V1.ProxyCounters> ReadCounters() =>
+        _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1))
+            .Prepend(Counters.Read(service, "", waiting: Waiting.Count));
+
+    /// <param name="addresses">The address of each task, by its id.</param>
+    /// <param name="canaries">The ids of the tasks that together get a fixed share of the requests.</param>
+    /// <param name="canaryShare">That share in percent.</param>
+    public void Update(
+        IReadOnlyDictionary<string, string> addresses, IEnumerable<string>? canaries = null, int canaryShare = 0)
+    {
+        Backend[] before = _tasks;
+        Dictionary<(string, string),
+            Backend> known = before.ToDictionary(static task => (task.Id, task.Address.ToString()));
+        Backend[] after = [.. addresses.OrderBy(static task => task.Key, StringComparer.Ordinal)
+            .Select(task => known.GetValueOrDefault((task.Key, task.Value))
+                ?? new Backend(task.Key, IPAddress.Parse(task.Value), time))];
+
+        // The split comes first, so that a new canary never gets an equal share.
+        _split = CanarySplit.Of(after, canaries ?? [], canaryShare);
+        _tasks = after;
+        foreach (Backend gone in before.Except(_tasks)) gone.Release();
+    }
+
+    /// <summary>Returns a task, which the caller must release; null if there is none.</summary>
+    /// <param name="cookie">The <see cref="Backend.Cookie"/> of the task that the client wants.</param>
+    public Backend? Acquire(string? cookie)
+    {
+        while (_tasks is { Length: > 0 } tasks)
+        {
+            // A task that was removed a moment ago refuses; the list is a newer one then.
+            Backend chosen = (cookie is null ? null : Sticky(tasks, cookie))
+                ?? _split?.Choose() ?? Choose(tasks, ref _turn);
+            if (chosen.TryAcquire()) return chosen;
+        }
+
+        return null;
+    }
+
+    private static Backend? Sticky(Backend[] tasks, string cookie) =>
+        Array.Find(tasks, task => task.Cookie == cookie && !task.IsSuspect);
+
+    /// <summary>Tasks take turns. Of the next two that have not failed lately, the less busy one is chosen.</summary>
+    public static Backend Choose(Backend[] tasks, ref uint turns)
+    {
+        uint turn = Interlocked.Increment(ref turns) % (uint)tasks.Length;
+        Backend? first = null;
+        for (int i = 0; i < tasks.Length; i++)
+        {
+            Backend task = tasks[(turn + i) % tasks.Length];
+            if (task.IsSuspect) continue;
+            if (first is not null) return task.Load < first.Load ? task : first;
+            first = task;
+        }
+
+        return first ?? tasks[turn];
+    }
+}
+
+/// <summary>Counts the responses of a task or a service. Thread-safe.</summary>
+internal sealed class Counters
+{
+    /// <summary>The upper bounds of the buckets for response times, in seconds.</summary>
+    public static readonly double[] Bounds = [.. Model.Scaling.RequestCounts.Bounds];
+
+    private readonly long[] _responses = new long[5], _buckets = new long[Bounds.Length + 1];
+    private long _errors, _ticks, _connections;
+
+    /// <param name="time">The time until the head of the response.</param>
+    public void Response(int status, TimeSpan time)
+    {
+        int bucket = 0;
+        while (bucket < Bounds.Length && time.TotalSeconds > Bounds[bucket]) bucket++;
+        Interlocked.Increment(ref _buckets[bucket]);
+        Interlocked.Increment(ref _responses[Math.Clamp(status / 100, 1, 5) - 1]);
+        Interlocked.Add(ref _ticks, time.Ticks);
+        if (status >= 500) Error();
+    }
+
+    public void Error() => Interlocked.Increment(ref _errors);
+
+    public void Connection() => Interlocked.Increment(ref _connections);
+
+    public V1.ProxyCounters Read(string service, string task, int inProgress = 0, int waiting = 0) => new()
+    {
+        InProgress = inProgress,
+        Waiting = waiting,
+        Service = service,
+        TaskId = task,
+        Responses = { _responses },
+        Errors = _errors,
+        Buckets = { _buckets },
+        Seconds = TimeSpan.FromTicks(_ticks).TotalSeconds,
+        Connections = _connections,
+    };
+}

@@ -1,0 +1,199 @@
+using System.Diagnostics;
+using Cluster.Api.V1;
+using Cluster.Benchmarks.Labs;
+using Cluster.Rpc;
+using Grpc.Core;
+using static System.FormattableString;
+using ControlClient = Cluster.Api.V1.Control.ControlClient;
+using Task = System.Threading.Tasks.Task;
+
+namespace Cluster.Benchmarks.Fleet;
+
+/// <summary>
+/// Thousands of agents in one process, against three real managers: they join, get one large service and many smaller
+/// ones, and lose the leader. Only the containers are simulated. Needs root.
+/// </summary>
+internal sealed class FleetBenchmark(int nodes, int largest, int services, int replicas)
+{
+    public const string Verb = "measure-fleet";
+
+    private static readonly string[] Managers = ["m1", "m2", "m3"];
+    private static readonly TimeProvider Time = TimeProvider.System;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50), Rest = TimeSpan.FromSeconds(15);
+
+    private readonly FleetCounts _counts = new();
+    private readonly List<string> _created = [];
+
+    /// <summary>The agents need a process beside the hosts, on the lab's network.</summary>
+    public static async Task RunAsync(TextWriter output, CancellationToken ct)
+    {
+        await using BenchmarkLab lab = await BenchmarkLab.StartAsync(Managers.Length, ct);
+        using Process inner = Process.Start(new ProcessStartInfo("nsenter", [$"--net={BenchmarkLab.LanFile}", Environment.ProcessPath!, Verb])
+        {
+            // Frequent collections among ten thousand connections would take the processors from the managers.
+            Environment = { ["DOTNET_GCgen0size"] = "20000000" },
+        })!;
+        await inner.WaitForExitAsync(ct);
+        if (inner.ExitCode != 0) await output.WriteLineAsync("fleet: the run has not come to its end");
+    }
+
+    public static async Task<int> MeasureAsync()
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(LabBenchmark.Number("FLEET_MINUTES", 10)), Time);
+        FleetBenchmark fleet = new(
+            LabBenchmark.Number("FLEET_NODES", 10_000), LabBenchmark.Number("FLEET_LARGEST", 100_000),
+            LabBenchmark.Number("FLEET_SERVICES", 1000), LabBenchmark.Number("FLEET_REPLICAS", 1000));
+        try
+        {
+            await fleet.MeasureAsync(limit.Token);
+            return 0;
+        }
+        catch (Exception) when (limit.IsCancellationRequested)
+        {
+            return 1;
+        }
+    }
+
+    /// <summary>Repeats a call while the managers are too busy for it, or have no leader.</summary>
+    public static async Task<T> RepeatAsync<T>(Func<AsyncUnaryCall<T>> call, CancellationToken ct)
+    {
+        while (true)
+        {
+            try
+            {
+                return await call();
+            }
+            catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
+            {
+                await Task.Delay(Pause, Time, ct);
+            }
+        }
+    }
+
+    private async Task MeasureAsync(CancellationToken ct)
+    {
+        await using RpcChannel local = BenchmarkLab.ChannelTo(Managers[0]);
+        ControlClient control = new(local);
+        Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | processor seconds: managers; agents "
+            + "| MB of managers | sessions ended |\n|---|---|---|---|---|---|---|");
+        await StepAsync(Invariant($"{nodes} nodes join"), nodes, control, () => JoinAsync(control, ct), ct);
+        await StepAsync("rest", 0, control, () => Task.Delay(Rest, Time, ct), ct);
+        await PlaceAsync(control, 1, largest, ct);
+        await PlaceAsync(control, services, replicas, ct);
+
+        await using LeaderKill kill = new(BenchmarkLab.Running, Managers);
+        TimeSpan missed = default;
+        await StepAsync("the leader is killed, and all agents are back", 0, control, async () =>
+        {
+            missed = await kill.RunAsync(ct);
+            await UntilAsync(() => _counts.Sessions == nodes, ct);
+        }, ct);
+        await StepAsync("rest", 0, control, () => Task.Delay(Rest, Time, ct), ct);
+        ListServicesResponse listed = await ListAsync(control, ct);
+        int lost = _created.Except(listed.Services.Select(static service => service.Id)).Count();
+        Console.WriteLine(Invariant($"\nThe first write after the kill took {missed.TotalSeconds:0.0} s. {lost} services are lost."));
+        Console.WriteLine(Invariant($"{_counts.Assigned - largest - (services * replicas)} tasks were replaced, and {_counts.Moved} removed."));
+    }
+
+    private async Task JoinAsync(ControlClient control, CancellationToken ct)
+    {
+        string token = (await control.GetJoinTokensAsync(new(), cancellationToken: ct)).Worker;
+        Model.Specs.ValueList<string> addresses =
+            [.. Managers.Select(static host => $"{BenchmarkLab.AddressOf(host)}:2377")];
+        await using RpcChannel manager = FleetAgent.Connect(addresses[0], null);
+        await Parallel.ForAsync(0, nodes, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = ct },
+            async (number, joining) =>
+            {
+                FleetAgent agent = new(number, _counts);
+                await agent.JoinAsync(manager, token, joining);
+                await UntilAsync(() => _counts.Sessions > number - 100, joining);
+                _ = agent.RunAsync(addresses, ct);
+            });
+        await UntilAsync(() => _counts.Sessions == nodes, ct);
+    }
+
+    /// <summary>A task counts as assigned when its agent has it.</summary>
+    private async Task PlaceAsync(ControlClient control, int count, int each, CancellationToken ct)
+    {
+        int tasks = count * each, all = _counts.Assigned + tasks;
+        await StepAsync(Invariant($"{count} × {each} tasks are assigned"), tasks, control, async () =>
+        {
+            await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = ct },
+                async (_, token) => await CreateAsync(control, each, token));
+            await UntilAsync(() => _counts.Assigned >= all, ct);
+        }, ct);
+        await StepAsync("all are stored as running", 0, control, () => UntilAsync(() => _counts.Running >= all, ct), ct);
+    }
+
+    private async Task CreateAsync(ControlClient control, int count, CancellationToken ct)
+    {
+        string id = MeasuredService.NewRequestId();
+        ServiceSpec spec = new()
+        {
+            Name = "fleet-" + id, Replicas = count, Container = new() { Image = "lab/web:1" },
+            Placement = new() { Constraints = { "node.role==worker" } },
+        };
+        CreateServiceResponse created = await RepeatAsync(
+            () => control.CreateServiceAsync(new() { RequestId = id, Spec = spec }, cancellationToken: ct), ct);
+        lock (_created) _created.Add(created.Service.Id);
+    }
+
+    private async Task StepAsync(string name, int amount, ControlClient control, Func<Task> stepAsync, CancellationToken ct)
+    {
+        (long began, Dictionary<int, double> before, List<double> lists) = (Time.GetTimestamp(), Seconds(), []);
+        Task<double> step = TimedAsync(stepAsync);
+        try
+        {
+            do
+            {
+                lists.Add(1000 * await TimedAsync(() => ListAsync(control, ct)));
+            }
+            while (await Task.WhenAny(step, Task.Delay(TimeSpan.FromSeconds(1), Time, CancellationToken.None)) != step);
+            await step;
+        }
+        finally
+        {
+            double seconds = step.IsCompletedSuccessfully ? await step : Time.GetElapsedTime(began).TotalSeconds;
+            string[] used = [.. Seconds().Select(one => Invariant($"{one.Value - before.GetValueOrDefault(one.Key):0.0}"))];
+            lists.Sort();
+            Console.WriteLine(string.Join(" | ", [
+                step.IsCompletedSuccessfully ? $"| {name}" : Invariant(
+                    $"| {name}: ended with {_counts.Sessions} sessions, {_counts.Assigned} assigned, {_counts.Running} running"),
+                Invariant($"{seconds:0.0}"), amount > 0 && step.IsCompletedSuccessfully ? Invariant($"{amount / seconds:0}") : "",
+                lists.Count > 0 ? Invariant($"{lists[lists.Count / 2]:0} ms, {lists[^1]:0} ms") : "",
+                $"{string.Join(", ", used[..^1])}; {used[^1]}",
+                string.Join(", ", Managers.Select(static host => BenchmarkLab.DaemonOf(host).WorkingSet64 >> 20)),
+                _counts.TakeFailures() + " |",
+            ]));
+        }
+    }
+
+    /// <summary>The processor time of the managers and of this process, by process id.</summary>
+    private static Dictionary<int, double> Seconds() => Managers.Select(BenchmarkLab.DaemonOf).Append(Process.GetCurrentProcess())
+        .ToDictionary(static process => process.Id, static process => process.TotalProcessorTime.TotalSeconds);
+
+    private static async Task<ListServicesResponse> ListAsync(ControlClient control, CancellationToken ct)
+    {
+        ListServicesResponse all = new();
+        do
+        {
+            ListServicesRequest request = new() { AfterServiceId = all.NextAfterServiceId };
+            all.NextAfterServiceId = "";
+            all.MergeFrom(await RepeatAsync(() => control.ListServicesAsync(request, cancellationToken: ct), ct));
+        }
+        while (all.NextAfterServiceId.Length > 0);
+        return all;
+    }
+
+    private static async Task<double> TimedAsync(Func<Task> workAsync)
+    {
+        long began = Time.GetTimestamp();
+        await workAsync();
+        return Time.GetElapsedTime(began).TotalSeconds;
+    }
+
+    private static async Task UntilAsync(Func<bool> holds, CancellationToken ct)
+    {
+        while (!holds()) await Task.Delay(Pause, Time, ct);
+    }
+}

@@ -1,0 +1,17 @@
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Labs;
+
+/// <summary>Collections that take minutes begin first, so that the last one does not run alone at the end.</summary>
+public sealed class LongestFirst : ITestCollectionOrderer
+{
+    private static readonly string[] Longest =
+    [
+        QuorumLabCollection.Name, SmallLabCollection.Name, StackLabCollection.Name, ClientLabCollection.Name, ManualLabCollection.Name,
+        ReleaseLabCollection.Name, ImageLabCollection.Name,
+    ];
+
+    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
+        testCollections.OrderBy(static collection => Array.IndexOf(Longest, collection.DisplayName) is var place and >= 0 ? place : Longest.Length);
+}

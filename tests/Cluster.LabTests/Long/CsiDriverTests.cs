@@ -1,0 +1,192 @@
+using Cluster.LabTests.Labs;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Long;
+
+/// <summary>
+/// Two CSI drivers of the Kubernetes project serve stacks, unchanged. Their static programs are in the directory that
+/// <c>CLUSTER_CSI_DRIVERS</c> names. The lab's kernels have no NFS, so that driver's mount command binds a directory.
+/// </summary>
+public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper output) : IClassFixture<CsiLabFixture>
+{
+    private const string HostPath = "hostpath.csi.k8s.io", Nfs = "nfs.csi.k8s.io";
+
+    /// <summary>The driver calls it as <c>mount -t nfs [-o OPTIONS] SERVER:PATH TARGET</c>.</summary>
+    private const string StandInMount = """
+        #!/bin/sh
+        while [ $# -gt 2 ]; do shift; done
+        exec /bin/busybox mount --bind "/export/${1#*:}" "$2"
+        """;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
+    private Lab _lab = null!;
+    private CancellationToken _ct;
+
+    [CsiFact]
+    public Task The_host_path_driver_serves_two_nodes_and_survives_its_faults() => RunAsync("hostpathplugin", async () =>
+    {
+        await DeployAsync("driver", $$$"""
+            services:
+              driver:
+                image: csi/hostpathplugin
+                environment: {NODE: "{{.Node.Hostname}}"}
+                entrypoint: [sh, -c, 'exec /hostpathplugin --endpoint unix:///csi/csi.sock --nodeid $$NODE --statedir /data
+                  --drivername {{{HostPath}}} --enable-attach --check-volume-lifecycle']
+                labels: {cluster.csi.socket: /csi/csi.sock, cluster.csi.name: {{{HostPath}}} }
+                privileged: true
+                network_mode: none
+                volumes: ["state:/data"]
+                deploy: {mode: global, restart_policy: {delay: 1s}}
+            volumes: {state: {}}
+            """);
+        await DriverAnswersAsync(HostPath);
+
+        // The driver's volumes are directories of one node, so each task must follow its volume's topology.
+        foreach (string host in _lab.Hosts)
+            await ClusterAsync(
+                $"volume create -d {HostPath} --group g --required-bytes 1M --topology-required topology.hostpath.csi/node={host} {host}");
+        await DeployAsync("app", """
+            services:
+              web: {image: "lab/web:1", network_mode: none, volumes: [{type: cluster, source: "group:g", target: /data}], deploy: {replicas: 2}}
+            """);
+        await RunsOnAsync("app_web", "m1 w1");
+        foreach (string host in _lab.Hosts) await ShellAsync("app_web", host, $"echo {host} >/data/file");
+        await ClusterAsync("volume update --required-bytes 2M w1");
+        Assert.Equal("2097152", await ClusterAsync("volume inspect w1 -f {{.ClusterVolume.Info.CapacityBytes}}"));
+
+        // A driver that hangs keeps the volume half way, until it is killed and its successor goes on.
+        string driver = await DriverProcessAsync("w1");
+        (await Command.RunAsync("kill", ["-STOP", driver], _ct)).OrThrow();
+        await ClusterAsync("volume update --availability drain w1");
+        await StatusAsync("w1", "does not answer");
+        (await Command.RunAsync("kill", ["-KILL", driver], _ct)).OrThrow();
+        await StatusAsync("w1", "created");
+        Assert.Empty(MountsOf("w1"));
+        await ClusterAsync("volume update --availability active w1");
+        await RunsOnAsync("app_web", "m1 w1");
+
+        await _lab.KillDaemonAsync("m1", _ct);
+        await _lab.StartAsync("m1", _ct);
+        await Eventually.HoldsAsync("m1 leads again", Limit, async ct => (await _lab.ClusterAsync("m1", ["node", "ls"], ct)) is
+            { ExitCode: not 0 } failed ? failed.Errors : null, _ct);
+        string before = await TaskOnAsync("app_web", "w1");
+        await _lab.RebootAsync("w1", _ct);
+        await UntilAsync("w1 has a new task", async () => (await _lab.TasksAsync("app_web", _ct))
+            .Any(task => task is { IsRunning: true, Host: "w1" } && task.Id != before));
+        foreach (string host in _lab.Hosts) Assert.Equal(host, await ShellAsync("app_web", host, "cat /data/file"));
+
+        Assert.Contains(
+            "OutOfRange", (await _lab.ClusterAsync("m1", $"volume create -d {HostPath} --required-bytes 900T huge".Split(' '), _ct)).Errors);
+        await ClusterAsync("volume snapshot create w1 first");
+        await ClusterAsync("volume restore --to copy w1 first");
+        await ClusterAsync("service create --name reader --network none --mount type=cluster,src=copy,dst=/data,ro lab/web:1");
+        Assert.Equal("w1", await ShellAsync("reader", "w1", "cat /data/file; ! touch /data/other 2>/dev/null"));
+        await ClusterAsync("service rm reader");
+        await ClusterAsync("stack rm app");
+        await ClusterAsync("volume rm m1 w1 copy");
+        foreach (string host in _lab.Hosts) Assert.Equal("state.json", await ShellAsync("driver_driver", host, "ls /data"));
+    });
+
+    [CsiFact]
+    public Task The_nfs_driver_serves_two_nodes_and_moves_a_volume() => RunAsync("nfsplugin", async () =>
+    {
+        string export = Directory.CreateDirectory(_lab.StateDirectory + "/export").FullName, mount = _lab.StateDirectory + "/mount";
+        await File.WriteAllTextAsync(mount, StandInMount, _ct);
+        (await Command.RunAsync("chmod", ["+x", mount], _ct)).OrThrow();
+        string more = $"services: {{driver: {{volumes: ['{export}:/export', '{mount}:/usr/bin/mount']}}}}";
+        string[] deploy = ["env", "NFS_DRIVER_IMAGE=csi/nfsplugin", "cluster", "stack", "deploy", "-c", Lab.StackFile("csi-nfs.yml"), "-c", "-"];
+        (await _lab.ExecuteAsync("m1", [.. deploy, "driver"], System.Text.Encoding.UTF8.GetBytes(more), _ct)).OrThrow();
+        await DriverAnswersAsync(Nfs);
+
+        await DeployAsync("app", $$"""
+            services:
+              web: {image: "lab/web:1", network_mode: none, volumes: ["shared:/data"], deploy: {mode: global} }
+              db: {image: "lab/web:1", network_mode: none, volumes: ["own:/data"]}
+            x-nfs: &nfs {driver: {{Nfs}}, driver_opts: {server: {{Lab.LanAddress}}, share: /} }
+            volumes:
+              shared: {<<: *nfs, x-cluster-spec: {access_mode: {scope: multi, sharing: all, mount_volume: {mount_flags: [vers=4.1]} } } }
+              own: {<<: *nfs, x-cluster-spec: {access_mode: {mount_volume: {mount_flags: [vers=4.1]} } } }
+            """);
+        await RunsOnAsync("app_web", "m1 w1");
+        await ShellAsync("app_web", "m1", "echo both >/data/file");
+        Assert.Equal("both", await ShellAsync("app_web", "w1", "cat /data/file"));
+
+        // The mounts outlive the driver.
+        string from = (await _lab.TasksAsync("app_db", _ct)).Single(static task => task.IsRunning).Host, to = from == "m1" ? "w1" : "m1";
+        (await Command.RunAsync("kill", ["-KILL", await DriverProcessAsync(from)], _ct)).OrThrow();
+        await ShellAsync("app_db", from, "echo moved >/data/file");
+        await UntilAsync("the driver is back", async () => (await _lab.TasksAsync("driver_driver", _ct)) is var tasks
+            && tasks.Count > 2 && tasks.Count(static task => task.IsRunning) == 2);
+        await ClusterAsync($"node update --availability drain {from}");
+        await RunsOnAsync("app_db", to);
+        Assert.Equal("moved", await ShellAsync("app_db", to, "cat /data/file"));
+        await RunsOnAsync("driver_driver", to);
+        Assert.Empty(MountsOf(from));
+        await ClusterAsync($"node update --availability active {from}");
+
+        await ClusterAsync("volume update --required-bytes 2G app_own");
+        Assert.Equal("2147483648", await ClusterAsync("volume inspect app_own -f {{.ClusterVolume.Info.CapacityBytes}}"));
+        await ClusterAsync("stack rm app");
+        await ClusterAsync("volume rm app_own app_shared");
+        Assert.Empty(Directory.GetFileSystemEntries(export));
+    });
+
+    private Task RunAsync(string program, Func<Task> test) => fixture.RunAsync(output, async (lab, ct) =>
+    {
+        (_lab, _ct) = (lab, ct);
+        string context = Directory.CreateDirectory($"{lab.RunDirectory}/{program}").FullName;
+        File.Copy(Path.Combine(CsiFactAttribute.Drivers!, program), Path.Combine(context, program));
+        await File.WriteAllTextAsync(context + "/Dockerfile", $"FROM lab/web:1\nCOPY {program} /\n", ct);
+        await ClusterAsync($"image build -t csi/{program} {context}");
+        await test();
+        Assert.Empty(lab.Hosts.SelectMany(MountsOf));
+        Assert.Equal("", await ClusterAsync("volume ls --cluster -q"));
+        await ClusterAsync("stack rm driver");
+    }, more: TimeSpan.FromMinutes(20));
+
+    private async Task<string> ClusterAsync(string command) => (await _lab.ClusterAsync(command.Split(' '), _ct)).Output.Trim();
+
+    private async Task DeployAsync(string name, string stack) =>
+        (await _lab.ClusterWithInputAsync("m1", stack, ["stack", "deploy", "-c", "-", name], _ct)).OrThrow();
+
+    private async Task<string> TaskOnAsync(string service, string host) =>
+        (await _lab.TasksAsync(service, _ct)).Single(task => task.IsRunning && task.Host == host).Id;
+
+    private async Task<string> ShellAsync(string service, string host, string script) =>
+        (await _lab.ClusterAsync(["exec", await TaskOnAsync(service, host), "sh", "-c", script], _ct)).Output.Trim();
+
+    private Task DriverAnswersAsync(string driver) => UntilAsync($"all nodes report {driver}", async () =>
+        (await ClusterAsync("node inspect m1 w1")).Split($"\"{driver}\"").Length == 3);
+
+    private Task RunsOnAsync(string service, string hosts) => UntilAsync($"{service} runs on {hosts}", async () => hosts == string.Join(
+        ' ', (await _lab.TasksAsync(service, _ct)).Where(static task => task.State == "Running").Select(static task => task.Host).Order()));
+
+    private Task StatusAsync(string volume, string text) => UntilAsync($"volume {volume} says '{text}'", async () =>
+        (await ClusterAsync($"volume inspect {volume} -f {{{{.ClusterVolume.Status}}}}")).Contains(text, StringComparison.Ordinal));
+
+    private Task UntilAsync(string what, Func<Task<bool>> holds) => Eventually.HoldsAsync(
+        what, Limit, async _ => await holds() ? null : await ClusterAsync("volume ls --cluster"), _ct);
+
+    private async Task<string> DriverProcessAsync(string host) =>
+        await ClusterAsync($"task inspect {await TaskOnAsync("driver_driver", host)} -f {{{{.Status.ContainerStatus.PID}}}}");
+
+    private string[] MountsOf(string host) =>
+        [.. File.ReadLines("/proc/self/mounts").Where(line => line.Contains($" {_lab.RunDirectory}/{host}/csi/volumes/", StringComparison.Ordinal))];
+}
+
+public sealed class CsiLabFixture() : LabFixture(managers: 1, workers: 1, "--allow", "privileged");
+
+/// <summary>A test that needs the programs of real CSI drivers.</summary>
+public sealed class CsiFactAttribute : FactAttribute
+{
+    private const string Variable = "CLUSTER_CSI_DRIVERS";
+
+    public CsiFactAttribute()
+    {
+        if (Drivers is null) Skip = $"{Variable} names no directory with the programs hostpathplugin and nfsplugin";
+    }
+
+    public static string? Drivers => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } directory ? directory : null;
+}

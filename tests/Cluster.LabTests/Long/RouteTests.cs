@@ -1,0 +1,72 @@
+using Cluster.LabTests.Dashboard;
+using Cluster.LabTests.Labs;
+using Cluster.LabTests.Network.Hosts;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Long;
+
+/// <summary>Routes and forwarded ports, with real daemons, proxies and kernels.</summary>
+[Collection(RouteLabCollection.Name)]
+public sealed class RouteTests(RouteLabFixture fixture, ITestOutputHelper output)
+{
+    private const string Service = "routed", Ready = "https://routed.test/cgi-bin/ready.cgi";
+
+    [Fact]
+    public async Task A_running_task_gets_a_name_on_every_node_and_keeps_it_without_clusterd() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        (await lab.ClusterAsync(["service", "create", "--name", Service, "lab/web:1"], ct)).OrThrow();
+        var tasks = await lab.TasksAsync(Service, ct);
+        (await lab.ClusterAsync(["service", "update", "--route-add", "routed.test", Service], ct)).OrThrow();
+        Assert.Equal(tasks.Select(task => task.Id), (await lab.TasksAsync(Service, ct)).Select(task => task.Id));
+
+        using var lan = await NamespaceThread.StartAsync("visitor", lab.LanNamespace);
+        var root = "";
+        await Eventually.HoldsAsync("the cluster has a root for sites", TimeSpan.FromMinutes(1), async token =>
+            (root = (await lab.ClusterAsync(["route", "config", "--print-root"], token)).Output).Length > 0
+                ? null
+                : "it has none", ct);
+        foreach (var host in lab.Hosts)
+        {
+            using var visitor = SiteVisitor.Create(lan, host, root);
+            await visitor.GetsAsync(Ready, ["200 ready"], ct);
+        }
+
+        using var alone = SiteVisitor.Create(lan, lab.Hosts[^1], root);
+        await lab.KillDaemonAsync(lab.Hosts[^1], ct);
+        Assert.Equal("200 ready\n", await alone.VisitAsync(Ready, ct));
+        await lab.StartAsync(lab.Hosts[^1], ct);
+
+        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
+        await alone.GetsAsync("http://routed.test/", ["Connection refused"], ct);
+    });
+
+    [Fact]
+    public async Task A_local_port_leads_to_a_service_that_publishes_none() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        (await lab.ClusterAsync(["service", "create", "--name", Service, "--replicas", "3", "lab/web:1"], ct))
+            .OrThrow();
+        using var manager = await NamespaceThread.StartAsync("forward", lab.NamespaceOf("m1"));
+        string[] command = ["--name", lab.Name, "exec", "m1", "cluster", "forward", Service, "3000:80"];
+        await using (await RunningProgram.StartAsync(manager, Lab.Script, command, "forwarding", ct))
+        {
+            using var client = new HttpClient(manager.CreateHttpHandler());
+            var pages = await Task.WhenAll(Enumerable.Range(0, 6)
+                .Select(_ => client.GetStringAsync("http://127.0.0.1:3000/cgi-bin/index.cgi", ct)));
+            Assert.Equal(3, pages.Distinct().Count());
+        }
+
+        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
+    });
+}
+
+/// <summary>Three managers that also run tasks: the smallest cluster that can lose its leader.</summary>
+public sealed class RouteLabFixture() : LabFixture(managers: 3, workers: 0);
+
+[CollectionDefinition(Name)]
+public sealed class RouteLabCollection : ICollectionFixture<RouteLabFixture>
+{
+    public const string Name = "route lab";
+}

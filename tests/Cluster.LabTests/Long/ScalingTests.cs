@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using Cluster.LabTests.Labs;
+using Cluster.LabTests.Network.Hosts;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Long;
+
+/// <summary>Services with a range of replicas, with real daemons, proxies and a light load.</summary>
+[Collection(RouteLabCollection.Name)]
+public sealed class ScalingTests(RouteLabFixture fixture, ITestOutputHelper output)
+{
+    private const string Service = "scaled", Page = "http://scaled.test/cgi-bin/ready.cgi";
+    private const int Target = 6, RatePerTask = 5, Rounds = 10;
+
+    private static readonly TimeSpan Promised = TimeSpan.FromSeconds(30), Look = TimeSpan.FromMilliseconds(500);
+
+    private volatile int _rate = 2 * RatePerTask;
+
+    [Fact]
+    public async Task Load_that_doubles_and_halves_is_followed_within_30_seconds_without_flapping() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        await CreateAsync(lab, ["--replicas", "1..8", "--scale-on", $"requests={Target}"], ct);
+        using var lan = await NamespaceThread.StartAsync("visitor", lab.LanNamespace);
+        HttpClient[] visitors = [.. lab.Hosts.Select(host => SiteVisitor.Create(lan, host, root: ""))];
+        foreach (var visitor in visitors) await visitor.GetsAsync(Page, ["200"], ct);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        using var manager = lab.Connect("m1");
+        var load = VisitAsync(visitors, ending.Token);
+        await Eventually.HoldsAsync("two tasks are wanted", TimeSpan.FromMinutes(1),
+            async token => await CountAsync(manager, token) == 2 ? null : "not yet", ct);
+        for (var round = 0; round < Rounds; round++)
+        {
+            await FollowsAsync(manager, from: 2, to: 4, ct);
+            await FollowsAsync(manager, from: 4, to: 2, ct);
+        }
+
+        output.WriteLine((await lab.ClusterAsync(["explain", Service], ct)).Output);
+        await ending.CancelAsync();
+        var answers = await load;
+        output.WriteLine($"{answers.Length} requests");
+        Assert.All(answers, answer => Assert.Equal("200 ready\n", answer));
+        foreach (var visitor in visitors) visitor.Dispose();
+        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
+    }, TimeSpan.FromMinutes(15));
+
+    [Fact]
+    public async Task The_first_request_through_any_node_wakes_a_service_and_is_answered() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        await CreateAsync(lab, ["--replicas", "0..5", "--scale-idle", "10s"], ct);
+        using var lan = await NamespaceThread.StartAsync("visitor", lab.LanNamespace);
+        foreach (var host in lab.Hosts)
+        {
+            await HasAsync(lab, "0/0 (0..5)", ct);
+            using var visitor = SiteVisitor.Create(lan, host, root: "");
+            var watch = Stopwatch.StartNew();
+            Assert.Equal("200 ready\n", await visitor.VisitAsync(Page, ct));
+            output.WriteLine($"the first request through {host} took {watch.Elapsed.TotalSeconds:0.0} s");
+        }
+
+        output.WriteLine((await lab.ClusterAsync(["service", "history", Service], ct)).Output);
+        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
+    });
+
+    [Fact]
+    public async Task Processor_load_adds_tasks_under_a_new_leader_too() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        string[] flags = ["--replicas", "1..2", "--scale-on", "cpu=50%", "--limit-cpu", "0.05", "--entrypoint", "sh"];
+        (await lab.ClusterAsync(
+            ["service", "create", "--name", Service, .. flags, "lab/web:1", "-c", "while :; do :; done"], ct))
+                .OrThrow();
+        await HasAsync(lab, "2/2 (1..2)", ct);
+        var leader = (await lab.NodesAsync(ct)).Single(node => node.ManagerStatus == "Leader").Host;
+        await lab.KillDaemonAsync(leader, ct);
+        await lab.StartAsync(leader, ct);
+        await Eventually.HoldsAsync("the range is wider", TimeSpan.FromMinutes(1), async token =>
+            await lab.ClusterAsync(["service", "update", "-d", "--replicas", "1..3", Service], token)
+                is { ExitCode: not 0 } failed ? failed.Errors : null, ct);
+        await HasAsync(lab, "3/3 (1..3)", ct);
+        output.WriteLine((await lab.ClusterAsync("m3", ["explain", Service], ct)).OrThrow().Output);
+        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
+    });
+
+    private static async Task CreateAsync(Lab lab, string[] flags, CancellationToken ct) => (await lab.ClusterAsync(
+        ["service", "create", "--name", Service, "--route", "scaled.test,tls=off", .. flags, "lab/web:1"], ct))
+            .OrThrow();
+
+    private static Task HasAsync(Lab lab, string replicas, CancellationToken ct) => Eventually.HoldsAsync(
+        $"the service has {replicas}", TimeSpan.FromMinutes(2), async token =>
+            (await lab.ClusterAsync(["service", "ls", "--format", "{{.Name}} {{.Replicas}}"], token)).Output is var text
+                && text.Contains($"{Service} {replicas}", StringComparison.Ordinal) ? null : text, ct);
+
+    /// <summary>Returns the wanted count, which is negative while another number of tasks runs.</summary>
+    private static async Task<int> CountAsync(ManagerConnection manager, CancellationToken ct)
+    {
+        var counts = await manager.CountsAsync(Service, Promised, ct);
+        return counts.Running == counts.Desired ? counts.Desired : -counts.Desired;
+    }
+
+    /// <summary>Sets the load of so many tasks for 30 seconds. The count must get there, and never turn back.</summary>
+    private async Task FollowsAsync(ManagerConnection manager, int from, int to, CancellationToken ct)
+    {
+        _rate = to * RatePerTask;
+        List<int> counts = [from];
+        TimeSpan? reached = null;
+        for (var watch = Stopwatch.StartNew(); watch.Elapsed < Promised;
+            await Task.Delay(Look, TimeProvider.System, ct))
+        {
+            var count = await CountAsync(manager, ct);
+            if (Math.Abs(count) != counts[^1]) counts.Add(Math.Abs(count));
+            if (count == to) reached ??= watch.Elapsed;
+        }
+
+        output.WriteLine($"{string.Join(" -> ", counts)} after {reached?.TotalSeconds:0.0} s");
+        Assert.NotNull(reached);
+        Assert.Equal(to, counts[^1]);
+        Assert.Equal(from < to ? counts.Order() : counts.OrderDescending(), counts);
+    }
+
+    /// <summary>Sends requests through all nodes in turn, at the present rate however long the answers take.</summary>
+    private async Task<string[]> VisitAsync(HttpClient[] visitors, CancellationToken ct)
+    {
+        List<Task<string>> answers = [];
+        var watch = Stopwatch.StartNew();
+        for (var due = TimeSpan.Zero; !ct.IsCancellationRequested; due += TimeSpan.FromSeconds(1.0 / _rate))
+        {
+            if (due - watch.Elapsed is { Ticks: > 0 } pause)
+                await Task.Delay(pause, TimeProvider.System, CancellationToken.None);
+            answers.Add(visitors[answers.Count % visitors.Length].VisitAsync(Page, CancellationToken.None));
+        }
+
+        return await Task.WhenAll(answers);
+    }
+}

@@ -1,0 +1,159 @@
+using System.Globalization;
+using Cluster.LabTests.Labs;
+using Cluster.LabTests.Quorum;
+using Cluster.LabTests.Stacks;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Upgrades;
+
+/// <summary>
+/// A cluster of the last release becomes one of today, node by node, as people upgrade: a page is asked for all the time, and a database with a
+/// volume and a secret writes. No request fails, no container is started again, and until the last manager is upgraded every node could go back.
+/// </summary>
+[Collection(ReleaseLabCollection.Name)]
+public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHelper output)
+{
+    private const int Port = 8091;
+    private const string Password = "released";
+    private const string Writes =
+        "echo \"$(cat /run/secrets/password)\" >/data/password; while :; do echo $((n = n + 1)) >>/data/writes; sleep 0.1; done";
+
+    private static readonly TimeSpan Limit = Eventually.Patience, LimitOfCall = TimeSpan.FromMinutes(1);
+
+    /// <summary>What was made with the release's programs, as its command line and today's show it.</summary>
+    private static readonly string[][] Lists =
+    [
+        ["service", "ls", "--format", "{{.ID}} {{.Name}} {{.Mode}} {{.Image}} {{.Ports}}"],
+        ["service", "inspect", "page", "--format", "{{json .Spec}}"],
+        ["service", "inspect", "db", "--format", "{{json .Spec}}"],
+        ["secret", "ls", "--format", "{{.ID}} {{.Name}}"],
+        ["network", "ls", "--filter", "driver=overlay", "--format", "{{.ID}} {{.Name}}"],
+        ["node", "ls", "--format", "{{.ID}} {{.Hostname}} {{.Availability}}"],
+    ];
+
+    [ReleasedFact]
+    public Task Upgrades_node_by_node_without_a_failed_request_and_back_until_the_last_manager() => fixture.RunAsync(output, async (lab, ct) =>
+    {
+        var (released, today) = (ReleasedFactAttribute.Programs!, Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS")!);
+        await lab.SetHeartbeatAsync("60s", ct); // nothing is moved from a node because its daemon is slow to start
+        await CreateAsync(lab, ct);
+        var before = await ListAsync(lab, ct);
+        var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
+        using var manager = lab.Connect(lab.Managers[0]);
+        await using var load = await PageLoad.StartAsync(lab, Port, Repetitions.Of("LAB_REQUESTS_PER_SECOND", 50));
+
+        // The leader before the last one, so that both builds lead for a while.
+        var leader = await QuorumState.LeaderAsync(lab, lab.Managers[0], ct);
+        var last = lab.Managers.Last(host => host != leader);
+        string[] first = [.. lab.Workers, .. lab.Managers.Where(host => host != leader && host != last), leader];
+        foreach (var host in first) await UpgradeAsync(host, today);
+        await CreateLaterAsync(lab, ct);
+        foreach (var host in (string[])[leader, lab.Workers[0]]) await UpgradeAsync(host, released);
+        await RestartLaterAsync(lab, starts: 2, ct);
+        foreach (var host in (string[])[leader, lab.Workers[0]]) await UpgradeAsync(host, today);
+        await RestartLaterAsync(lab, starts: 3, ct);
+        (await lab.ClusterAsync(lab.Workers[0], ["rm", "-f", "-v", "later"], ct)).OrThrow();
+        (await lab.ClusterAsync(["service", "rm", "--wait", "later"], ct)).OrThrow();
+        Assert.Equal(1, await manager.FeatureLevelAsync(LimitOfCall, ct));
+        Assert.Equal(before, await ListAsync(lab, ct));
+
+        await UpgradeAsync(last, today);
+        await Eventually.HoldsAsync("the level rises", Limit, async token =>
+            await manager.FeatureLevelAsync(LimitOfCall, token) is var level and < 2 ? $"{level}" : null, ct);
+        await load.IsAnsweredAsync(ct);
+        var report = await load.StopAsync();
+        output.WriteLine($"{report}");
+        Assert.Empty(report.Failures);
+        await containers.StillRunAsync(ct);
+        Assert.Equal(before, await ListAsync(lab, ct));
+        await IsWholeAsync(lab, ct);
+        await RemoveAsync(lab, ct);
+
+        async Task UpgradeAsync(string host, string programs)
+        {
+            await lab.UpgradeAsync(host, programs, ct);
+            await QuorumState.IsWholeAsync(lab, ct);
+            await load.IsAnsweredAsync(ct);
+            output.WriteLine($"{host} runs {Path.GetFileName(programs)}: {await load.CountFailuresAsync()} requests failed");
+        }
+    });
+
+    private static async Task CreateAsync(Lab lab, CancellationToken ct)
+    {
+        (await lab.ClusterWithInputAsync(lab.Managers[0], Password, ["secret", "create", "password", "-"], ct)).OrThrow();
+        (await lab.ClusterAsync(["network", "create", "--label", "a=b", "inside"], ct)).OrThrow();
+        (await lab.ClusterAsync(
+            [
+                "service", "create", "--name", "page", "--replicas", "4", "--network", "inside",
+                "--publish", $"{Port.ToString(CultureInfo.InvariantCulture)}:80", "lab/nginx:1",
+            ],
+            ct)).OrThrow();
+        (await lab.ClusterAsync(
+            [
+                "service", "create", "--name", "db", "--network", "inside", "--secret", "password", "--mount", "type=volume,source=data,target=/data",
+                "--env", "COLOUR=blue", "--entrypoint", "sh", "lab/web:1", "-c", Writes,
+            ],
+            ct)).OrThrow();
+        string[] box =
+            ["run", "-d", "--name", "box", "-v", "/kept", "--entrypoint", "sh", "lab/web:1", "-c", "echo kept >>/kept/file; sleep 100000"];
+        (await lab.ClusterAsync(lab.Workers[0], box, ct)).OrThrow();
+        foreach (var host in lab.Hosts) await lab.AnswersAsync(host, Port, ct);
+    }
+
+    private static async Task<string> ListAsync(Lab lab, CancellationToken ct)
+    {
+        List<string> shown = [];
+        foreach (var list in Lists) shown.Add((await lab.ClusterAsync(list, ct)).OrThrow().Output);
+        return string.Join('\n', shown);
+    }
+
+    /// <summary>The database has written on without a gap, and a container of a machine has what it had, also when it is started again.</summary>
+    private static async Task IsWholeAsync(Lab lab, CancellationToken ct)
+    {
+        var task = Assert.Single(await lab.TasksAsync("db", ct));
+        var check = await lab.ClusterAsync(
+            ["task", "exec", task.Id, "sh", "-c", "cat /data/password; awk '$1 != NR { print \"gap\", NR }' /data/writes; wc -l </data/writes"], ct);
+        Assert.Equal(Password, check.OrThrow().Lines[0]);
+        Assert.True(int.Parse(Assert.Single(check.Lines.Skip(1)), CultureInfo.InvariantCulture) > 100);
+        (await lab.ClusterAsync(lab.Workers[0], ["restart", "-t", "1", "box"], ct)).OrThrow();
+        await HasLinesAsync(lab, lab.Workers[0], ["exec", "box", "cat", "/kept/file"], 2, ct);
+    }
+
+    /// <summary>What today's programs make on a worker that then goes back to the release: its data must be found there.</summary>
+    private static async Task CreateLaterAsync(Lab lab, CancellationToken ct)
+    {
+        string[] command = ["--entrypoint", "sh", "lab/web:1", "-c", "for i in /kept*; do echo kept >>$i/file; done; exec sleep 100000"];
+        (await lab.ClusterAsync(lab.Workers[0], ["run", "-d", "--name", "later", "-v", "/kept", "-v", "later-box:/kept2", .. command], ct)).OrThrow();
+        string[] create =
+        [
+            "service", "create", "--name", "later", "--constraint", $"node.hostname=={lab.Workers[0]}", "--stop-grace-period", "1s",
+            "--mount", "type=volume,source=later,target=/kept", .. command,
+        ];
+        (await lab.ClusterAsync(create, ct)).OrThrow();
+    }
+
+    private static async Task RestartLaterAsync(Lab lab, int starts, CancellationToken ct)
+    {
+        (await lab.ClusterAsync(lab.Workers[0], ["restart", "-t", "1", "later"], ct)).OrThrow();
+        (await lab.ClusterAsync(["service", "update", "--force", "later"], ct)).OrThrow();
+        await HasLinesAsync(lab, lab.Workers[0], ["exec", "later", "cat", "/kept/file", "/kept2/file"], 2 * starts, ct);
+        await HasLinesAsync(lab, lab.Managers[0], ["task", "exec", "later.1", "cat", "/kept/file"], starts, ct);
+    }
+
+    /// <summary>A program writes its line a moment after its start.</summary>
+    private static Task HasLinesAsync(Lab lab, string host, string[] command, int count, CancellationToken ct) =>
+        Eventually.HoldsAsync($"{string.Join(' ', command)} prints {count} lines", Limit, async token =>
+        {
+            var result = await lab.ClusterAsync(host, command, token);
+            return result.ExitCode == 0 && result.Lines.SequenceEqual(Enumerable.Repeat("kept", count)) ? null : result.Output + result.Errors;
+        }, ct);
+
+    private static async Task RemoveAsync(Lab lab, CancellationToken ct)
+    {
+        (await lab.ClusterAsync(lab.Workers[0], ["rm", "-f", "-v", "box"], ct)).OrThrow();
+        (await lab.ClusterAsync(["service", "rm", "--wait", "page", "db"], ct)).OrThrow();
+        await lab.RemoveSecretAsync("password", ct);
+        (await lab.ClusterAsync(["network", "rm", "inside"], ct)).OrThrow();
+    }
+}

@@ -1,0 +1,4 @@
+using Xunit;
+
+// Many tests wait for sockets and disks, so two processors have room for more than two at a time.
+[assembly: CollectionBehavior(MaxParallelThreads = 5)]

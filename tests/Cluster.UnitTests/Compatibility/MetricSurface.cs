@@ -1,0 +1,45 @@
+using System.Text.RegularExpressions;
+using Cluster.UnitTests.Architecture;
+
+namespace Cluster.UnitTests.Compatibility;
+
+/// <summary>Metrics as the source writes them, <c>cluster_tasks:gauge</c>, and their labels, <c>cluster_tasks{state}</c>.</summary>
+internal static partial class MetricSurface
+{
+    public static void AddTo(Surface surface)
+    {
+        foreach (string file in Sources.Files("src", "*.cs"))
+        {
+            string source = Sources.Read(file);
+            foreach (Match metric in Metric().Matches(source))
+            {
+                string name = metric.Groups["name"].Value;
+                surface.Add("metrics", $"{name}:{metric.Groups["type"].Value.ToLowerInvariant()}");
+                surface.Add("metrics", LabelsIn(metric.Value, source).Select(label => $"{name}{{{label}}}"));
+            }
+        }
+
+        // Labels of containers are given by whoever has them.
+        surface.Add("metrics", LabelsIn("LabelsOf(", Sources.Read("src/Cluster.Agent/Metrics/ContainerFigures.cs")).Select(Of));
+        surface.Add("metrics", LabelsIn(Sources.Read("src/Cluster.Agent/Standalone/StandaloneContainers.Metrics.cs"), "").Select(Of));
+
+        static string Of(string label) => $"cluster_container_*{{{label}}}";
+    }
+
+    /// <param name="statement">Has them, or calls a method of the same file that has.</param>
+    /// <param name="source">The file.</param>
+    private static IEnumerable<string> LabelsIn(string statement, string source)
+    {
+        if (statement.Contains("LabelsOf(", StringComparison.Ordinal)) statement += LabelMethod().Match(source).Value;
+        return Label().Matches(statement).Select(static match => match.Groups["name"].Value);
+    }
+
+    [GeneratedRegex(@"\.(?<type>Gauge|Counter)\(\s*""(?<name>\w+)"".*?\);", RegexOptions.Singleline)]
+    private static partial Regex Metric();
+
+    [GeneratedRegex(@"\)\[\] LabelsOf\(.*?;", RegexOptions.Singleline)]
+    private static partial Regex LabelMethod();
+
+    [GeneratedRegex(@"\(""(?<name>(?!cluster_)[a-z_]+)"", ")]
+    private static partial Regex Label();
+}

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Globalization;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Logs;
 using Grpc.Core;
@@ -60,7 +59,7 @@ internal sealed partial class OutputRescue(
             foreach (int shim in pids[taskId])
             {
                 foreach ((int output, string log) in new[] { (1, files.Stdout), (2, files.Stderr) })
-                    if (FindAbandoned(shim, process.Pid, output, log) is { } pipe) abandoned.Add((taskId, pipe, log));
+                    if (FindAbandoned(taskId, shim, output, log) is { } pipe) abandoned.Add((taskId, pipe, log));
             }
         }
 
@@ -92,23 +91,21 @@ internal sealed partial class OutputRescue(
     }
 
     /// <summary>
-    /// Returns the shim's end of the container's output pipe, if the shim no longer has the log file open. Only the
-    /// shim's own descriptors are opened, since a container can put anything in its own, under any name. Empty pipes,
-    /// the usual case, are skipped quickly: there may be thousands.
+    /// Returns the shim's end of the container's output pipe, if the shim no longer has the log file open and output is
+    /// waiting.
     /// </summary>
-    private static string? FindAbandoned(int shim, uint process, int output, string log)
+    private string? FindAbandoned(TaskId taskId, int shim, int output, string log)
     {
         try
         {
-            string? pipe = LinkOf(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/fd/{output}"));
-            if (pipe?.StartsWith("pipe:", StringComparison.Ordinal) != true) return null; // a file's name begins with a slash
+            if (LogCollectorLock.HasOpen(shim, Path.Combine(Interop.RealPath(Path.GetDirectoryName(log)!), Path.GetFileName(log)))) return null;
+            if (shims.PipeOf(taskId, output) is not { } pipe) return null;
             string? end = Directory.EnumerateFileSystemEntries($"/proc/{shim}/fd").FirstOrDefault(file => LinkOf(file) == pipe);
-            return end is not null && Interop.HasUnread(end)
-                && !LogCollectorLock.HasOpen(shim, Path.Combine(Interop.RealPath(Path.GetDirectoryName(log)!), Path.GetFileName(log))) ? end : null;
+            return end is not null && Interop.HasUnread(end) ? end : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return null; // one of them has ended meanwhile
+            return null; // the container has ended meanwhile
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cluster.Containers.Containerd;
 
 namespace Cluster.Containers.Runtime;
@@ -22,6 +23,19 @@ internal sealed class ShimProcesses(ContainerdPaths paths, string containerNames
     public void Kill(TaskId taskId)
     {
         foreach ((_, int pid) in List().Where(shim => shim.TaskId == taskId)) Interop.Kill(pid, KillSignal);
+    }
+
+    /// <summary>
+    /// Returns the pipe that the shim gave the container as this descriptor, in the form "pipe:[123]", or null if it
+    /// gave something else. runc records it. The container's own descriptors do not tell: a program can redirect them.
+    /// </summary>
+    /// <exception cref="IOException">The container is gone.</exception>
+    public string? PipeOf(TaskId taskId, int descriptor)
+    {
+        using JsonDocument state = JsonDocument.Parse(
+            File.ReadAllBytes(Path.Combine(paths.RuncRoot, containerNamespace, taskId.ToString(), "state.json")));
+        if (!state.RootElement.TryGetProperty("external_descriptors", out JsonElement given)) return null;
+        return given[descriptor].GetString() is { } file && file.StartsWith("pipe:", StringComparison.Ordinal) ? file : null;
     }
 
     /// <summary>

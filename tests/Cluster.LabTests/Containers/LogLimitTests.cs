@@ -53,11 +53,16 @@ public sealed class LogLimitTests(EngineFixture fixture)
         }
     }
 
-    /// <summary>A shim takes nothing more of an output when it could not store some of it once.</summary>
-    [Fact]
-    public async Task Hangs_no_container_for_good_whose_output_had_no_room()
+    /// <summary>
+    /// A shim takes nothing more of an output when it could not store some of it once. The second script has moved its
+    /// stdout to another descriptor by then, and put stderr in its place.
+    /// </summary>
+    [Theory]
+    [InlineData("head -c 3000000 /dev/zero; echo; echo last; head -c 3000000 /dev/zero >&2")]
+    [InlineData("exec 3>&1 1>&2; (head -c 3000000 /dev/zero; echo; echo last) >&3; head -c 3000000 /dev/zero")]
+    public async Task Hangs_no_container_for_good_whose_output_had_no_room(string script)
     {
-        ContainerPlan plan = EngineFixture.Plan("sh", "-c", "head -c 3000000 /dev/zero; echo; echo last; head -c 3000000 /dev/zero >&2");
+        ContainerPlan plan = EngineFixture.Plan("sh", "-c", script);
         CancellationToken ct = EngineFixture.Ct;
         Directory.CreateDirectory(LogsOf(plan));
         await Command.RunAsync("mount", ["-t", "tmpfs", "-o", "size=256k", "none", LogsOf(plan)], ct);
@@ -77,6 +82,7 @@ public sealed class LogLimitTests(EngineFixture fixture)
             await fixture.Runtime.RemoveAsync(plan.TaskId, ct);
             List<ContainerLogLine> lines = await fixture.LinesAsync(plan.TaskId, LogQuery.All);
             Assert.EndsWith("\nlast\n", EngineFixture.Text(lines, ContainerStream.Stdout), StringComparison.Ordinal);
+            Assert.Equal(3_000_000, lines.Where(static line => line.Stream == ContainerStream.Stderr).Sum(static line => line.Data.Length));
         }
         finally
         {

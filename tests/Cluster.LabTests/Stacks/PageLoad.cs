@@ -17,12 +17,6 @@ internal sealed class PageLoad : IAsyncDisposable
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(5), MostLate = TimeSpan.FromMilliseconds(100),
         Timeout = Eventually.Patience, Limit = Eventually.Patience;
 
-    /// <summary>
-    /// A task that stops closes silent connections after its drain time. A request that this process sent so late after
-    /// its connection was open is left out if it fails.
-    /// </summary>
-    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(1.5);
-
     private readonly NamespaceThread _thread;
     private readonly IPEndPoint[] _hosts;
     private readonly int[] _answered;
@@ -106,30 +100,27 @@ internal sealed class PageLoad : IAsyncDisposable
         _open++;
         var begin = TimeProvider.System.GetUtcNow();
         var start = TimeProvider.System.GetTimestamp();
-        var silence = TimeSpan.Zero;
         string? failure;
         try
         {
-            failure = await FetchAsync(_hosts[host], waited => silence = waited);
+            failure = await FetchAsync(_hosts[host]);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
             failure = e.Message;
         }
 
-        if (failure is null || silence < LongestSilence)
-            _requests.Add(new PageRequest(_hosts[host].Address, begin, TimeProvider.System.GetElapsedTime(start), failure));
+        _requests.Add(new PageRequest(_hosts[host].Address, begin, TimeProvider.System.GetElapsedTime(start), failure));
         _answered[host] += failure is null ? 1 : 0;
         _open--;
     }
 
     /// <summary>Null: it was answered in full. The server closes the connection behind its answer.</summary>
-    private static async Task<string?> FetchAsync(IPEndPoint host, Action<TimeSpan> sent)
+    private static async Task<string?> FetchAsync(IPEndPoint host)
     {
         using var timeout = new CancellationTokenSource(Timeout, TimeProvider.System);
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(host, timeout.Token);
-        sent(SilenceOf(socket));
         await socket.SendAsync("GET / HTTP/1.0\r\n\r\n"u8.ToArray(), timeout.Token);
         var answer = new byte[1024];
         int length = 0, more;
@@ -139,14 +130,5 @@ internal sealed class PageLoad : IAsyncDisposable
         }
 
         return answer.AsSpan().StartsWith("HTTP/1.1 200 "u8) ? null : $"an answer of {length} bytes";
-    }
-
-    /// <summary>How long a new connection has been open, by the kernel's clock (tcpi_last_data_sent).</summary>
-    private static TimeSpan SilenceOf(Socket socket)
-    {
-        const int tcp = 6, tcpInfo = 11, offset = 44;
-        Span<byte> info = stackalloc byte[offset + sizeof(uint)];
-        socket.GetRawSocketOption(tcp, tcpInfo, info);
-        return TimeSpan.FromMilliseconds(BitConverter.ToUInt32(info[offset..]));
     }
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Cluster.Network;
 
 /// <summary>
@@ -9,55 +7,29 @@ namespace Cluster.Network;
 /// </summary>
 internal static class OpenConnections
 {
-    /// <summary>
-    /// ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK, CLOSING. In the other states all sent data has arrived.
-    /// </summary>
-    private static readonly string[] Open = ["01", "03", "04", "08", "09", "0B"];
+    /// <summary>Closed locally, and the peer has not yet acknowledged all data.</summary>
+    private static readonly SocketState[] Unsent = [SocketState.FinWait1, SocketState.LastAck, SocketState.Closing];
 
-    /// <summary>FIN_WAIT1, LAST_ACK, CLOSING: closed locally, and the peer has not yet acknowledged all data.</summary>
-    private static readonly string[] Unsent = ["04", "09", "0B"];
-
-    private const string Listening = "0A";
-
-    private static readonly string[] Tables = ["/proc/thread-self/net/tcp", "/proc/thread-self/net/tcp6"];
+    /// <summary>In the other states all sent data has arrived.</summary>
+    private static readonly SocketState[] Open = [SocketState.Established, SocketState.SynReceived, SocketState.CloseWait, .. Unsent];
 
     /// <summary>Counts the connections in the calling thread's namespace.</summary>
-    public static int Count() => Tables.Where(File.Exists).Sum(path => Count(File.ReadLines(path)));
+    public static int Count() => Count(SocketTable.Tcp([SocketState.Listening, .. Open]));
 
     /// <summary>Whether a program listens on one of these ports.</summary>
-    public static bool IsOneOpen(IReadOnlySet<int> ports) => Tables.Where(File.Exists).Any(path => SocketRow.Parse(File.ReadLines(path)).Any(
-        socket => socket.State == Listening && ports.Contains(int.Parse(socket.Port, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))));
+    public static bool IsOneOpen(IReadOnlySet<int> ports) => SocketTable.Tcp(SocketState.Listening).Any(socket => ports.Contains(socket.Port));
 
     /// <summary>
     /// Whether a peer still waits for data from a program that has closed its socket or exited. A peer that has ignored
     /// several retransmissions counts as gone.
     /// </summary>
-    public static bool HaveUnsent() => Tables.Where(File.Exists).Any(static path =>
-        SocketRow.Parse(File.ReadLines(path)).Any(static socket => Unsent.Contains(socket.State) && !IsLoopback(socket.Address)
-            && string.CompareOrdinal(socket.Attempts, "00000001") <= 0));
+    public static bool HaveUnsent() =>
+        SocketTable.Tcp(Unsent).Any(static socket => !IPAddress.IsLoopback(socket.Address) && socket.Retransmissions <= 1);
 
-    /// <summary>
-    /// Parses a socket table, which lists the listening sockets first. Connections to their ports are incoming.
-    /// </summary>
-    public static int Count(IEnumerable<string> lines)
+    /// <summary>Connections to the ports of listening sockets are incoming.</summary>
+    public static int Count(IReadOnlyList<SocketRow> sockets)
     {
-        HashSet<string> ports = new(StringComparer.Ordinal);
-        int count = 0;
-        foreach (SocketRow socket in SocketRow.Parse(lines))
-        {
-            if (socket.State == Listening) ports.Add(socket.Port);
-            else if (Open.Contains(socket.State) && ports.Contains(socket.Port) && !IsLoopback(socket.Address)) count++;
-        }
-
-        return count;
+        HashSet<int> ports = [.. sockets.Where(static socket => socket.State == SocketState.Listening).Select(static socket => socket.Port)];
+        return sockets.Count(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address));
     }
-
-    /// <summary>
-    /// Numbers are in host byte order, so an IPv4 address ends with its first byte, and ::1 with its last.
-    /// </summary>
-    private static bool IsLoopback(string address) =>
-        address.Length == 8
-            ? address.EndsWith("7F", StringComparison.Ordinal)
-            : address == "00000000000000000000000001000000" || address.StartsWith("0000000000000000FFFF0000", StringComparison.Ordinal)
-                && address.EndsWith("7F", StringComparison.Ordinal);
 }

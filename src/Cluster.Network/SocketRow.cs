@@ -1,18 +1,46 @@
+using System.Globalization;
+
 namespace Cluster.Network;
 
-/// <summary>One raw line of the kernel's TCP or UDP socket table.</summary>
-/// <param name="Address">32-bit words in hexadecimal, each in host byte order.</param>
-/// <param name="Attempts">The number of consecutive retransmissions, in hexadecimal. Empty in a truncated line.</param>
-internal readonly record struct SocketRow(string Address, string Port, string State, string Attempts)
+/// <summary>TCP_*: the kernel's states of a socket. A UDP socket is established if it is connected, and closed otherwise.</summary>
+internal enum SocketState : byte
 {
+    Established = 1,
+    SynReceived = 3,
+    FinWait1 = 4,
+    Closed = 7,
+    CloseWait = 8,
+    LastAck = 9,
+    Listening = 10,
+    Closing = 11,
+}
+
+/// <summary>One socket in the kernel's TCP or UDP table.</summary>
+/// <param name="Address">The local address; an IPv4 address also if the socket is one of IPv6.</param>
+/// <param name="Retransmissions">How often in a row the peer has not answered.</param>
+internal sealed record SocketRow(IPAddress Address, int Port, SocketState State, int Retransmissions)
+{
+    private const int WordDigits = 8;
+
+    /// <summary>Parses a table in /proc/net.</summary>
     public static IEnumerable<SocketRow> Parse(IEnumerable<string> lines)
     {
         foreach (string line in lines.Skip(1))
         {
-            // Number, local address, remote address, state, queues, timer, attempts, and more.
+            // Number, local address, remote address, state, queues, timer, retransmissions, and more.
             string[] words = line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length >= 5 && words[1].Split(':') is [var address, var port])
-                yield return new SocketRow(address, port, words[3], words.ElementAtOrDefault(6) ?? "");
+            if (words.Length < 5 || words[1].Split(':') is not [var address, var port]) continue;
+            // The address is written as 32-bit words, each in host byte order.
+            byte[] bytes = [.. address.Chunk(WordDigits).SelectMany(static word => BitConverter.GetBytes(Hex(word)))];
+            yield return new SocketRow(AddressOf(bytes), Hex(port), (SocketState)Hex(words[3]), Hex(words.ElementAtOrDefault(6) ?? "0"));
         }
     }
+
+    public static IPAddress AddressOf(ReadOnlySpan<byte> bytes)
+    {
+        IPAddress address = new(bytes);
+        return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+    }
+
+    private static int Hex(ReadOnlySpan<char> digits) => int.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 }

@@ -4,6 +4,7 @@ namespace Cluster.Network.Netlink;
 internal enum NetlinkProtocol
 {
     Route = 0,
+    SocketDiagnostics = 4,
     Netfilter = 12,
     Generic = 16,
 }

@@ -83,6 +83,15 @@ internal sealed class NetlinkWriter
         return this;
     }
 
+    /// <summary>struct inet_diag_req_v2 for all sockets whose state has its bit in the mask.</summary>
+    public NetlinkWriter DiagnosticsHeader(byte family, byte protocol, int states)
+    {
+        Span<byte> part = Take(56);
+        (part[0], part[1]) = (family, protocol);
+        BinaryPrimitives.WriteInt32LittleEndian(part[4..], states);
+        return this;
+    }
+
     /// <summary>struct genlmsghdr.</summary>
     public NetlinkWriter GenericHeader(byte command, byte version)
     {

@@ -61,35 +61,6 @@ public sealed class GuardTests
     }
 
     [Fact]
-    public void Reads_who_listens()
-    {
-        string[] tcp =
-        [
-            "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode",
-            "   0: 0100007F:1FA3 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1327480 1 000000004f41aa6a 100 0 0 10 0",
-            "   1: 00000000:0016 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1327479 1 00000000ad9812f4 100 0 0 10 0",
-            "   2: 0100007F:1FA3 0100007F:8D02 01 00000000:00000000 03:00001770 00000000     0        0 0 3 000000002326b43c",
-            "   3: 00000000:0017 00000000:0000 0A never reached",
-        ];
-        Assert.Equal(
-            [new(PortProtocol.Tcp, IPAddress.Loopback, 8099), new(PortProtocol.Tcp, IPAddress.Any, 22)], Listener.Parse(PortProtocol.Tcp, tcp));
-        string[] udp6 =
-        [
-            "  sl  local_address                         remote_address                        st tx_queue",
-            "  1: 00000000000000000000000000000000:0035 00000000000000000000000000000000:0000 07 x",
-            "  2: 0000000000000000FFFF00000100007F:0036 00000000000000000000000000000000:0000 07 x",
-            "  3: 00000000000000000000000001000000:0037 00000000000000000000000000000000:0000 07 x", // ::1
-            "  4: 0000000000000000FFFF00000100007F:0038 0000000000000000FFFF00000100007F:0035 01 x", // connected
-        ];
-        Assert.Equal(
-            [
-                new(PortProtocol.Udp, IPAddress.IPv6Any, 53), new(PortProtocol.Udp, IPAddress.Loopback, 54),
-                new(PortProtocol.Udp, IPAddress.IPv6Loopback, 55),
-            ],
-            Listener.Parse(PortProtocol.Udp, udp6));
-    }
-
-    [Fact]
     public void Leaves_connections_to_who_listens()
     {
         string rules = ListenerRules.Render(

@@ -18,7 +18,7 @@ public sealed class OpenConnectionsTests
             "   4: 0500000A:9C40 0600000A:1538 01 00000000:00000000 00:00000000 00000000     0        0 3 1 0 20 4 30 10 -1", // its own
             "   5: 0100007F:0050 0100007F:9C41 01 00000000:00000000 00:00000000 00000000     0        0 4 1 0 20 4 30 10 -1", // with itself
         ];
-        Assert.Equal(2, OpenConnections.Count(table));
+        Assert.Equal(2, OpenConnections.Count([.. SocketRow.Parse(table)]));
         string[] table6 =
         [
             "  sl  local_address                         remote_address                        st tx_queue",
@@ -27,6 +27,6 @@ public sealed class OpenConnectionsTests
             "   2: 0000000000000000FFFF00000100007F:0050 0000000000000000FFFF00000100007F:8D02 01 0",
             "   3: 00000000000000000000000001000000:0050 00000000000000000000000001000000:8D02 01 0",
         ];
-        Assert.Equal(1, OpenConnections.Count(table6));
+        Assert.Equal(1, OpenConnections.Count([.. SocketRow.Parse(table6)]));
     }
 }

@@ -45,14 +45,15 @@ internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
             SecretRecord config;
             try
             {
-                config = await GetAsync(listed.Id.ToString(), ct);
+                config = await GetAsync(listed.Name, ct); // new content has a new id
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
             {
                 continue; // it was removed meanwhile
             }
 
-            yield return SecretJson.Of(config);
+            // The name of a removed config can be the beginning of another one's id.
+            if (config.Name == listed.Name) yield return SecretJson.Of(config);
         }
     }
 
@@ -109,8 +110,7 @@ internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
         await call.DoneAsync(204);
     }
 
-    private async Task<SecretRecord> GetAsync(string file, CancellationToken ct) =>
-        (await node.Control.GetFileAsync(new GetFileRequest { Kind = kind.ToProto(), File = file }, node.Soon(ct))).File.ToModel();
+    private Task<SecretRecord> GetAsync(string file, CancellationToken ct) => node.GetFileAsync(kind, file, ct);
 
     /// <summary>Returns null if the value is not given.</summary>
     private static ByteString? Content(JsonFields json)

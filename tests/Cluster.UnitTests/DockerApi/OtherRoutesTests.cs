@@ -48,6 +48,20 @@ public sealed class OtherRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Lists_a_config_that_gets_new_content_meanwhile_and_none_that_is_removed()
+    {
+        Control.Files.AddRange([Records.File(FileKind.Config, "changed", "old"), Records.File(FileKind.Config, "removed", "old")]);
+        StoredFile changed = Records.File(FileKind.Config, "changed", "new");
+        changed.Id = Records.FileId[..^1] + "a";
+        Control.AfterListOfFiles = () =>
+        {
+            Control.Files.Clear();
+            Control.Files.Add(changed);
+        };
+        Assert.Equal(changed.Content.ToBase64(), (string?)Assert.Single((await _docker.GetAsync("/configs")).AsArray())!["Spec"]!["Data"]);
+    }
+
+    [Fact]
     public async Task Makes_overlay_networks_and_finds_those_of_the_node()
     {
         const string Overlay = """

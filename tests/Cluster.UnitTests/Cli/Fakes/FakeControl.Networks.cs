@@ -30,8 +30,15 @@ internal sealed partial class FakeControl
     public override Task<RemoveNetworkResponse> RemoveNetwork(RemoveNetworkRequest request, ServerCallContext context) =>
         Change(request, new RemoveNetworkResponse());
 
-    public override Task<ListFilesResponse> ListFiles(ListFilesRequest request, ServerCallContext context) =>
-        Task.FromResult(new ListFilesResponse { Files = { Files.Where(file => file.Kind == request.Kind) } });
+    /// <summary>What another client changes right after the list was read.</summary>
+    public Action? AfterListOfFiles { get; set; }
+
+    public override Task<ListFilesResponse> ListFiles(ListFilesRequest request, ServerCallContext context)
+    {
+        ListFilesResponse response = new() { Files = { Files.Where(file => file.Kind == request.Kind) } };
+        AfterListOfFiles?.Invoke();
+        return Task.FromResult(response);
+    }
 
     public override Task<GetFileResponse> GetFile(GetFileRequest request, ServerCallContext context) => Task.FromResult(new GetFileResponse
     {

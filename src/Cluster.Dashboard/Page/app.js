@@ -1,7 +1,7 @@
 // The frame of the page, and the view in it: the address names it after its '#'.
 
 import {dismiss, notices} from './actions.js';
-import {cluster, firstPicture, redraw, reloadSoon, View} from './cluster.js';
+import {cluster, firstPaint, redraw, reloadSoon, View} from './cluster.js';
 import {h} from './dom.js';
 import {language, languages, preference, t, tn} from './language.js';
 import {findTroubles} from './overview.js';
@@ -74,7 +74,7 @@ class ClusterApp extends View {
 
   connectedCallback() {
     super.connectedCallback();
-    firstPicture.then(loadOthers);
+    firstPaint.then(loadOthers);
     setTimeout(() => {
       this.isLate = true;
       redraw();
@@ -102,7 +102,7 @@ class ClusterApp extends View {
 
   draw() {
     if (route().part) loadOthers();
-    // An empty frame would only delay the first picture, unless the state is slow to come.
+    // An empty frame would only delay the first paint, unless the state is slow to come.
     if (!cluster.isLoaded && !cluster.trouble && !this.isLate) return;
     this.troubles = cluster.isLoaded ? findTroubles().length : 0;
     super.draw();

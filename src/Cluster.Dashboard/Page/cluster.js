@@ -76,10 +76,10 @@ let isDue = false;
 let isFrameDue = false;
 let drawingTook = 0;
 
-let endFirstPicture;
+let endFirstPaint;
 
-/** What the first picture does not need waits for it. */
-export const firstPicture = new Promise(done => endFirstPicture = done);
+/** What the first paint does not need waits for it. */
+export const firstPaint = new Promise(done => endFirstPaint = done);
 
 /** Draws the page with the next frame, for what the user has just done. A hidden page gets no frames. */
 export function redraw() {
@@ -90,7 +90,7 @@ export function redraw() {
     const begun = performance.now();
     for (const view of [...views]) if (view.isConnected) view.draw();
     drawingTook = performance.now() - begun;
-    if (cluster.isLoaded) requestAnimationFrame(endFirstPicture);
+    if (cluster.isLoaded) requestAnimationFrame(endFirstPaint);
   });
 }
 
@@ -159,7 +159,7 @@ export function detail(path, of = '', {version, every = 15000, query = {of}} = {
   const isOld = held.version !== version || age > (held.error ? askAgainAfter : every);
   if (isOld && !held.isAsked && !document.hidden) {
     Object.assign(held, {isAsked: true, version});
-    firstPicture.then(() => ask(path, query)).then(answer => {
+    firstPaint.then(() => ask(path, query)).then(answer => {
       Object.assign(held, {isAsked: false, at: performance.now(), error: answer.error},
         !answer.error && {value: answer});
       redraw();
@@ -234,7 +234,7 @@ function takeState(state) {
   [cluster.byService, cluster.byNode] = [new Groups(), new Groups()];
   for (const task of state.task) index(null, task);
   [cluster.viewer, cluster.isLoaded, cluster.trouble] = [state.viewer, true, null];
-  if (!hasRested) firstPicture.then(readHistory);
+  if (!hasRested) firstPaint.then(readHistory);
   restSoon();
 }
 

@@ -1,6 +1,6 @@
 // The parts that all pages are made of: icons, titles, tabs, cards, tables, meters and links.
 
-import {cluster, firstPicture, redraw, reloadSoon} from './cluster.js';
+import {cluster, firstPaint, redraw, reloadSoon} from './cluster.js';
 import {h} from './dom.js';
 import {t, tn} from './language.js';
 import {compareNames, joined, nothing, number, percent, quiet, slotName} from './text.js';
@@ -59,7 +59,7 @@ const loading = new Map();
 
 /** An element whose module loads when it is first shown. */
 export function lazy(name, attributes) {
-  if (!loading.has(name)) loading.set(name, firstPicture.then(() => import(modules[name])).catch(reloadSoon));
+  if (!loading.has(name)) loading.set(name, firstPaint.then(() => import(modules[name])).catch(reloadSoon));
   return h(name, attributes);
 }
 

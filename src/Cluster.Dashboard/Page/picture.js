@@ -1,6 +1,6 @@
 // The cluster as a picture: each node, how full it is, and what runs on it.
 
-import {cluster, firstPicture, redraw, reloadSoon} from './cluster.js';
+import {cluster, firstPaint, redraw, reloadSoon} from './cluster.js';
 import {h} from './dom.js';
 import {loadOf, nodeTones, severity, stateWord, words} from './judgement.js';
 import {t, tn} from './language.js';
@@ -12,14 +12,14 @@ const mostTiles = 12;
 const mostCells = 240;
 const mostChips = 10;
 
-/** The first picture does not wait for this module. */
+/** The first paint does not wait for this module. */
 let figures;
 let present;
 
 /** The present use of one of the 'nodes', 'services' or 'tasks'. It is empty while it is not known. */
 export function usageOf(kind, id) {
   if (figures === undefined)
-    firstPicture.then(() => import('./figures.js')).then(module => figures = module).then(redraw, reloadSoon);
+    firstPaint.then(() => import('./figures.js')).then(module => figures = module).then(redraw, reloadSoon);
   figures ??= null;
   if (!document.hidden) present = figures?.currentUsage();
   return present?.[kind].get(id) ?? {};

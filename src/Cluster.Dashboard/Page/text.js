@@ -3,7 +3,7 @@
 import {h} from './dom.js';
 import {language, t} from './language.js';
 
-/** Making a format takes milliseconds, and the first picture needs few of them. */
+/** Making a format takes milliseconds, and the first paint needs few of them. */
 export function lazyFormat(make) {
   let made;
   return (...values) => (made ??= make()).format(...values);

@@ -17,7 +17,7 @@ public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, ITestOutputHe
 {
     private const int Services = 10, Replicas = 500, MaxBytes = 300_000;
 
-    private const string FirstPicture = """
+    private const string FirstPaint = """
         return new Promise(done => new PerformanceObserver(list => done(list.getEntries().at(-1).startTime.toFixed()))
             .observe({type: 'largest-contentful-paint', buffered: true}))
         """;
@@ -83,10 +83,10 @@ public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, ITestOutputHe
             for (var load = 0; load < 5; load++)
             {
                 await browser.VisitAsync(dashboard.Greeting, shown, ct);
-                times.Add(await browser.RunAsync(FirstPicture, ct));
+                times.Add(await browser.RunAsync(FirstPaint, ct));
             }
 
-            output.WriteLine($"first picture ({shown}): {string.Join(", ", times)} ms");
+            output.WriteLine($"first paint ({shown}): {string.Join(", ", times)} ms");
         }
     });
 

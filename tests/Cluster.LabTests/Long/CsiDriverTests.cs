@@ -6,17 +6,39 @@ namespace Cluster.LabTests.Long;
 
 /// <summary>
 /// Two CSI drivers of the Kubernetes project serve stacks, unchanged. Their static programs are in the directory that
-/// <c>CLUSTER_CSI_DRIVERS</c> names. The lab's kernels have no NFS, so that driver's mount command binds a directory.
+/// <c>CLUSTER_CSI_DRIVERS</c> names. The one for NFS runs on virtual machines, whose kernel has a client and a server.
 /// </summary>
-public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper output) : IClassFixture<CsiLabFixture>
+public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixture machines, ITestOutputHelper output)
+    : IClassFixture<CsiLabFixture>, IClassFixture<CsiMachineLabFixture>
 {
     private const string HostPath = "hostpath.csi.k8s.io", Nfs = "nfs.csi.k8s.io";
 
-    /// <summary>The driver calls it as <c>mount -t nfs [-o OPTIONS] SERVER:PATH TARGET</c>.</summary>
-    private const string StandInMount = """
+    private const string Export = "/var/tmp/export";
+
+    /// <summary>
+    /// Starts the kernel's NFS server for the clients that it is given. It fills the kernel's tables itself, as exportfs(8)
+    /// and rpc.mountd(8) would: 9218 stands for <c>insecure,no_subtree_check,fsid=0</c>.
+    /// </summary>
+    private const string NfsServer = $"""
+        set -e
+        mkdir {Export} && mount -t tmpfs export {Export}
+        mount -t nfsd nfsd /proc/fs/nfsd
+        cd /proc/fs/nfsd
+        echo '-3' >versions; echo 10 >nfsv4gracetime; echo 'tcp 2049' >portlist; echo 2 >threads
+        cd /proc/net/rpc
+        forever=2147483647
+        for client; do echo "nfsd $client $forever lab" >auth.unix.ip/channel; done
+        echo "lab {Export} $forever 9218 65534 65534 0" >nfsd.export/channel
+        printf '%s\n' "lab 1 \x00000000 $forever {Export}" >nfsd.fh/channel
+        """;
+
+    /// <summary>Unlike mount.nfs(8) in the makers' image, busybox does not ask the server for its versions.</summary>
+    private const string NfsClient = """
+        COPY --chmod=755 <<'END' /usr/sbin/mount
         #!/bin/sh
-        while [ $# -gt 2 ]; do shift; done
-        exec /bin/busybox mount --bind "/export/${1#*:}" "$2"
+        exec /bin/busybox mount -o vers=4.1 "$@"
+        END
+        ENV PATH=/usr/sbin:/usr/bin:/bin
         """;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
@@ -25,7 +47,7 @@ public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper outp
     private CancellationToken _ct;
 
     [CsiFact]
-    public Task The_host_path_driver_serves_two_nodes_and_survives_its_faults() => RunAsync("hostpathplugin", async () =>
+    public Task The_host_path_driver_serves_two_nodes_and_survives_its_faults() => RunAsync(namespaces, "hostpathplugin", "", async () =>
     {
         await DeployAsync("driver", $$$"""
             services:
@@ -58,12 +80,12 @@ public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper outp
 
         // A driver that hangs keeps the volume half way, until it is killed and its successor goes on.
         string driver = await DriverProcessAsync("w1");
-        (await Command.RunAsync("kill", ["-STOP", driver], _ct)).OrThrow();
+        await OnHostAsync("w1", "kill", "-STOP", driver);
         await ClusterAsync("volume update --availability drain w1");
         await StatusAsync("w1", "does not answer");
-        (await Command.RunAsync("kill", ["-KILL", driver], _ct)).OrThrow();
+        await OnHostAsync("w1", "kill", "-KILL", driver);
         await StatusAsync("w1", "created");
-        Assert.Empty(MountsOf("w1"));
+        Assert.Empty(await MountsOfAsync("w1"));
         await ClusterAsync("volume update --availability active w1");
         await RunsOnAsync("app_web", "m1 w1");
 
@@ -90,21 +112,17 @@ public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper outp
     });
 
     [CsiFact]
-    public Task The_nfs_driver_serves_two_nodes_and_moves_a_volume() => RunAsync("nfsplugin", async () =>
+    public Task The_nfs_driver_serves_two_nodes_and_moves_a_volume() => RunAsync(machines, "nfsplugin", NfsClient, async () =>
     {
-        string export = Directory.CreateDirectory(_lab.StateDirectory + "/export").FullName, mount = _lab.StateDirectory + "/mount";
-        await File.WriteAllTextAsync(mount, StandInMount, _ct);
-        (await Command.RunAsync("chmod", ["+x", mount], _ct)).OrThrow();
-        string more = $"services: {{driver: {{volumes: ['{export}:/export', '{mount}:/usr/bin/mount']}}}}";
-        string[] deploy = ["env", "NFS_DRIVER_IMAGE=csi/nfsplugin", "cluster", "stack", "deploy", "-c", Lab.StackFile("csi-nfs.yml"), "-c", "-"];
-        (await _lab.ExecuteAsync("m1", [.. deploy, "driver"], System.Text.Encoding.UTF8.GetBytes(more), _ct)).OrThrow();
+        await OnHostAsync("m1", ["sh", "-c", NfsServer, "-", .. _lab.Hosts.Select(Lab.AddressOf)]);
+        await OnHostAsync("m1", "env", "NFS_DRIVER_IMAGE=csi/nfsplugin", "cluster", "stack", "deploy", "-c", Lab.StackFile("csi-nfs.yml"), "driver");
         await DriverAnswersAsync(Nfs);
 
         await DeployAsync("app", $$"""
             services:
               web: {image: "lab/web:1", network_mode: none, volumes: ["shared:/data"], deploy: {mode: global} }
               db: {image: "lab/web:1", network_mode: none, volumes: ["own:/data"]}
-            x-nfs: &nfs {driver: {{Nfs}}, driver_opts: {server: {{Lab.LanAddress}}, share: /} }
+            x-nfs: &nfs {driver: {{Nfs}}, driver_opts: {server: {{Lab.AddressOf("m1")}}, share: /} }
             volumes:
               shared: {<<: *nfs, x-cluster-spec: {access_mode: {scope: multi, sharing: all, mount_volume: {mount_flags: [vers=4.1]} } } }
               own: {<<: *nfs, x-cluster-spec: {access_mode: {mount_volume: {mount_flags: [vers=4.1]} } } }
@@ -112,10 +130,11 @@ public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper outp
         await RunsOnAsync("app_web", "m1 w1");
         await ShellAsync("app_web", "m1", "echo both >/data/file");
         Assert.Equal("both", await ShellAsync("app_web", "w1", "cat /data/file"));
+        Assert.Equal("nfs4", await ShellAsync("app_web", "w1", "awk '$2 == \"/data\" { print $3 }' /proc/mounts"));
 
         // The mounts outlive the driver.
         string from = (await _lab.TasksAsync("app_db", _ct)).Single(static task => task.IsRunning).Host, to = from == "m1" ? "w1" : "m1";
-        (await Command.RunAsync("kill", ["-KILL", await DriverProcessAsync(from)], _ct)).OrThrow();
+        await OnHostAsync(from, "kill", "-KILL", await DriverProcessAsync(from));
         await ShellAsync("app_db", from, "echo moved >/data/file");
         await UntilAsync("the driver is back", async () => (await _lab.TasksAsync("driver_driver", _ct)) is var tasks
             && tasks.Count > 2 && tasks.Count(static task => task.IsRunning) == 2);
@@ -123,30 +142,41 @@ public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper outp
         await RunsOnAsync("app_db", to);
         Assert.Equal("moved", await ShellAsync("app_db", to, "cat /data/file"));
         await RunsOnAsync("driver_driver", to);
-        Assert.Empty(MountsOf(from));
+        Assert.Empty(await MountsOfAsync(from));
         await ClusterAsync($"node update --availability active {from}");
 
         await ClusterAsync("volume update --required-bytes 2G app_own");
         Assert.Equal("2147483648", await ClusterAsync("volume inspect app_own -f {{.ClusterVolume.Info.CapacityBytes}}"));
         await ClusterAsync("stack rm app");
         await ClusterAsync("volume rm app_own app_shared");
-        Assert.Empty(Directory.GetFileSystemEntries(export));
+        Assert.Equal("", await OnHostAsync("m1", "ls", "-A", Export));
+
+        // A volume of the local driver mounts the same server without a CSI driver.
+        await ClusterAsync(
+            $"service create --name plain --network none --constraint node.hostname==w1 --mount src=share,dst=/data,volume-opt=type=nfs,"
+            + $"\"volume-opt=o=addr={Lab.AddressOf("m1")},vers=4.1\",volume-opt=device=:/ lab/web:1");
+        await ShellAsync("plain", "w1", "echo plain >/data/file");
+        Assert.Equal("plain", await OnHostAsync("m1", "cat", Export + "/file"));
+        await ClusterAsync("service rm --wait plain");
     });
 
-    private Task RunAsync(string program, Func<Task> test) => fixture.RunAsync(output, async (lab, ct) =>
+    private Task RunAsync(LabFixture fixture, string program, string moreOfImage, Func<Task> test) => fixture.RunAsync(output, async (lab, ct) =>
     {
         (_lab, _ct) = (lab, ct);
-        string context = Directory.CreateDirectory($"{lab.RunDirectory}/{program}").FullName;
+        string context = Directory.CreateDirectory($"{lab.StateDirectory}/{program}").FullName;
         File.Copy(Path.Combine(CsiFactAttribute.Drivers!, program), Path.Combine(context, program));
-        await File.WriteAllTextAsync(context + "/Dockerfile", $"FROM lab/web:1\nCOPY {program} /\n", ct);
+        await File.WriteAllTextAsync(context + "/Dockerfile", $"FROM lab/web:1\nCOPY {program} /\n{moreOfImage}\n", ct);
         await ClusterAsync($"image build -t csi/{program} {context}");
         await test();
-        Assert.Empty(lab.Hosts.SelectMany(MountsOf));
+        foreach (string host in lab.Hosts) Assert.Empty(await MountsOfAsync(host));
         Assert.Equal("", await ClusterAsync("volume ls --cluster -q"));
         await ClusterAsync("stack rm driver");
     }, more: TimeSpan.FromMinutes(20));
 
     private async Task<string> ClusterAsync(string command) => (await _lab.ClusterAsync(command.Split(' '), _ct)).Output.Trim();
+
+    private async Task<string> OnHostAsync(string host, params string[] command) =>
+        (await _lab.ExecuteAsync(host, command, _ct)).OrThrow().Output.Trim();
 
     private async Task DeployAsync(string name, string stack) =>
         (await _lab.ClusterWithInputAsync("m1", stack, ["stack", "deploy", "-c", "-", name], _ct)).OrThrow();
@@ -172,11 +202,13 @@ public sealed class CsiDriverTests(CsiLabFixture fixture, ITestOutputHelper outp
     private async Task<string> DriverProcessAsync(string host) =>
         await ClusterAsync($"task inspect {await TaskOnAsync("driver_driver", host)} -f {{{{.Status.ContainerStatus.PID}}}}");
 
-    private string[] MountsOf(string host) =>
-        [.. File.ReadLines("/proc/self/mounts").Where(line => line.Contains($" {_lab.RunDirectory}/{host}/csi/volumes/", StringComparison.Ordinal))];
+    private async Task<IEnumerable<string>> MountsOfAsync(string host) => (await OnHostAsync(host, "cat", "/proc/self/mounts"))
+        .Split('\n').Where(line => line.Contains($" {_lab.RunDirectory}/{host}/csi/volumes/", StringComparison.Ordinal));
 }
 
 public sealed class CsiLabFixture() : LabFixture(managers: 1, workers: 1, "--allow", "privileged");
+
+public sealed class CsiMachineLabFixture() : LabFixture(managers: 1, workers: 1, "--vm", "--allow", "privileged");
 
 /// <summary>A test that needs the programs of real CSI drivers.</summary>
 public sealed class CsiFactAttribute : FactAttribute

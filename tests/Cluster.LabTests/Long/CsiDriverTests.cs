@@ -107,6 +107,7 @@ public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixtur
         Assert.Equal("w1", await ShellAsync("reader", "w1", "cat /data/file; ! touch /data/other 2>/dev/null"));
         await ClusterAsync("service rm reader");
         await ClusterAsync("stack rm app");
+        await StatusAsync("w1", "created"); // since the reboot the driver lists its mount twice, and fails the first unmount
         await ClusterAsync("volume rm m1 w1 copy");
         foreach (string host in _lab.Hosts) Assert.Equal("state.json", await ShellAsync("driver_driver", host, "ls /data"));
     });
@@ -150,15 +151,28 @@ public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixtur
         await ClusterAsync("stack rm app");
         await ClusterAsync("volume rm app_own app_shared");
         Assert.Equal("", await OnHostAsync("m1", "ls", "-A", Export));
-
-        // A volume of the local driver mounts the same server without a CSI driver.
-        await ClusterAsync(
-            $"service create --name plain --network none --constraint node.hostname==w1 --mount src=share,dst=/data,volume-opt=type=nfs,"
-            + $"\"volume-opt=o=addr={Lab.AddressOf("m1")},vers=4.1\",volume-opt=device=:/ lab/web:1");
-        await ShellAsync("plain", "w1", "echo plain >/data/file");
-        Assert.Equal("plain", await OnHostAsync("m1", "cat", Export + "/file"));
-        await ClusterAsync("service rm --wait plain");
+        await UseShareWithoutDriverAsync();
     });
+
+    /// <summary>A volume of the local driver and a backup use the same server.</summary>
+    private async Task UseShareWithoutDriverAsync()
+    {
+        string server = Lab.AddressOf("m1"), repository = $"nfs://{server}/backups?vers=4.1 --secret password";
+        await ClusterAsync(
+            "service create --name plain --constraint node.hostname==w1 --mount src=data,dst=/data "
+            + $"--mount src=share,dst=/share,volume-opt=type=nfs,\"volume-opt=o=addr={server},vers=4.1\",volume-opt=device=:/ lab/web:1");
+        await ShellAsync("plain", "w1", "mkdir /share/backups && echo plain | tee /share/file /data/file");
+        Assert.Equal("plain", await OnHostAsync("m1", "cat", Export + "/file"));
+
+        (await _lab.ClusterWithInputAsync("m1", "open sesame", ["secret", "create", "password", "-"], _ct)).OrThrow();
+        await ClusterAsync($"volume backup create --to {repository} data");
+        await ClusterAsync($"volume backup restore --from {repository} --node w1 data restored");
+        await ClusterAsync("service update --mount-add src=restored,dst=/restored plain");
+        Assert.Equal("plain", await ShellAsync("plain", "w1", "cat /restored/file"));
+        await ClusterAsync("service rm --wait plain");
+        await ClusterAsync("volume rm --node w1 data restored");
+        await _lab.RemoveSecretAsync("password", _ct);
+    }
 
     private Task RunAsync(LabFixture fixture, string program, string moreOfImage, Func<Task> test) => fixture.RunAsync(output, async (lab, ct) =>
     {
@@ -166,14 +180,14 @@ public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixtur
         string context = Directory.CreateDirectory($"{lab.StateDirectory}/{program}").FullName;
         File.Copy(Path.Combine(CsiFactAttribute.Drivers!, program), Path.Combine(context, program));
         await File.WriteAllTextAsync(context + "/Dockerfile", $"FROM lab/web:1\nCOPY {program} /\n{moreOfImage}\n", ct);
-        await ClusterAsync($"image build -t csi/{program} {context}");
+        await OnHostAsync("m1", "cluster", "image", "build", "-t", "csi/" + program, context);
         await test();
         foreach (string host in lab.Hosts) Assert.Empty(await MountsOfAsync(host));
         Assert.Equal("", await ClusterAsync("volume ls --cluster -q"));
         await ClusterAsync("stack rm driver");
     }, more: TimeSpan.FromMinutes(20));
 
-    private async Task<string> ClusterAsync(string command) => (await _lab.ClusterAsync(command.Split(' '), _ct)).Output.Trim();
+    private async Task<string> ClusterAsync(string command) => (await _lab.ClusterAsync(command.Split(' '), _ct)).OrThrow().Output.Trim();
 
     private async Task<string> OnHostAsync(string host, params string[] command) =>
         (await _lab.ExecuteAsync(host, command, _ct)).OrThrow().Output.Trim();
@@ -185,7 +199,7 @@ public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixtur
         (await _lab.TasksAsync(service, _ct)).Single(task => task.IsRunning && task.Host == host).Id;
 
     private async Task<string> ShellAsync(string service, string host, string script) =>
-        (await _lab.ClusterAsync(["exec", await TaskOnAsync(service, host), "sh", "-c", script], _ct)).Output.Trim();
+        (await _lab.ClusterAsync(["exec", await TaskOnAsync(service, host), "sh", "-c", script], _ct)).OrThrow().Output.Trim();
 
     private Task DriverAnswersAsync(string driver) => UntilAsync($"all nodes report {driver}", async () =>
         (await ClusterAsync("node inspect m1 w1")).Split($"\"{driver}\"").Length == 3);

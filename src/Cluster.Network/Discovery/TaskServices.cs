@@ -72,7 +72,7 @@ internal sealed class TaskServices : IDisposable
         {
             _kernel.ChangeMaps(TaskRuleset.Table, _version, change.Removed, change.Added);
             _version = _kernel.Version;
-            ForgetStuckFlows(after);
+            if (VirtualService.MayHaveStuckFlows(before, after)) ForgetStuckFlows(after);
             return true;
         }
         catch (IOException)

@@ -1,6 +1,6 @@
 namespace Cluster.Network.Netlink;
 
-/// <summary>Lists the sockets of one network namespace, as ss(8) does (linux/inet_diag.h).</summary>
+/// <summary>Lists the sockets of one network namespace by sock_diag, as ss(8) does (linux/inet_diag.h).</summary>
 internal sealed class DiagnosticsSocket() : NetlinkSocket(NetlinkProtocol.SocketDiagnostics)
 {
     private const NetlinkType ByFamily = (NetlinkType)20; // SOCK_DIAG_BY_FAMILY

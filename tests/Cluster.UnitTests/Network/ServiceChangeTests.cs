@@ -32,6 +32,21 @@ public sealed class ServiceChangeTests
         ["tasks 0a00010201000000 0a00010c"], ["tasks 0a00010201000000 0a00010d"],
         ServiceMapChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.13")]));
 
+    [Theory]
+    [InlineData(true, "10.0.1.11 10.0.1.12", "10.0.1.11")]
+    [InlineData(true, "10.0.1.11", "10.0.1.12")]
+    [InlineData(true, "10.0.1.11", "")]
+    [InlineData(true, "", "10.0.1.11")]
+    [InlineData(false, "10.0.1.11", "10.0.1.12 10.0.1.11")]
+    [InlineData(false, "", "")]
+    public void Flows_get_stuck_when_a_task_leaves_or_there_was_none(bool may, string before, string after)
+    {
+        Assert.Equal(may, VirtualService.MayHaveStuckFlows([Shop, With(before)], [With(after), Shop]));
+        Assert.Equal(after.Length > 0, VirtualService.MayHaveStuckFlows([Shop], [With(after), Shop]));
+
+        static VirtualService With(string tasks) => Service("10.0.1.2", tasks.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+    }
+
     [Fact]
     public void Asks_the_kernel_for_one_transaction()
     {

@@ -21,6 +21,12 @@ find_dotnet() {
         "or see https://learn.microsoft.com/dotnet/core/install/linux-debian, then try again"
 }
 
+# build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
+# its profiling and its many small collections are two fifths of the time.
+build_as_caller() {
+    DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet_as_caller build "$@"
+}
+
 # dotnet as the caller, with what find_dotnet found.
 dotnet_as_caller() {
     with_standard_files as_caller "$DOTNET_ROOT/dotnet" "$@"
@@ -32,6 +38,7 @@ dotnet_in_background() {
 }
 
 # For the simulator and unit tests: they make much garbage that is dead soon, and a sixth of their time went into collecting it early.
-use_large_generations() {
-    export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000
+# Most of their code runs too seldom to be worth a second compilation.
+tune_runtime_for_tests() {
+    export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000 DOTNET_gcConcurrent=0 DOTNET_TC_CallCountThreshold=0x200
 }

@@ -76,7 +76,7 @@ compile_native() {
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
-    dotnet_as_caller build "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
+    build_as_caller "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
     for compiled in "$out"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller ln "$compiled" "$directory/"; done
 }
@@ -118,7 +118,7 @@ publish_managed() {
     local log=$out/managed.log
     rm -rf "$out/managed"
     as_caller mkdir -p "$1"
-    dotnet_as_caller build "$top/src/Native.proj" -v q -nologo -p:Native=false \
+    build_as_caller "$top/src/Native.proj" -v q -nologo -p:Native=false \
         "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/managed" \
         -p:RestoreLockedMode=true -p:DebugType=portable </dev/null >"$log" 2>&1 ||
         { cat "$log" >&2; die "the build failed: correct what the compiler reports above, then try again"; }
@@ -138,7 +138,7 @@ build_next_programs() {
     level=$(sed -n "s/.*== ''\">\([0-9]*\)<.*/\1/p" "$top/src/Cluster.Model/Cluster.Model.csproj")
     as_caller mkdir -p "$out/next-level"
     as_caller cp -r "$programs" "$staging"
-    dotnet_as_caller build "$top/src/Cluster.Model" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=false \
+    build_as_caller "$top/src/Cluster.Model" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=false \
         "-p:ClusterFeatureLevel=$((level + 1))" "-p:IntermediateOutputPath=$out/next-level/obj/" -o "$staging" </dev/null ||
         die "building the next feature level failed: mend what the compiler says above, then try again"
     as_caller cp --remove-destination "$1/cluster" "$staging/"
@@ -161,7 +161,7 @@ build_released_programs() {
         as_caller rm -rf "$out/released"
         as_caller mkdir -p "$tree" "$staging"
         as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
-        dotnet_as_caller build "$tree/src/Native.proj" -v q -nologo "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:NativeOutput=$tree/native" \
+        build_as_caller "$tree/src/Native.proj" -v q -nologo "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:NativeOutput=$tree/native" \
             </dev/null >"$out/released/log" 2>&1 ||
             { cat "$out/released/log" >&2; die "building the release $release failed: see the compiler's messages above"; }
         for compiled in "$tree"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller cp "$compiled" "$staging/"; done

@@ -24,16 +24,16 @@ internal static partial class Interop
     /// Writes the file's changed pages, and returns where its data lie on the disk, in the order of the file. Returns
     /// null if the file system does not say.
     /// </summary>
-    public static List<Extent>? ExtentsOf(SafeFileHandle file)
+    public static List<Extent>? ExtentsOf(SafeFileHandle file, long from = 0, long end = long.MaxValue)
     {
         // struct fiemap has four words, and each struct fiemap_extent seven.
-        const int head = 4, each = 7, batch = 1024;
+        const int head = 4, each = 7, batch = 64;
         const long syncFirst = 1, last = 0x1, unwritten = 0x800, harmless = last | 0x1000 | 0x2000;
-        long[] map = new long[head + (each * batch)];
+        Span<long> map = stackalloc long[head + (each * batch)];
         List<Extent> extents = [];
-        for (long next = 0; ;)
+        for (long next = from; next < end;)
         {
-            (map[0], map[1], map[2], map[3]) = (next, long.MaxValue - next, next == 0 ? syncFirst : 0, batch);
+            (map[0], map[1], map[2], map[3]) = (next, end - next, next == from ? syncFirst : 0, batch);
             if (ioctl(file, MapExtents, map) != 0)
                 return Marshal.GetLastPInvokeError() is NotSupported or NotATerminal
                     ? null
@@ -41,16 +41,19 @@ internal static partial class Interop
             int count = (int)(map[2] >> 32);
             for (int i = 0; i < count; i++)
             {
-                Span<long> found = map.AsSpan(head + (each * i), each);
-                long flags = (uint)found[5], start = Math.Max(found[0], next), skipped = start - found[0];
-                next = Math.Max(next, found[0] + found[2]);
-                long address = (flags & ~harmless) == 0 ? found[1] + skipped : Extent.Unknown;
-                if ((flags & unwritten) == 0 && next > start) extents.Add(new Extent(start, next - start, address));
+                Span<long> found = map.Slice(head + (each * i), each);
+                long flags = (uint)found[5];
+                Extent extent = new Extent(found[0], found[2], (flags & ~harmless) == 0 ? found[1] : Extent.Unknown)
+                    .Within(next, end);
+                next = Math.Max(next, extent.End);
+                if ((flags & unwritten) == 0 && extent.Length > 0) extents.Add(extent);
                 if ((flags & last) != 0) return extents;
             }
 
-            if (count == 0) return extents;
+            if (count == 0) break;
         }
+
+        return extents;
     }
 
     /// <summary>Returns where the next data begin, or <see cref="long.MaxValue"/> if only a hole follows.</summary>
@@ -113,4 +116,11 @@ internal readonly record struct Extent(long Offset, long Length, long Address)
     public const long Unknown = -1;
 
     public long End => Offset + Length;
+
+    /// <summary>The part that lies between two offsets of the file.</summary>
+    public Extent Within(long from, long end)
+    {
+        long start = Math.Max(Offset, from);
+        return new Extent(start, Math.Min(End, end) - start, Address == Unknown ? Unknown : Address + start - Offset);
+    }
 }

@@ -11,21 +11,14 @@ namespace Cluster.Containers.Snapshots;
 /// </summary>
 /// <param name="work">The directory for new content files.</param>
 /// <param name="shelf">Has the former content.</param>
+/// <param name="path">The file's path in the volume.</param>
 /// <param name="former">The file's content in an earlier snapshot, or empty.</param>
 /// <param name="hashes">The hashes of the former content, if they are still known.</param>
 /// <param name="sharesBlocks">The draft is a reflink of the live file, instead of a copy.</param>
 internal sealed class ContentDraft(
-    SafeFileHandle work, SnapshotShelf shelf, Guid former, BlockHashes? hashes, bool sharesBlocks)
+    SafeFileHandle work, SnapshotShelf shelf, string path, Guid former, BlockHashes? hashes, bool sharesBlocks)
 {
-    /// <summary>
-    /// A multiple of every block size. The rest of a file is copied, since it cannot always be shared.
-    /// </summary>
-    public const int Alignment = 64 << 10;
-
-    /// <summary>Writes to a file wait for a reflink call, which takes time for each extent.</summary>
-    private const int ExtentsInACall = 256;
-
-    private List<Extent> _extents = [];
+    private readonly SharedFile _shared = new();
     private bool _isOwn;
 
     /// <summary>The former content for as long as the file equals it.</summary>
@@ -34,6 +27,8 @@ internal sealed class ContentDraft(
     public bool SharesBlocks => sharesBlocks;
 
     public BlockHashes? Hashes { get; private set; } = hashes;
+
+    private string OwnPath => $"{Interop.PathOf(work)}/{SnapshotShelf.FileNameOf(Content)}";
 
     /// <summary>In the last update, the file must not change.</summary>
     public void Update(SafeFileHandle live, long size, BlockHasher hasher, bool isLast, CancellationToken ct)
@@ -44,22 +39,11 @@ internal sealed class ContentDraft(
 
     private void Share(SafeFileHandle live, List<Extent> extents, long size, bool isLast, CancellationToken ct)
     {
-        if (!_isOwn) (Content, Hashes) = (Guid.Empty, null);
-        using SafeFileHandle draft = OpenOwn(ct);
-        if (RandomAccess.GetLength(draft) != size) RandomAccess.SetLength(draft, size);
-        long aligned = size - (size % Alignment);
-        foreach (FileRange range in FileRanges.Join(FileRanges.Unshared(extents, _extents, aligned), ExtentsInACall))
-        {
-            ct.ThrowIfCancellationRequested();
-            if (range.IsHole) FileRanges.Clear(draft, range.Offset, range.Length);
-            else if (!Interop.TryClone(live, draft, range.Offset, range.Length))
-                FileRanges.Copy(live, draft, range, ct);
-        }
-
-        FileRanges.Copy(live, draft, new FileRange(aligned, size - aligned, IsHole: false), ct);
-
-        // The live file may have moved on between the map and the reflink, so only the draft knows its blocks.
-        _extents = isLast ? [new Extent(0, size, Extent.Unknown)] : Interop.ExtentsOf(draft)!;
+        if (!_isOwn) (Content, Hashes, _isOwn) = (Manifest.NewId(), null, true);
+        using SafeFileHandle draft = File.Exists(OwnPath) || shelf.TryTakeSpare(path, OwnPath)
+            ? OpenOwn(ct)
+            : Interop.CreateFile(work, SnapshotShelf.FileNameOf(Content));
+        _shared.Update(live, extents, draft, size, isLast, ct);
     }
 
     private void CopyChanges(SafeFileHandle live, long size, BlockHasher hasher, CancellationToken ct)
@@ -93,8 +77,7 @@ internal sealed class ContentDraft(
 
     private SafeFileHandle OpenOwn(CancellationToken ct)
     {
-        if (_isOwn)
-            return Interop.OpenFile($"{Interop.PathOf(work)}/{SnapshotShelf.FileNameOf(Content)}", writes: true);
+        if (_isOwn) return Interop.OpenFile(OwnPath, writes: true);
         using SafeFileHandle? source = Content == Guid.Empty ? null : shelf.Open(Content);
         (Content, _isOwn) = (Manifest.NewId(), true);
         using (SafeFileHandle created = Interop.CreateFile(work, SnapshotShelf.FileNameOf(Content)))

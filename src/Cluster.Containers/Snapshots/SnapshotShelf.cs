@@ -7,12 +7,13 @@ namespace Cluster.Containers.Snapshots;
 /// Stores the snapshots of one volume: a manifest for each, and the content files, which snapshots share. A snapshot
 /// exists once its manifest has its name, and all its content is durable before that. Thread-safe.
 /// </summary>
-internal sealed class SnapshotShelf(string directory)
+internal sealed class SnapshotShelf(string directory, TimeProvider time)
 {
     /// <summary>Beyond this number of files, one sync of the file system is faster than one for each.</summary>
     private const int MostSingleSyncs = 64;
 
     private readonly string _contents = Path.Combine(directory, ".contents");
+    private readonly SpareContents _spares = new(Path.Combine(directory, ".spares"), time);
     private readonly Lock _lock = new();
     private readonly List<Manifest> _held = [];
     private bool _hasGarbage = true;
@@ -57,6 +58,12 @@ internal sealed class SnapshotShelf(string directory)
 
     public static string FileNameOf(Guid content) => content.ToString("N");
 
+    /// <summary>Moves a file to the target that once had the content of a path of the volume, if there is one.</summary>
+    public bool TryTakeSpare(string path, string target)
+    {
+        lock (_lock) return _spares.TryTake(path, target);
+    }
+
     /// <summary>Adds a snapshot, unless the name is taken.</summary>
     /// <param name="name">The snapshot's name.</param>
     /// <param name="manifest">Its content is in <paramref name="work"/> or belongs to a held snapshot.</param>
@@ -92,11 +99,14 @@ internal sealed class SnapshotShelf(string directory)
         }
     }
 
-    public void Remove(string name)
+    /// <param name="name">The snapshot's name.</param>
+    /// <param name="keepsSpares">Another snapshot will follow soon, and the shelf has reflinks.</param>
+    public void Remove(string name, bool keepsSpares = false)
     {
         lock (_lock)
         {
             if (!File.Exists(Path.Combine(directory, name))) return;
+            if (keepsSpares && TryRead(name) is { } removed) _spares.Offer(removed);
             File.Delete(Path.Combine(directory, name));
             Interop.Sync(directory);
             _hasGarbage = true;
@@ -109,29 +119,39 @@ internal sealed class SnapshotShelf(string directory)
     {
         lock (_lock)
         {
-            if (!_hasGarbage || !Directory.Exists(directory)) return;
-            string[] names = Names();
-            if (names.Length == 0 && _held.Count == 0)
-            {
-                FileTrees.Delete(directory);
-                return;
-            }
+            if (!Directory.Exists(directory)) return;
+            _spares.DeleteOld();
+            if (!_hasGarbage) return;
+            List<Manifest?> manifests = [.. Names().Select(TryRead), .. _held];
+            if (manifests.Count == 0) FileTrees.Delete(directory);
 
-            HashSet<string> needed = [];
-            try
-            {
-                foreach (Manifest manifest in names.Select(name => Read(name, Manifest.Read)).Concat(_held))
-                    needed.UnionWith(manifest.Files.Select(static file => FileNameOf(file.Content)));
-            }
-            catch (Exception e) when (e is InvalidDataException or EndOfStreamException)
-            {
-                return; // an unreadable manifest may need any content
-            }
-
+            // An unreadable manifest may need any content.
+            if (manifests.Count == 0 || manifests.Contains(null)) return;
+            HashSet<string> needed =
+                [.. manifests.SelectMany(static one => one!.Files).Select(static file => FileNameOf(file.Content))];
+            bool hasSpares = false;
             foreach (string path in Directory.GetFiles(_contents)
                 .Where(path => !needed.Contains(Path.GetFileName(path))))
-                File.Delete(path);
+            {
+                if (_spares.TryKeep(path)) hasSpares = true;
+                else File.Delete(path);
+            }
+
+            // A spare will change, so no crash may give it its former name back.
+            if (hasSpares) Interop.Sync(_contents);
             _hasGarbage = _held.Count > 0;
+        }
+    }
+
+    private Manifest? TryRead(string name)
+    {
+        try
+        {
+            return Read(name, Manifest.Read);
+        }
+        catch (Exception e) when (e is InvalidDataException or EndOfStreamException)
+        {
+            return null;
         }
     }
 

@@ -1,4 +1,4 @@
-using System.Text;
+using System.IO.Compression;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Snapshots;
@@ -6,6 +6,7 @@ namespace Cluster.Containers.Snapshots;
 /// <summary>
 /// The stream in which a snapshot travels between nodes: the id of a base that both have, the manifest, the number of
 /// data bytes, and for each content file that the base lacks, its difference to the base's file at the same path.
+/// The stream is compressed: that costs less than to send the bytes through a manager, even if the network is fast.
 /// </summary>
 internal static class SnapshotTransfer
 {
@@ -23,8 +24,8 @@ internal static class SnapshotTransfer
             plan.Add((entry.Content, FileRanges.Changes(file, before, ct)));
         }
 
-        BufferedStream buffered = new(output, 256 << 10);
-        using BinaryWriter writer = new(buffered, Encoding.UTF8, leaveOpen: true);
+        using BrotliStream compressed = new(output, new BrotliCompressionOptions { Quality = 0 }, leaveOpen: true);
+        using BinaryWriter writer = new(new BufferedStream(compressed, 256 << 10));
         writer.Write((common?.Head.Id ?? Guid.Empty).ToByteArray());
         manifest.Write(writer);
         writer.Write(plan.SelectMany(static file => file.Ranges).Sum(static range => range.IsHole ? 0 : range.Length));
@@ -54,23 +55,17 @@ internal static class SnapshotTransfer
         Stream input, Func<Guid, Manifest?> holdBase, SnapshotShelf shelf, string work, Action<long, long> progress,
         CancellationToken ct)
     {
-        using BinaryReader reader = new(new BufferedStream(input, 256 << 10));
-        Guid baseId = Manifest.ReadId(reader);
+        using BinaryReader reader = new(new BufferedStream(new BrotliStream(input, CompressionMode.Decompress), 256 << 10));
+        Guid baseId = ReadBase(reader);
         Manifest? common = baseId == Guid.Empty ? null : holdBase(baseId);
         Manifest.Require((common?.Head.Id ?? Guid.Empty) == baseId, "its base is no longer on this node");
         Manifest manifest = Manifest.Read(reader);
         (long done, long total) = (0, reader.ReadInt64());
         progress(done, total);
-        using SafeFileHandle directory = Interop.OpenDirectoryPath(work);
         byte[] buffer = new byte[FileRanges.ChunkBytes];
         foreach ((TreeEntry entry, Guid former) in Missing(manifest, common))
         {
-            using SafeFileHandle file = Interop.CreateFile(directory, SnapshotShelf.FileNameOf(entry.Content));
-            using (SafeFileHandle? before = former == Guid.Empty ? null : shelf.Open(former))
-            {
-                if (before is not null) FileRanges.Copy(before, file, ct);
-            }
-
+            using SafeFileHandle file = Create(entry, former, shelf, work, ct);
             RandomAccess.SetLength(file, entry.Size);
             for (int count = reader.ReadInt32(); count > 0; count--)
             {
@@ -95,6 +90,37 @@ internal static class SnapshotTransfer
         Manifest.Require(done == total && reader.BaseStream.ReadByte() < 0, "it has another length than announced");
         progress(done, total);
         return manifest;
+    }
+
+    private static Guid ReadBase(BinaryReader reader)
+    {
+        try
+        {
+            return Manifest.ReadId(reader);
+        }
+        catch (InvalidOperationException e) // how Brotli refuses a stream
+        {
+            throw new InvalidDataException("the other node sends a format that this version does not know", e);
+        }
+    }
+
+    /// <summary>Creates the content file of an entry, with the former content in it.</summary>
+    private static SafeFileHandle Create(TreeEntry entry, Guid former, SnapshotShelf shelf, string work, CancellationToken ct)
+    {
+        string name = SnapshotShelf.FileNameOf(entry.Content), path = Path.Combine(work, name);
+        using SafeFileHandle? before = former == Guid.Empty ? null : shelf.Open(former);
+        if (before is not null && shelf.TryTakeSpare(entry.Path, path))
+        {
+            using SafeFileHandle spare = Interop.OpenFile(path, writes: true);
+            new SharedFile().Update(before, Interop.ExtentsOf(before)!, spare, RandomAccess.GetLength(before), isLast: true, ct);
+        }
+        else
+        {
+            using SafeFileHandle directory = Interop.OpenDirectoryPath(work), created = Interop.CreateFile(directory, name);
+            if (before is not null) FileRanges.Copy(before, created, ct);
+        }
+
+        return Interop.OpenFile(path, writes: true);
     }
 
     private static void Write(

@@ -13,7 +13,7 @@ internal sealed class TreeCapture : IDisposable
     /// A file up to this size is copied instead of shared if it keeps changing, or has a size of whole MiB. Such files
     /// are the logs of databases, where each commit would otherwise wait for a copy-on-write.
     /// </summary>
-    private const long LargestBusyFile = 16 << 20;
+    public const long LargestBusyFile = 16 << 20;
 
     /// <summary>The hashes of smaller files are not worth their memory.</summary>
     private const long SmallestHashedFile = 256 << 10;
@@ -167,10 +167,10 @@ internal sealed class TreeCapture : IDisposable
         KnownFile? known = draft is null ? _before.GetValueOrDefault(status.Number) : null;
         Guid former = known?.Entry.Content ?? _former.GetValueOrDefault(entry.Path);
         bool isLikeLog = former != Guid.Empty || status.Size % FileRanges.ChunkBytes == 0;
-        bool shares = SharesBlocks && status.Size > (isLikeLog ? LargestBusyFile : ContentDraft.Alignment);
+        bool shares = SharesBlocks && status.Size > (isLikeLog ? LargestBusyFile : SharedFile.Alignment);
         if (!shares && former == Guid.Empty && status.Size > FileRanges.ChunkBytes)
             _pool.RequireRoom(status.Blocks * 512);
-        return _drafts[status.Number] = new ContentDraft(_work, _shelf, former, known?.Hashes, shares);
+        return _drafts[status.Number] = new ContentDraft(_work, _shelf, entry.Path, former, known?.Hashes, shares);
     }
 
     private static TreeEntry Describe(TreeEntry place, InodeStatus status, List<(string Name, byte[] Value)> attributes)

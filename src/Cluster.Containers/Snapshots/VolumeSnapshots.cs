@@ -23,7 +23,7 @@ internal sealed partial class VolumeSnapshots(
     private const string Preparing = "moving-into-the-pool";
 
     /// <summary>After a pass this short, little is left for the frozen one.</summary>
-    private static readonly TimeSpan ShortPass = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ShortPass = TimeSpan.FromMilliseconds(400);
 
     private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(200);
 
@@ -157,7 +157,7 @@ internal sealed partial class VolumeSnapshots(
         GuardAsync($"remove snapshot {name} of volume {volume}", () => OnThreadAsync(() =>
         {
             pool.Attach();
-            StateOf(volume).Shelf.Remove(Checked(name));
+            StateOf(volume).Shelf.Remove(Checked(name), keepsSpares: VolumeSnapshotNames.IsCopy(name) && pool.CanShare);
             return true;
         }));
 
@@ -294,7 +294,7 @@ internal sealed partial class VolumeSnapshots(
 
     private VolumeState StateOf(string volume) =>
         _states.GetOrAdd(
-            Checked(volume), name => new VolumeState(new SnapshotShelf(Path.Combine(pool.Snapshots, name))));
+            Checked(volume), name => new VolumeState(new SnapshotShelf(Path.Combine(pool.Snapshots, name), time)));
 
     private Task<T> InTurnAsync<T>(
         string volume, string what, Func<VolumeState, Task<T>> workAsync, CancellationToken ct) =>

@@ -6,7 +6,7 @@ namespace Cluster.UnitTests.Agent;
 
 public sealed class AgentClockTests
 {
-    private readonly SetTime _time = new();
+    private readonly ManualTime _time = new();
 
     [Fact]
     public void Follows_the_wall_clock()
@@ -37,23 +37,4 @@ public sealed class AgentClockTests
     [InlineData("", 0L)]
     [InlineData("MemTotal: nonsense kB", 0L)]
     public void Reads_the_memory_of_the_machine(string text, long bytes) => Assert.Equal(bytes, NodeDescriber.TotalMemoryBytes(text));
-
-    private sealed class SetTime : TimeProvider
-    {
-        private long _stamp;
-
-        public DateTimeOffset Wall { get; set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _stamp;
-
-        public override DateTimeOffset GetUtcNow() => Wall;
-
-        public void Advance(TimeSpan time)
-        {
-            _stamp += time.Ticks;
-            Wall += time;
-        }
-    }
 }

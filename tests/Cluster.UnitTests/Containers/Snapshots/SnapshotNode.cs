@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Compression;
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Snapshots;
@@ -36,7 +37,10 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
     /// <summary>The data bytes of the last fetch.</summary>
     public long Fetched { get; private set; }
 
-    /// <summary>Changes what this node sends.</summary>
+    /// <summary>The length of the last stream that this node has sent.</summary>
+    public long Sent { get; private set; }
+
+    /// <summary>Changes what this node sends, before it is compressed.</summary>
     public Func<byte[], byte[]> Tamper { get; set; } = static bytes => bytes;
 
     public VolumeSnapshots Restart()
@@ -80,9 +84,12 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
     public async Task ReadAsync(
         NodeId from, string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct)
     {
-        using MemoryStream sent = new();
+        using MemoryStream sent = new(), plain = new();
         await Snapshots.SendAsync(volume, snapshot, bases, sent, ct);
-        await output.WriteAsync(Tamper(sent.ToArray()), ct);
+        (Sent, sent.Position) = (sent.Length, 0);
+        await using (BrotliStream packed = new(sent, CompressionMode.Decompress)) await packed.CopyToAsync(plain, ct);
+        await using BrotliStream again = new(output, CompressionLevel.NoCompression, leaveOpen: true);
+        await again.WriteAsync(Tamper(plain.ToArray()), ct);
     }
 
     public void Report((long Done, long Total) value) => Fetched = value.Done;

@@ -76,7 +76,7 @@ compile_native() {
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
-    build_as_caller "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
+    dotnet_as_caller build "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
     for compiled in "$out"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller ln "$compiled" "$directory/"; done
 }
@@ -161,7 +161,7 @@ build_released_programs() {
         as_caller rm -rf "$out/released"
         as_caller mkdir -p "$tree" "$staging"
         as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
-        build_as_caller "$tree/src/Native.proj" -v q -nologo "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:NativeOutput=$tree/native" \
+        dotnet_as_caller build "$tree/src/Native.proj" -v q -nologo "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:NativeOutput=$tree/native" \
             </dev/null >"$out/released/log" 2>&1 ||
             { cat "$out/released/log" >&2; die "building the release $release failed: see the compiler's messages above"; }
         for compiled in "$tree"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller cp "$compiled" "$staging/"; done

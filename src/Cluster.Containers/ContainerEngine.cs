@@ -112,12 +112,13 @@ public sealed class ContainerEngine : IDisposable
             _paths.Builds, timeProvider);
         MountMaker mounts = new(_volumes, _snapshots, _images, snapshots, new TaskMounts(_paths.Mounts), files);
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
+        ShimProcesses shims = new(_paths, options.Namespace);
+        _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
         ContainerMaker maker = new(
-            _paths, _client, _images, snapshots, mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, timeProvider,
+            _paths, _client, _images, snapshots, mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays, timeProvider,
             loggers.CreateLogger<ContainerMaker>());
         int parallelStarts = options.ParallelStarts > 0 ? options.ParallelStarts : 2 * Environment.ProcessorCount;
         _checker = new HealthChecker(_client, tasks, files, cgroups, parallelStarts, timeProvider);
-        ShimProcesses shims = new(_paths, options.Namespace);
         CommandRunner commands = new(_client, tasks, files, cgroups, timeProvider);
         _rescue = new OutputRescue(shims, tasks, _streams, _logs, timeProvider, loggers.CreateLogger<OutputRescue>());
         _runtime = new ContainerdRuntime(
@@ -125,7 +126,6 @@ public sealed class ContainerEngine : IDisposable
             cgroups, new ContainerRoots(_images, snapshots, mounts, files, tasks, cgroups), shims.Kill, host, parallelStarts, timeProvider,
             loggers.CreateLogger<ContainerdRuntime>());
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
-        _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
     }
 
     public ILocalRuntime Runtime => _runtime;

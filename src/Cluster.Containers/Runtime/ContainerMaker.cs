@@ -27,7 +27,7 @@ namespace Cluster.Containers.Runtime;
 internal sealed partial class ContainerMaker(
     ContainerdPaths paths, ContainerdClient client, ImageStore images, TaskSnapshots snapshots, MountMaker mountMaker, EtcFiles files,
     SecretsTmpfs secrets, LogCollector logs, LogForwarders forwarders, ContainerStreams streams, Cgroups cgroups, HostFacts host,
-    TimeProvider timeProvider, ILogger<ContainerMaker> logger)
+    StrayShims strays, TimeProvider timeProvider, ILogger<ContainerMaker> logger)
 {
     private const string SpecType = "types.containerd.io/opencontainers/runtime-spec/1/Spec", Nowhere = "/dev/null";
 
@@ -143,6 +143,7 @@ internal sealed partial class ContainerMaker(
         {
             // An earlier attempt ended before it created a task (the caller has checked). Its spec may be from another
             // boot.
+            await strays.EndFormerAsync(plan.TaskId, ct);
             await client.Containers.DeleteAsync(new DeleteContainerRequest { Id = id }, cancellationToken: ct);
             await client.Containers.CreateAsync(new CreateContainerRequest { Container = container }, cancellationToken: ct);
         }

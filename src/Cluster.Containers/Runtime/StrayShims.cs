@@ -20,6 +20,9 @@ internal sealed partial class StrayShims(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan KillPeriod = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>For containerd to remove the bundle of an interrupted creation, and then for a shim to exit by itself.</summary>
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(10), ExitTime = TimeSpan.FromMilliseconds(250);
+
     public async Task RunAsync(CancellationToken ct)
     {
         IReadOnlySet<TaskId> suspects = new HashSet<TaskId>();
@@ -59,6 +62,21 @@ internal sealed partial class StrayShims(
         }
 
         return strays;
+    }
+
+    /// <summary>
+    /// Ends the shim of an interrupted creation, before the next attempt. containerd would take that shim for the new
+    /// one, since it has the task's socket, and wait forever if it does not answer. The task must be unknown to containerd.
+    /// </summary>
+    public async Task EndFormerAsync(TaskId taskId, CancellationToken ct)
+    {
+        string bundle = paths.BundleOf(containerNamespace, taskId.ToString());
+        for (long since = timeProvider.GetTimestamp(); Directory.Exists(bundle); await Task.Delay(KillPeriod, timeProvider, ct))
+            if (timeProvider.GetElapsedTime(since) > CleanUpTimeout) return; // the attempt fails, and is repeated
+
+        if (!processes.List().Any(shim => shim.TaskId == taskId)) return;
+        await Task.Delay(ExitTime, timeProvider, ct);
+        foreach ((_, int pid) in processes.List().Where(shim => shim.TaskId == taskId)) await EndAsync(taskId, pid, ct);
     }
 
     /// <summary>Returns the tasks that have a bundle directory.</summary>

@@ -80,6 +80,49 @@ public sealed class SupervisionTests(EngineFixture fixture)
         }
     }
 
+    /// <summary>A shim whose start was cut off has the task's socket, and may never answer there.</summary>
+    [Fact]
+    public async Task Makes_a_container_again_whose_first_shim_is_lost_and_hangs()
+    {
+        ContainerPlan plan = EngineFixture.Plan("sleep", "1000");
+        try
+        {
+            await fixture.Runtime.PrepareAsync(plan, Ct);
+            int first = await fixture.Runtime.StartAsync(plan.TaskId, Ct), shim = Shim(first);
+            await LoseAsync(plan.TaskId);
+            (await Command.RunAsync("kill", ["-STOP", $"{shim}"], Ct)).OrThrow();
+
+            await fixture.Runtime.PrepareAsync(plan, Ct);
+            Assert.NotEqual(shim, Shim(await fixture.Runtime.StartAsync(plan.TaskId, Ct)));
+            await Eventually.HoldsAsync("the first is gone", Limit, _ => Task.FromResult(Directory.Exists($"/proc/{first}") ? "it runs" : null), Ct);
+        }
+        finally
+        {
+            await fixture.RemoveAsync(plan.TaskId);
+        }
+    }
+
+    /// <summary>Makes containerd forget a container whose shim stays.</summary>
+    private async Task LoseAsync(TaskId taskId)
+    {
+        string bundle = new ContainerdPaths(fixture.Options).BundleOf(fixture.Options.Namespace, taskId.ToString());
+        int containerd = PeerProcess.Listening(Socket);
+        (await Command.RunAsync("umount", ["--lazy", bundle + "/rootfs"], Ct)).OrThrow();
+        Directory.Delete(bundle, recursive: true);
+        Process.GetProcessById(containerd).Kill();
+        await Eventually.HoldsAsync("another containerd answers", Limit, async ct =>
+        {
+            try
+            {
+                return PeerProcess.Listening(Socket) != containerd && (await fixture.Runtime.ListAsync(ct)).Count > 0 ? null : "not yet";
+            }
+            catch (RuntimeException e) when (e.IsTemporary)
+            {
+                return e.Message;
+            }
+        }, Ct);
+    }
+
     /// <summary>As containerd forgets one whose making was cut off: its bundle is gone, shim and container are there.</summary>
     [Fact]
     public async Task Ends_a_shim_that_containerd_has_lost()
@@ -94,25 +137,8 @@ public sealed class SupervisionTests(EngineFixture fixture)
                 pids[i] = await fixture.Runtime.StartAsync(plan.TaskId, Ct);
             }
 
-            string bundle = new ContainerdPaths(fixture.Options).BundleOf(fixture.Options.Namespace, lost.TaskId.ToString());
-            int containerd = PeerProcess.Listening(Socket);
-            (await Command.RunAsync("umount", ["--lazy", bundle + "/rootfs"], Ct)).OrThrow();
-            Directory.Delete(bundle, recursive: true);
-            Process.GetProcessById(containerd).Kill();
-            await Eventually.HoldsAsync("another containerd answers", Limit, async ct =>
-            {
-                try
-                {
-                    return PeerProcess.Listening(Socket) != containerd
-                        && (await fixture.Runtime.ListAsync(ct)).Any(task => task.TaskId == kept.TaskId)
-                        ? null
-                        : "not yet";
-                }
-                catch (RuntimeException e) when (e.IsTemporary)
-                {
-                    return e.Message;
-                }
-            }, Ct);
+            await LoseAsync(lost.TaskId);
+            Assert.Contains(await fixture.Runtime.ListAsync(Ct), task => task.TaskId == kept.TaskId);
             await fixture.Runtime.RemoveAsync(lost.TaskId, Ct);
             Assert.True(Directory.Exists($"/proc/{pids[0]}"));
 

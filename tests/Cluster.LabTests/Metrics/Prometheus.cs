@@ -40,11 +40,11 @@ internal sealed class Prometheus : IAsyncDisposable
 
     private static JsonArray List(JsonNode? data, string name) => data?[name] as JsonArray ?? [];
 
-    /// <summary>Null: it does not answer yet.</summary>
+    /// <summary>Null: it does not listen yet, or answers 503 because it is not ready.</summary>
     private async Task<JsonNode?> AskAsync(string path, CancellationToken ct)
     {
         if (_running.IsCompleted) throw new InvalidOperationException($"prometheus has ended: {(await _running).Errors}");
-        var answer = await _lab.ExecuteAsync("lan", ["curl", "-sS", "--max-time", "10", $"http://{Address}/api/v1/{path}"], ct);
+        var answer = await _lab.ExecuteAsync("lan", ["curl", "-sSf", "--max-time", "10", $"http://{Address}/api/v1/{path}"], ct);
         return answer.ExitCode == 0 ? JsonNode.Parse(answer.Output)?["data"] : null;
     }
 }

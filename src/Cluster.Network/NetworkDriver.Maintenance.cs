@@ -19,6 +19,10 @@ public sealed partial class NetworkDriver
 
     /// <summary>The latest network request of each attached task.</summary>
     private readonly Dictionary<TaskId, NetworkRequest> _attached = [];
+
+    /// <summary>The tasks that were attached as internal. Their networks cannot tell: these may be gone before the tasks are.</summary>
+    private readonly HashSet<TaskId> _internal = [];
+
     private uint _rulesVersion, _lookedAtVersion;
     private IReadOnlyList<string> _firewalls = [];
 
@@ -78,7 +82,7 @@ public sealed partial class NetworkDriver
     private async Task RestoreRulesLockedAsync(CancellationToken ct)
     {
         string[] own = [
-            .. _bridge.RulesOf(_attached.Keys, _attached.Values.Any(IsInternal)), .. _mesh.Tables, .. _listeners.Tables, .. _tunnels.Tables,
+            .. _bridge.RulesOf(_attached.Keys, _internal.Count > 0), .. _mesh.Tables, .. _listeners.Tables, .. _tunnels.Tables,
             .. _encryption.Tables];
         if (own.Length == 0 || own.Except(_bridge.Rules).FirstOrDefault() is not { } missing) return;
         LogRulesGone(missing);

@@ -223,6 +223,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         foreach (AttachedAddress own in overlay)
             await PlaceOf(own.NetworkId).PlugAsync(request.TaskId, own, TaskDevice.NameInside(own.Address, inside.Links()), inside, taskNamespace);
         _attached[request.TaskId] = request;
+        if (isInternal) _internal.Add(request.TaskId);
         ValueList<NetworkId> networks = overlay.Select(static own => own.NetworkId).ToValueList();
         await _bridges.UnplugAsync(request.TaskId, networks);
         if (_naming.IsElsewhere(request.TaskId, networks)) await _overlays.UnplugAsync(request.TaskId, networks);
@@ -244,6 +245,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private async Task DetachLockedAsync(TaskId taskId)
     {
         _attached.Remove(taskId);
+        _internal.Remove(taskId);
         _naming.Detach(taskId);
         await _overlays.UnplugAsync(taskId);
         await _bridges.UnplugAsync(taskId);

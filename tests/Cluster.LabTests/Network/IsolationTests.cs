@@ -5,7 +5,9 @@ using Cluster.Agent.Runtime;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 using Cluster.Model.Objects;
+using Cluster.Network.Forwarding;
 using Cluster.Network.Netlink;
+using Cluster.Network.Rules;
 using Microsoft.Win32.SafeHandles;
 using Xunit;
 
@@ -61,6 +63,18 @@ public sealed class IsolationTests
             await server.ReceiveAsync(buffer, timeout.Token);
             Assert.Equal(own.GetAddressBytes(), buffer);
         }
+    }
+
+    /// <summary>The node missed the rules for such tasks, blamed another program, and cut the container off from the outside.</summary>
+    [Fact]
+    public async Task A_container_whose_network_is_gone_before_it_does_not_become_internal()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode node = cluster.Nodes[0];
+        await cluster.StartTaskAsync(cluster.AddService("web", 50), node, 11);
+        await node.ApplyAsync(cluster.Table with { Networks = [TestCluster.Ingress], Services = [], Tasks = [] });
+        await node.MaintainAsync();
+        Assert.DoesNotContain(InternalRules.Name, await node.Thread.RunAsync(() => Task.FromResult(Nftables.Tables().ToList())));
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Cluster.Rpc.Server.Calls;
 
 /// <summary>
 /// The methods of a server, by their paths. gRPC makes the handler of each at its first call: a native program builds
-/// the generic types for it at run time, and doing that for all methods was half of a daemon's start. Thread-safe.
+/// the generic types for it at run time, which for all methods took 0.4 s of a daemon's start. Thread-safe.
 /// </summary>
 internal sealed class MethodTable : ServiceBinderBase
 {
@@ -72,5 +72,5 @@ internal sealed class ServedMethod(IMethod method, Lazy<RequestDelegate> handler
 {
     public IMethod Method => method;
 
-    public Task AnswerAsync(HttpContext http) => handler.Value(http);
+    public RequestDelegate Answer { get; } = http => handler.Value(http);
 }

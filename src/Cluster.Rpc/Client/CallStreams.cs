@@ -1,45 +1,13 @@
 using Grpc.Core;
-using Grpc.Core.Interceptors;
 
 namespace Cluster.Rpc.Client;
-
-/// <summary>Gives interrupted streams a status that explains the failure.</summary>
-internal sealed class StatusInterceptor(RpcAddress address) : Interceptor
-{
-    public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
-        ClientInterceptorContext<TRequest, TResponse> context, AsyncClientStreamingCallContinuation<TRequest, TResponse> continuation)
-    {
-        AsyncClientStreamingCall<TRequest, TResponse> call = continuation(context);
-        return new AsyncClientStreamingCall<TRequest, TResponse>(
-            new UploadWriter<TRequest>(call.RequestStream, call.ResponseAsync), call.ResponseAsync, call.ResponseHeadersAsync, call.GetStatus,
-            call.GetTrailers, call.Dispose);
-    }
-
-    public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
-        TRequest request, ClientInterceptorContext<TRequest, TResponse> context,
-        AsyncServerStreamingCallContinuation<TRequest, TResponse> continuation)
-    {
-        AsyncServerStreamingCall<TResponse> call = continuation(request, context);
-        return new AsyncServerStreamingCall<TResponse>(
-            new ResponseReader<TResponse>(call.ResponseStream, address), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
-    }
-
-    public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
-        ClientInterceptorContext<TRequest, TResponse> context, AsyncDuplexStreamingCallContinuation<TRequest, TResponse> continuation)
-    {
-        AsyncDuplexStreamingCall<TRequest, TResponse> call = continuation(context);
-        return new AsyncDuplexStreamingCall<TRequest, TResponse>(
-            call.RequestStream, new ResponseReader<TResponse>(call.ResponseStream, address), call.ResponseHeadersAsync, call.GetStatus,
-            call.GetTrailers, call.Dispose);
-    }
-}
 
 /// <summary>
 /// Ends a response stream with Unavailable if its connection is lost midway, so that the reader reconnects.
 /// </summary>
-internal sealed class ResponseReader<T>(IAsyncStreamReader<T> inner, RpcAddress address) : IAsyncStreamReader<T>
+internal sealed class ResponseReader<T>(IAsyncStreamReader<object> inner, RpcAddress address) : IAsyncStreamReader<T>
 {
-    public T Current => inner.Current;
+    public T Current => (T)inner.Current;
 
     public async Task<bool> MoveNext(CancellationToken cancellationToken)
     {
@@ -58,7 +26,7 @@ internal sealed class ResponseReader<T>(IAsyncStreamReader<T> inner, RpcAddress 
 /// A request stream whose writes fail with the server's status, not with "cancelled", when the server has ended the
 /// call. They also never block forever, as the gRPC package's writes sometimes do when the server has stopped reading.
 /// </summary>
-internal sealed class UploadWriter<T>(IClientStreamWriter<T> inner, Task response) : IClientStreamWriter<T>
+internal sealed class UploadWriter(IClientStreamWriter<object> inner, Task response) : IClientStreamWriter<object>
 {
     public WriteOptions? WriteOptions
     {
@@ -66,9 +34,9 @@ internal sealed class UploadWriter<T>(IClientStreamWriter<T> inner, Task respons
         set => inner.WriteOptions = value;
     }
 
-    public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+    public Task WriteAsync(object message) => WriteAsync(message, CancellationToken.None);
 
-    public async Task WriteAsync(T message, CancellationToken cancellationToken)
+    public async Task WriteAsync(object message, CancellationToken cancellationToken)
     {
         if (response.IsCompleted)
         {

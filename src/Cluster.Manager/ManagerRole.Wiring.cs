@@ -71,6 +71,7 @@ public sealed partial class ManagerRole
         _membership = new MembershipReconciler(_raft, _control, options.TimeProvider, options.Loggers.CreateLogger<MembershipReconciler>());
         _reports = new NodeReports(_control, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());
         NodeReportsClient leaderReports = new(leader, _reports, options.NodeId);
+        _statuses = new StatusRelay(leaderReports.UpdateTaskStatusesAsync);
         _load = new LoadRelay(sessions, leaderReports, options.TimeProvider);
         _sessions = new SessionReporter(
             _control, _raft, sessions, leaderReports, options.TimeProvider, options.Loggers.CreateLogger<SessionReporter>());
@@ -126,7 +127,7 @@ public sealed partial class ManagerRole
                 Managers.BindService(managers),
                 V1.CertificateAuthority.BindService(authority),
                 V1.Dispatcher.BindService(new DispatcherService(
-                    _control, sessions, leaderReports, assignments, authorizer, _load, options.TimeProvider)),
+                    _control, sessions, leaderReports, assignments, authorizer, _statuses, _load, options.TimeProvider)),
                 LogRelay.BindService(new LogRelayService(broker, authorizer)),
                 ExecRelay.BindService(new ExecRelayService(execBroker, authorizer)),
                 ImageRelay.BindService(new ImageRelayService(nodeExec, _control.Committed, authorizer)),

@@ -42,6 +42,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly CsiCallRunner _csi;
     private readonly NodeReports _reports;
     private readonly SessionReporter _sessions;
+    private readonly StatusRelay _statuses;
     private readonly LoadRelay _load;
     private readonly SnapshotSaver _snapshots;
     private readonly PeerTransport _peers;
@@ -158,6 +159,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _sessions.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _statuses.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _load.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => AnnounceUntilEndAsync(together.Token), CancellationToken.None),
             Task.Run(() => _trust.RunAsync(Server.Reauthorize, together.Token), CancellationToken.None),

@@ -40,7 +40,10 @@ internal sealed class ManagersService(
         reports.UpdateNodeAsync(request, context.CancellationToken);
 
     public override Task<UpdateTaskStatusesResponse> UpdateTaskStatuses(UpdateTaskStatusesRequest request, ServerCallContext context) =>
-        reports.UpdateTaskStatusesAsync(request, context.CancellationToken);
+        reports.UpdateTaskStatusesAsync([request], context.CancellationToken);
+
+    public override Task<UpdateTaskStatusesResponse> UpdateStatusesOfNodes(UpdateStatusesOfNodesRequest request, ServerCallContext context) =>
+        reports.UpdateTaskStatusesAsync(request.Nodes, context.CancellationToken);
 
     public override Task<VolumeAnswer> ReportVolumes(ReportVolumesRequest request, ServerCallContext context) =>
         reports.ReportVolumesAsync(request, context.CancellationToken);

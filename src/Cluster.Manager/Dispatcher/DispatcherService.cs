@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Threading.Channels;
 using Cluster.Api.Codec;
 using Cluster.Api.Sealing;
 using Cluster.Api.V1;
@@ -8,7 +6,6 @@ using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Manager.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
-using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Rpc.Server;
 using Grpc.Core;
@@ -24,7 +21,7 @@ namespace Cluster.Manager.Dispatcher;
 /// </summary>
 internal sealed class DispatcherService(
     ManagerEventLoop control, AgentSessions sessions, NodeReportsClient leader, AssignmentMessages assignments, Authorizer authorizer,
-    LoadRelay load, TimeProvider timeProvider)
+    StatusRelay statuses, LoadRelay load, TimeProvider timeProvider)
     : V1.Dispatcher.DispatcherBase
 {
     public override async Task Session(
@@ -118,23 +115,22 @@ internal sealed class DispatcherService(
     {
         NodeUpdateRateLimit pace = new(timeProvider);
         LoadRateLimit loadPace = new(timeProvider);
+        Task storing = Task.CompletedTask;
         while (await requests.MoveNext(ct))
         {
             AgentMessage message = requests.Current;
             TimeSpan? clockSkew = message.Heartbeat is { } heartbeat ? WallClocks.Ahead(heartbeat.WallClockTicks, timeProvider) : null;
             await control.PostAsync(() => sessions.Heard(session, clockSkew, control.Core.Elapsed), ct);
+
+            // Heartbeats overtake a report that waits for a busy leader: without them, the node would be taken for lost.
+            if (message.MessageCase is not (AgentMessage.MessageOneofCase.Heartbeat or AgentMessage.MessageOneofCase.Load)) await storing;
             switch (message.MessageCase)
             {
                 case AgentMessage.MessageOneofCase.Heartbeat:
                     stream.TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck() });
                     break;
                 case AgentMessage.MessageOneofCase.Statuses:
-                    await LowPriority.WaitAsync(ct);
-
-                    // Updates are acknowledged only after they are committed.
-                    await leader.UpdateTaskStatusesAsync(
-                        new UpdateTaskStatusesRequest { NodeId = session.NodeId.ToString(), Updates = { message.Statuses.Updates } }, ct);
-                    stream.TrySend(new ManagerMessage { StatusAck = new StatusAck { Sequence = message.Statuses.Sequence } });
+                    storing = StoreAsync(session.NodeId, message.Statuses, stream, ct);
                     break;
                 case AgentMessage.MessageOneofCase.Volumes:
                     ReportVolumesRequest report =
@@ -157,6 +153,23 @@ internal sealed class DispatcherService(
                     throw Refused(ErrorKind.Invalid, $"{message.MessageCase} has no place in a session that has begun");
             }
         }
+
+        await storing;
+    }
+
+    /// <summary>Acknowledges the updates when they are committed, and otherwise ends the session with the reason.</summary>
+    private async Task StoreAsync(NodeId node, StatusBatch report, AgentStream stream, CancellationToken ct)
+    {
+        try
+        {
+            await statuses.PassAsync(new UpdateTaskStatusesRequest { NodeId = node.ToString(), Updates = { report.Updates } }, ct);
+            await LowPriority.WaitAsync(ct); // one commit may answer thousands of sessions
+            stream.TrySend(new ManagerMessage { StatusAck = new StatusAck { Sequence = report.Sequence } });
+        }
+        catch (Exception e)
+        {
+            stream.Fail(e);
+        }
     }
 
     private static string AddressOf(Caller caller) => caller.Address?.ToString() ?? "";
@@ -168,110 +181,6 @@ internal sealed class DispatcherService(
     }
 
     private static RpcException Refused(ErrorKind kind, string message) => Replies.Refused(kind, message);
-}
-
-/// <summary>
-/// One agent's open stream, as the rest of the manager sees it: a queue of messages to send, a signal that its
-/// assignments changed, and a way to end it. Thread-safe.
-/// </summary>
-internal sealed class AgentStream : IAgentStream, IDisposable
-{
-    private const int MaxQueuedMessages = 256;
-
-    /// <summary>A marker that only wakes the writer and is never sent.</summary>
-    public static readonly ManagerMessage Wake = new();
-
-    private readonly CancellationTokenSource _ended = new();
-    private readonly Channel<ManagerMessage> _outgoing = Channel.CreateBounded<ManagerMessage>(
-        new BoundedChannelOptions(MaxQueuedMessages) { SingleReader = true });
-    private int _assignmentsChanged;
-    private Held? _inventory;
-
-    public AgentStream() => Ended = _ended.Token;
-
-    /// <summary>Cancelled when another session of the node replaced this one, the manager stopped serving it, or the agent has gone.</summary>
-    public CancellationToken Ended { get; }
-
-    public ChannelReader<ManagerMessage> Outgoing => _outgoing.Reader;
-
-    /// <summary>
-    /// Queues a message, or ends the stream if its queue is full. The agent then reconnects and resumes.
-    /// </summary>
-    public bool TrySend(ManagerMessage message)
-    {
-        if (_outgoing.Writer.TryWrite(message)) return true;
-        End();
-        return false;
-    }
-
-    public void Welcome(AgentSession session, IEnumerable<string> managers, DesiredIdentity identity) => TrySend(new ManagerMessage
-    {
-        Welcome = new Welcome
-        {
-            SessionId = session.Id,
-            HeartbeatPeriodTicks = session.HeartbeatPeriod.Ticks,
-            Incarnation = identity.Incarnation,
-            Managers = { managers },
-            Role = identity.Role.ToProto(),
-            RaftMemberId = identity.RaftMemberId ?? 0,
-            RootsDigest = identity.RootsDigest.ToProto(),
-        },
-    });
-
-    public void ChangePeriod(TimeSpan heartbeatPeriod) =>
-        TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck { HeartbeatPeriodTicks = heartbeatPeriod.Ticks } });
-
-    public void ChangeManagers(IEnumerable<string> addresses) =>
-        TrySend(new ManagerMessage { Managers = new ManagerList { Addresses = { addresses } } });
-
-    public void ChangeIdentity(DesiredIdentity identity) => TrySend(new ManagerMessage
-    {
-        RoleChange = new RoleChange
-        {
-            Role = identity.Role.ToProto(),
-            RootsDigest = identity.RootsDigest.ToProto(),
-            RaftMemberId = identity.RaftMemberId ?? 0,
-            Incarnation = identity.Incarnation,
-        },
-    });
-
-    /// <summary>Signals changed assignments. Repeated signals cost nothing.</summary>
-    public void ChangeAssignments()
-    {
-        // The wake-up carries no data: the writer reads the newest committed state when it runs.
-        if (Interlocked.Exchange(ref _assignmentsChanged, 1) == 0) _outgoing.Writer.TryWrite(Wake);
-    }
-
-    public bool TakeAssignmentsChanged() => Interlocked.Exchange(ref _assignmentsChanged, 0) == 1;
-
-    /// <summary>Stores the agent's inventory and wakes the writer.</summary>
-    public void GiveInventory(ImmutableArray<(AssignmentKey Key, UInt128 Digest)> items)
-    {
-        Volatile.Write(ref _inventory, new Held(items));
-        _outgoing.Writer.TryWrite(Wake);
-    }
-
-    public ImmutableArray<(AssignmentKey Key, UInt128 Digest)>? TakeInventory() => Interlocked.Exchange(ref _inventory, null)?.Items;
-
-    public void End()
-    {
-        try
-        {
-            _ended.Cancel();
-        }
-        catch (ObjectDisposedException)
-        {
-            // The stream ended on its own at the same moment.
-        }
-    }
-
-    public void Dispose()
-    {
-        End();
-        _ended.Dispose();
-    }
-
-    private sealed record Held(ImmutableArray<(AssignmentKey Key, UInt128 Digest)> Items);
 }
 
 /// <summary>

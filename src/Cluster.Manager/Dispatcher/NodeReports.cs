@@ -11,7 +11,7 @@ using Cluster.Raft;
 using Cluster.Store;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using TaskStatusUpdate = Cluster.Control.Dispatcher.ReportedTaskStatus;
+using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Manager.Dispatcher;
 
@@ -21,6 +21,8 @@ namespace Cluster.Manager.Dispatcher;
 /// </summary>
 internal sealed partial class NodeReports
 {
+    private const int MaxNamedNodes = 16;
+
     private readonly ManagerEventLoop _control;
     private readonly NodeSupervisor _supervisor;
     private readonly TimeProvider _timeProvider;
@@ -57,14 +59,12 @@ internal sealed partial class NodeReports
         return new TakeNodeNewsResponse();
     });
 
-    public Task<UpdateTaskStatusesResponse> UpdateTaskStatusesAsync(UpdateTaskStatusesRequest request, CancellationToken ct) => Replies.Of(async () =>
+    /// <summary>The reports of a few nodes become changes in the name of each. Those of many share their changes.</summary>
+    public Task<UpdateTaskStatusesResponse> UpdateTaskStatusesAsync(IReadOnlyList<UpdateTaskStatusesRequest> reports, CancellationToken ct) =>
+        Replies.Of(async () =>
     {
-        NodeId node = SessionReportCodec.ReadNode(request.NodeId);
-        foreach (ReportedTaskStatus[] part in request.Updates.Select(ReadUpdate).Chunk(TaskStatusUpdates.MaxBatch))
-        {
-            (await _control.SubmitAsync<StatusUpdateResult>($"node:{node}", tx => TaskStatusUpdates.Apply(tx, node, part), ct)).OrThrow();
-        }
-
+        if (reports.Count > MaxNamedNodes) await StoreStatusesAsync("nodes", reports, ct);
+        else await Task.WhenAll(reports.Select(report => StoreStatusesAsync($"node:{SessionReportCodec.ReadNode(report.NodeId)}", [report], ct)));
         return new UpdateTaskStatusesResponse();
     });
 
@@ -104,6 +104,21 @@ internal sealed partial class NodeReports
         return new ReportSessionsResponse { EndedNodeIds = { over.Select(node => node.ToString()) } };
     });
 
+    private async Task StoreStatusesAsync(string actor, IEnumerable<UpdateTaskStatusesRequest> reports, CancellationToken ct)
+    {
+        var updates =
+            from report in reports
+            let node = SessionReportCodec.ReadNode(report.NodeId)
+            from update in report.Updates
+            select (Node: node, Status: ReadUpdate(update));
+        foreach (var part in updates.Chunk(TaskStatusUpdates.MaxBatch))
+        {
+            var ofNodes = part.ToLookup(static update => update.Node, static update => update.Status);
+            (await _control.SubmitAsync<int>(actor, tx => ofNodes.Sum(node => TaskStatusUpdates.Apply(tx, node.Key, [.. node]).Applied), ct))
+                .OrThrow();
+        }
+    }
+
     private static ReportedTaskStatus ReadUpdate(V1.TaskStatusUpdate update) =>
         TaskId.TryParse(update.TaskId, out TaskId id) && !id.IsNone && update.Status is { } status
             ? new ReportedTaskStatus(id, status.ToModel())
@@ -127,8 +142,11 @@ internal sealed class NodeReportsClient(LeaderClient leader, NodeReports here, N
     public Task<TakeNodeNewsResponse> UpdateNodeAsync(TakeNodeNewsRequest request, CancellationToken ct) =>
         CallAsync(managers => managers.TakeNodeNewsAsync(request, Options(ct)), stop => here.UpdateNodeAsync(request, stop), ct);
 
-    public Task<UpdateTaskStatusesResponse> UpdateTaskStatusesAsync(UpdateTaskStatusesRequest request, CancellationToken ct) =>
-        CallAsync(managers => managers.UpdateTaskStatusesAsync(request, Options(ct)), stop => here.UpdateTaskStatusesAsync(request, stop), ct);
+    public Task UpdateTaskStatusesAsync(IReadOnlyList<UpdateTaskStatusesRequest> reports, CancellationToken ct) => CallAsync(
+        managers => reports is [var only]
+            ? managers.UpdateTaskStatusesAsync(only, Options(ct))
+            : managers.UpdateStatusesOfNodesAsync(new() { Nodes = { reports } }, Options(ct)),
+        stop => here.UpdateTaskStatusesAsync(reports, stop), ct);
 
     public Task<VolumeAnswer> ReportVolumesAsync(ReportVolumesRequest request, CancellationToken ct) =>
         CallAsync(managers => managers.ReportVolumesAsync(request, Options(ct)),

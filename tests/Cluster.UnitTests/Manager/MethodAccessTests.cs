@@ -83,7 +83,8 @@ public sealed partial class MethodAccessTests
     private static readonly string[] ForManagers =
     [
         "Managers/Announce", "Managers/MarkNodeReady", "Managers/ReadNodeLogs", "Managers/ReportSessions", "Managers/RunOnNode",
-        "Managers/TakeNodeNews", "Managers/UpdateTaskStatuses", "Managers/ReportVolumes", "RaftPeers/SendSnapshot",
+        "Managers/TakeNodeNews", "Managers/UpdateTaskStatuses", "Managers/UpdateStatusesOfNodes",
+        "Managers/ReportVolumes", "RaftPeers/SendSnapshot",
         "Managers/ReportLoad",
     ];
 

@@ -69,7 +69,9 @@ internal sealed class RunningManager : IAsyncDisposable
     /// <param name="time">Its clock; null: the machine's.</param>
     /// <param name="loggers">Null: nothing is logged.</param>
     /// <param name="sequencer">Null: as a manager has it.</param>
-    public static async Task<RunningManager> StartAsync(TimeProvider? time = null, ILoggerFactory? loggers = null, SequencerOptions? sequencer = null)
+    /// <param name="lockChanged">Is called on the event loop.</param>
+    public static async Task<RunningManager> StartAsync(
+        TimeProvider? time = null, ILoggerFactory? loggers = null, SequencerOptions? sequencer = null, Action<ClusterLock>? lockChanged = null)
     {
         time ??= TimeProvider.System;
         string directory = Directory.CreateTempSubdirectory("cluster-manager-").FullName;
@@ -95,6 +97,7 @@ internal sealed class RunningManager : IAsyncDisposable
             Bootstrap = new BootstrapState(cluster, node),
             TimeProvider = time,
             Loggers = loggers ?? NullLoggerFactory.Instance,
+            LockChanged = lockChanged ?? (static _ => { }),
         };
         RunningManager manager = new(directory, key, shown, options, cluster, node) { Limits = sequencer ?? new() };
         manager.Role = await ManagerRole.StartAsync(options, manager.Limits, CancellationToken.None);

@@ -1,0 +1,69 @@
+using System.Threading.Channels;
+using Cluster.Api.V1;
+using Grpc.Core;
+using Task = System.Threading.Tasks.Task;
+
+namespace Cluster.Manager.Dispatcher;
+
+/// <summary>
+/// Passes the task statuses of this manager's agents on to the leader. Few calls are under way at a time, and the reports
+/// that arrive meanwhile share the next one. Thousands of agents thus cost the leader few changes, and leave room for
+/// those of users. Thread-safe.
+/// </summary>
+/// <param name="storeAsync">Returns when the leader has committed the reports.</param>
+internal sealed class StatusRelay(Func<IReadOnlyList<UpdateTaskStatusesRequest>, CancellationToken, Task> storeAsync)
+{
+    public const int CallsAtOnce = 4;
+
+    private const int BatchBytes = 256 << 10;
+
+    // A session has at most one report here.
+    private readonly Channel<Report> _waiting = Channel.CreateUnbounded<Report>();
+
+    /// <summary>Returns when the statuses are committed.</summary>
+    public Task PassAsync(UpdateTaskStatusesRequest statuses, CancellationToken ct)
+    {
+        Report report = new(statuses, ct);
+        _waiting.Writer.TryWrite(report);
+        return report.Stored.Task.WaitAsync(ct);
+    }
+
+    public Task RunAsync(CancellationToken ct) => Task.WhenAll(Enumerable.Range(0, CallsAtOnce).Select(_ => SendAsync(ct)));
+
+    private async Task SendAsync(CancellationToken ct)
+    {
+        while (true)
+        {
+            List<Report> batch = [await _waiting.Reader.ReadAsync(ct)];
+            for (int bytes = batch[0].Bytes; bytes < BatchBytes && _waiting.Reader.TryRead(out Report? report); bytes += report.Bytes)
+                batch.Add(report);
+            batch.RemoveAll(static report => report.SessionEnded.IsCancellationRequested); // its agent repeats it
+            if (batch.Count > 0) await StoreAsync(batch, ct);
+        }
+    }
+
+    private async Task StoreAsync(List<Report> batch, CancellationToken ct)
+    {
+        try
+        {
+            await storeAsync([.. batch.Select(static report => report.Statuses)], ct);
+            foreach (Report report in batch) report.Stored.SetResult();
+        }
+        catch (Exception e) when (batch.Count > 1 && e is not (RpcException { StatusCode: StatusCode.Unavailable } or OperationCanceledException))
+        {
+            // One bad report must not fail the others, and a leader of the last release takes only one in a call.
+            await Task.WhenAll(batch.Select(report => StoreAsync([report], ct)));
+        }
+        catch (Exception e) // the edge: it ends the sessions, and not the manager
+        {
+            foreach (Report report in batch) report.Stored.SetException(e);
+        }
+    }
+
+    private sealed record Report(UpdateTaskStatusesRequest Statuses, CancellationToken SessionEnded)
+    {
+        public int Bytes { get; } = Statuses.CalculateSize();
+
+        public TaskCompletionSource Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

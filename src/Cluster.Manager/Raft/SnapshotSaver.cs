@@ -15,15 +15,25 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     public const ulong EntriesBetween = 10_000;
     public const long BytesBetween = 16L << 20;
 
+    /// <summary>
+    /// About what a task takes in a snapshot. The log may grow as large as that, or else a state that grows would spend
+    /// ever more of its time on snapshots.
+    /// </summary>
+    private const long BytesOfTask = 160;
+
     private readonly CancellationTokenSource _stopping = new();
     private ulong _lastSavedIndex = lastSavedIndex;
     private long _lastSavedBytes;
     private Task _saving = Task.CompletedTask;
 
+    /// <summary>Whether so much log since the last snapshot calls for the next one.</summary>
+    public static bool IsDue(ulong entries, long bytes, int tasks) =>
+        (entries >= EntriesBetween || bytes >= BytesBetween) && bytes >= tasks * BytesOfTask;
+
     public void Applied(AppliedState applied)
     {
-        bool isDue = applied.Index >= _lastSavedIndex + EntriesBetween || applied.LogBytes - _lastSavedBytes >= BytesBetween;
-        if (!isDue || !_saving.IsCompleted) return;
+        if (!IsDue(applied.Index - _lastSavedIndex, applied.LogBytes - _lastSavedBytes, applied.State.CountOf(Table.Tasks))) return;
+        if (!_saving.IsCompleted) return;
         (_lastSavedIndex, _lastSavedBytes) = (applied.Index, applied.LogBytes);
         _saving = Task.Run(() => SaveAsync(applied.Index, applied.State, _stopping.Token), CancellationToken.None);
     }

@@ -52,8 +52,10 @@ public abstract partial class StoreView
 
     public NodeRecord? FindNodeByName(string name) => Index(NodeRows.ByName).Get(NodeRows.KeyOf(name));
 
-    /// <summary>Scans all nodes, so it is meant for output to users, not for a control loop.</summary>
-    public NodeRecord? FindManager(ulong raftMemberId) => Nodes.FirstOrDefault(node => node.Manager?.RaftMemberId == raftMemberId);
+    /// <summary>The nodes that have a <see cref="NodeRecord.Manager"/>, in id order.</summary>
+    public IEnumerable<NodeRecord> Managers => Index(NodeRows.Managers).All;
+
+    public NodeRecord? FindManager(ulong raftMemberId) => Managers.FirstOrDefault(node => node.Manager!.RaftMemberId == raftMemberId);
 
     public IEnumerable<SecretRecord> Secrets => Rows(SecretRows.Kind).All;
 

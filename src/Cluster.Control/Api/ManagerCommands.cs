@@ -27,9 +27,9 @@ public static class ManagerCommands
         if (node.Spec.Role != NodeRole.Manager)
             return ClusterError.FailedPrecondition(
                 $"node {node.Name} has the role worker, not manager: run 'cluster node promote {node.Name}' on a manager first");
-        foreach (NodeRecord other in transaction.Nodes)
+        foreach (NodeRecord other in transaction.Managers)
         {
-            if (other.Id != id && other.Manager?.RaftMemberId == info.RaftMemberId)
+            if (other.Id != id && other.Manager!.RaftMemberId == info.RaftMemberId)
                 return ClusterError.FailedPrecondition($"raft_member_id: {info.RaftMemberId:x} is node {other.Name}");
         }
 

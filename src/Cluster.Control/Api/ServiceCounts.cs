@@ -18,7 +18,8 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
         {
             if (task.Status.State == TaskState.Complete && task.Slot != lastCompleted && JobRuns.IsOfPresent(service, task))
                 (completed, lastCompleted) = (completed + 1, task.Slot);
-            if (task.TakesSlot() && view.GetNode(task.SlotNode) is { Status.State: not NodeState.Down }) nodes.Add(task.SlotNode);
+            if (!task.SlotNode.IsNone && task.TakesSlot() && view.GetNode(task.SlotNode) is { Status.State: not NodeState.Down })
+                nodes.Add(task.SlotNode);
 
             // A start-first update briefly has two tasks in a slot.
             if ((task.Slot > 0 && task.Slot == slot) || task is not { DesiredState: TaskState.Running, Status.State: TaskState.Running }

@@ -15,7 +15,7 @@ public static class MembershipPlan
     /// <param name="isRemoved">Whether a member was removed from the group, and so is rejected forever.</param>
     public static MembershipStep? Next(StoreView view, ulong self, IReadOnlyList<MembershipEntry> members, Func<ulong, bool> isRemoved)
     {
-        List<NodeRecord> managers = [.. view.Nodes.Where(node => node.Manager is not null)];
+        List<NodeRecord> managers = [.. view.Managers];
         HashSet<ulong> wanted = [.. managers.Where(IsWanted).Select(node => node.Manager!.RaftMemberId)];
         HashSet<ulong> present = [.. members.Select(member => member.Id)];
 
@@ -55,6 +55,11 @@ public static class MembershipPlan
 
         return null;
     }
+
+    /// <summary>Whether the group is what the records ask for, so that only a change of one of them can call for a step.</summary>
+    public static bool IsSettled(StoreView view, Raft.Members.Membership group) =>
+        !group.IsJoint && view.Managers.Count() == group.Members.Length
+        && view.Managers.All(node => IsWanted(node) && group.IsVoter(new(node.Manager!.RaftMemberId)));
 
     /// <summary>Whether the group would still have a quorum without the member.</summary>
     public static bool MayRemove(ulong member, IReadOnlyList<MembershipEntry> members)
@@ -102,5 +107,5 @@ public abstract record MembershipStep
 public static class ManagerAddresses
 {
     /// <summary>Returns the host:port of every manager, in id order.</summary>
-    public static IEnumerable<string> Of(StoreView view) => view.Nodes.Where(node => node.Manager is not null).Select(node => node.Manager!.Address);
+    public static IEnumerable<string> Of(StoreView view) => view.Managers.Select(node => node.Manager!.Address);
 }

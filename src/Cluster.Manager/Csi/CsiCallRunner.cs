@@ -45,10 +45,10 @@ internal sealed partial class CsiCallRunner(ManagerEventLoop control, NodeExec n
                         running[(volume.Id, call.Number)] = (call.Runner, RunAsync(volume.Id, call, ct));
                 }
 
-                // A cluster without such volumes is not woken by its commits. Others wake at most once in a pause.
+                // Commits wake a cluster without such volumes at most once in a period, and others once in a pause.
                 bool hasVolumes = control.Committed.Current.CountOf(Table.CsiVolumes) > 0;
                 await Task.Delay(hasVolumes ? Pause : Period, timeProvider, ct);
-                if (hasVolumes) await Task.WhenAny(changed, Task.Delay(Period, timeProvider, ct));
+                await (hasVolumes ? Task.WhenAny(changed, Task.Delay(Period, timeProvider, ct)) : changed.WaitAsync(ct));
             }
         }
         finally

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Manager.Membership;
 
-/// <summary>Runs the <see cref="MembershipLoop"/> periodically while this manager leads.</summary>
+/// <summary>Runs the <see cref="MembershipLoop"/> periodically while this manager leads and the group is not settled.</summary>
 internal sealed partial class MembershipReconciler(
     RaftHost raft, ManagerEventLoop control, TimeProvider timeProvider, ILogger<MembershipReconciler> logger)
 {
@@ -16,10 +16,22 @@ internal sealed partial class MembershipReconciler(
 
     public async Task RunAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(Period, timeProvider);
-        while (await timer.WaitForNextTickAsync(ct))
+        while (true)
         {
-            if (!control.IsLeading) continue;
+            await Task.Delay(Period, timeProvider, ct);
+            Task moved = control.Leadership.Next, changed = control.Committed.Next;
+            if (!control.IsLeading)
+            {
+                await moved.WaitAsync(ct);
+                continue;
+            }
+
+            if (MembershipPlan.IsSettled(control.Committed.Current, raft.Membership))
+            {
+                await Task.WhenAny(moved, changed).WaitAsync(ct);
+                continue;
+            }
+
             MembershipStep? step = await raft.AskAsync(core => MembershipLoop.Run(core, control.Leadership.Current, control.Committed.Current), ct);
             if (step is null) continue;
             if (step != _lastStep) LogStep(logger, step);

@@ -66,7 +66,7 @@ internal sealed class NodeExec(
             return true;
         }
 
-        foreach (NodeRecord manager in committed.Current.Nodes.Where(other => other.Manager is not null && other.Id != self))
+        foreach (NodeRecord manager in committed.Current.Managers.Where(other => other.Id != self))
         {
             using AsyncDuplexStreamingCall<ExecInput, ExecOutput> call =
                 new Managers.ManagersClient(channels.To(manager.Manager!.Address)).RunOnNode(cancellationToken: ct);

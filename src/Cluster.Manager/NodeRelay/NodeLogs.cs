@@ -26,7 +26,7 @@ internal sealed class NodeLogs(LogBroker broker, Observed<StoreSnapshot> committ
         }
 
         StoreSnapshot view = committed.Current;
-        foreach (NodeRecord manager in view.Nodes.Where(node => node.Manager is not null && node.Id != self))
+        foreach (NodeRecord manager in view.Managers.Where(node => node.Id != self))
         {
             using AsyncServerStreamingCall<LogBatch> call = new Managers.ManagersClient(channels.To(manager.Manager!.Address))
                 .ReadNodeLogs(request, cancellationToken: ct);

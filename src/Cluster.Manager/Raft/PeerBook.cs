@@ -47,7 +47,7 @@ internal sealed class PeerBook(PeerBookFile file)
     /// <summary>Applies the records of a whole state, at startup and after a snapshot has replaced the state.</summary>
     public void Follow(StoreView state)
     {
-        ImmutableArray<NodeRecord> managers = [.. state.Nodes.Where(node => node.Manager is not null)];
+        ImmutableArray<NodeRecord> managers = [.. state.Managers];
         foreach (NodeRecord node in managers) Committed(node);
         if (managers.Length == 0) return;
         ImmutableHashSet<ulong> ids = [.. managers.Select(node => node.Manager!.RaftMemberId)];

@@ -13,10 +13,13 @@ internal static class NodeRows
     public static readonly KeyIndex<NameKey, NodeRecord> ByName = new(
         static row => row.Spec.Name.Length == 0 ? null : KeyOf(row.Spec.Name), isUnique: true);
 
+    /// <summary>Indexes the nodes that have announced themselves as members of the Raft group.</summary>
+    public static readonly KeyIndex<NodeId, NodeRecord> Managers = new(static row => row.Manager is null ? null : row.Id);
+
     public static readonly RowKind<NodeId, NodeRecord> Kind = new(Table.Nodes, static row => row.Id)
     {
         Meta = new(static row => row.Meta, static (row, meta) => row with { Meta = meta }),
-        Indexes = [ByPublicKey, ByName],
+        Indexes = [ByPublicKey, ByName, Managers],
     };
 
     public static NameKey KeyOf(string name) => new(name.ToUpperInvariant());

@@ -23,6 +23,20 @@ public sealed class MembershipPlanTests
     }
 
     [Fact]
+    public void Is_settled_only_while_the_voters_are_the_managers()
+    {
+        Manager("m1", 1);
+        NodeId second = Manager("m2", 2);
+        Assert.True(IsSettled(1, 2));
+        Assert.DoesNotContain([IsSettled(1), IsSettled(1, 3), IsSettled(1, 2, 3)], static isSettled => isSettled);
+        Demote(second);
+        Assert.DoesNotContain([IsSettled(1, 2), IsSettled(1)], static isSettled => isSettled);
+
+        bool IsSettled(params ulong[] voters) =>
+            MembershipPlan.IsSettled(_scene.State, Membership.OfVoters([.. voters.Select(static id => new global::Cluster.Raft.MemberId(id))]));
+    }
+
+    [Fact]
     public void Takes_a_new_manager_in_as_a_learner_and_lets_it_vote_when_it_has_caught_up()
     {
         Manager("m1", 1);

@@ -194,12 +194,6 @@ remove_dead_shim_sockets() {
     comm -23 <(sort <<<"$sockets") <({ cat /proc/[0-9]*/net/unix 2>/dev/null || true; } | awk 'NF == 8 { print $8 }' | sort -u) | xargs -r rm -f
 }
 
-# The current node's directory in each hierarchy. A search through all would fail when another host removes a control group meanwhile.
-node_cgroups() {
-    local directory
-    for directory in /sys/fs/cgroup{,/*}{,/cluster}/"$container_namespace"; do [[ ! -d $directory ]] || realpath "$directory"; done | sort -u
-}
-
 remove_cgroups() {
     local directory
     for directory in $(node_cgroups); do find "$directory" -depth -type d -exec rmdir {} +; done

@@ -235,3 +235,9 @@ lab_logs() {
     [[ -f $node_log ]] || die "$node has no log yet, because its clusterd has never started"
     exec tail "${@:--n200}" "$node_log"
 }
+
+# The current node's directory in each hierarchy. A search through all would fail when another host removes a control group meanwhile.
+node_cgroups() {
+    local directory
+    for directory in /sys/fs/cgroup{,/*}{,/cluster}/"$container_namespace"; do [[ ! -d $directory ]] || realpath "$directory"; done | sort -u
+}

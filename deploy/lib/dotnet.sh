@@ -21,10 +21,15 @@ find_dotnet() {
         "or see https://learn.microsoft.com/dotnet/core/install/linux-debian, then try again"
 }
 
+# The compiler of SDK 10.0.400 and later keeps its results here, by all that went into them: another clone compiles only what differs.
+compiler_cache=$out/compiled
+
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
 # its profiling and its many small collections are two fifths of the time.
 build_as_caller() {
-    DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet_as_caller build "$@"
+    [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
+    ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
+        dotnet_as_caller build "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.

@@ -15,12 +15,18 @@ projects_of() {
     printf '%s\n' "${known[@]}"
 }
 
+# sums_of PATH…: the checksums of the sources at these paths of the tree.
+sums_of() (
+    cd "$top" && find "$@" \( -name bin -o -name obj -o -name '*.md' \) -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum
+)
+
+short_sum() { sha256sum | cut -c1-12; }
+
 # inputs_of PROJECT: a name for the state of all that its program is made of.
 inputs_of() {
     local parts
     mapfile -t parts < <(projects_of "$1" | sed 's|^|src/|')
-    (cd "$top" && find "${parts[@]}" src/Native.pro* proto Directory.Build.props Directory.Packages.props global.json \
-        \( -name bin -o -name obj -o -name '*.md' \) -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum) | sha256sum | cut -c1-12
+    sums_of "${parts[@]}" src/Native.{proj,props} proto Directory.Build.props Directory.Packages.props global.json | short_sum
 }
 
 # Compiles what has changed and sets $programs to a directory with both programs, named by their inputs. A directory is never written twice,
@@ -76,7 +82,8 @@ compile_native() {
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
-    dotnet_as_caller build "$top/src/Native.proj" -v m -nologo "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
+    ROSLYN_CACHE_PATH=$compiler_cache dotnet_as_caller build "$top/src/Native.proj" -v m -nologo \
+        "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
     for compiled in "$out"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller ln "$compiled" "$directory/"; done
 }
@@ -126,22 +133,19 @@ publish_managed() {
     printf '%s\n' "$DOTNET_ROOT" | as_caller tee "$1/dotnet-root" >/dev/null
 }
 
-# build_next_programs DIRECTORY: clusterd as a build of the next feature level, as after a release that writes something new, with the native
-# command line of DIRECTORY. Sets $next_programs.
+# build_next_programs DIRECTORY: its programs as if they were of the next feature level, as after a release that writes something new. They
+# differ in one digit, so nothing is compiled. Sets $next_programs.
 build_next_programs() {
-    local level staging programs
-    build_managed_programs
-    next_programs=$out/next-level/$(basename "$programs")
+    local level staging
+    next_programs=$out/next-level/$(find "$1" -type f -exec sha256sum {} + | sort | short_sum)
     [[ ! -e $next_programs ]] || return 0
     staging=$next_programs.new
+    level=$(grep -oP 'reads-level=\K\d' "$top/src/Cluster.Model/Cluster.Model.csproj")
     as_caller rm -rf "$out/next-level"
-    level=$(sed -n "s/.*== ''\">\([0-9]*\)<.*/\1/p" "$top/src/Cluster.Model/Cluster.Model.csproj")
     as_caller mkdir -p "$out/next-level"
-    as_caller cp -r "$programs" "$staging"
-    build_as_caller "$top/src/Cluster.Model" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=false \
-        "-p:ClusterFeatureLevel=$((level + 1))" "-p:IntermediateOutputPath=$out/next-level/obj/" -o "$staging" </dev/null ||
-        die "building the next feature level failed: mend what the compiler says above, then try again"
-    as_caller cp --remove-destination "$1/cluster" "$staging/"
+    as_caller cp -r "$1" "$staging"
+    grep -rlZF "reads-level=$level" "$staging" | LC_ALL=C as_caller xargs -0 sed -i "s/reads-level=$level/reads-level=$((level + 1))/" ||
+        die "the programs in $1 are not of feature level $level, as this source is"
     mv "$staging" "$next_programs"
 }
 

@@ -9,7 +9,7 @@ namespace Cluster.Model;
 /// first compares the record's level with a constant here. A released level is frozen. The first change that the
 /// released managers cannot read starts the next level:
 /// <list type="number">
-/// <item>add a constant here, and set the property <c>ClusterFeatureLevel</c> of this project to the same
+/// <item>add a constant here, and set <c>ClusterFeatureLevel</c> in this project's file to the same
 /// number;</item>
 /// <item>write the new data only if the cluster record is at that level: <c>view.Cluster is { FeatureLevel: >=
 /// FeatureLevels.Third }</c>;</item>
@@ -35,5 +35,6 @@ public static class FeatureLevels
 
     /// <summary>The highest level that this build can read.</summary>
     public static int Supported { get; } = typeof(FeatureLevels).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-        .Where(static data => data.Key == "ClusterFeatureLevel").Select(static data => int.Parse(data.Value!, CultureInfo.InvariantCulture)).Single();
+        .Where(static data => data.Key == "ClusterFeatureLevel")
+        .Select(static data => int.Parse(data.Value!.Split('=')[1], CultureInfo.InvariantCulture)).Single();
 }

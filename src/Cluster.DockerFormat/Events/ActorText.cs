@@ -1,8 +1,8 @@
 namespace Cluster.DockerFormat.Events;
 
 /// <summary>
-/// Formats the actor of a change for display. Managers record it as <c>local:ID</c>, <c>node:ID</c>, <c>user:NAME</c>
-/// or the name of one of their components.
+/// Formats the actor of a change for display. Managers record it as <c>local:ID</c>, <c>node:ID</c>, <c>user:NAME</c>,
+/// <c>nodes</c> for the reports of many at once, or the name of one of their components.
 /// </summary>
 public static class ActorText
 {

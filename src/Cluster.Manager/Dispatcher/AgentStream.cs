@@ -91,9 +91,6 @@ internal sealed class AgentStream : IAgentStream, IDisposable
 
     public ImmutableArray<(AssignmentKey Key, UInt128 Digest)>? TakeInventory() => Interlocked.Exchange(ref _inventory, null)?.Items;
 
-    /// <summary>Makes the writer throw the error, when it has sent what is queued.</summary>
-    public void Fail(Exception error) => _outgoing.Writer.TryComplete(error);
-
     public void End()
     {
         try

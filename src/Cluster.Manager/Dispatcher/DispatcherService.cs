@@ -50,9 +50,12 @@ internal sealed class DispatcherService(
             };
             ulong readyAt = (await leader.MarkReadyAsync(request, ending.Token)).Version;
             await control.PostAsync(() => sessions.Begin(session, readyAt, control.Committed.Current), ending.Token);
-            Task reading = ReadAsync(requestStream, session, stream, caller, ending.Token);
+            SessionInbox inbox = new();
+            Task reading = ReadAsync(requestStream, session, stream, inbox, ending.Token);
+            Task handling = HandleAsync(inbox, session, stream, caller, ending.Token);
             Task writing = WriteAsync(responseStream, stream, new AssignmentFeed(nodeId), hello, ending.Token);
-            await await Task.WhenAny(reading, writing);
+            await await Task.WhenAny(reading, handling, writing);
+            if (reading.IsCompletedSuccessfully) await await Task.WhenAny(handling, writing); // the agent's last messages count
         }
         catch (OperationCanceledException) when (ending.IsCancellationRequested && !context.CancellationToken.IsCancellationRequested)
         {
@@ -109,39 +112,53 @@ internal sealed class DispatcherService(
         }
     }
 
-    /// <summary>Returns when the node has left, or when the agent ends the session.</summary>
+    /// <summary>Answers what needs no leader at once. Returns when the agent ends the session.</summary>
     private async Task ReadAsync(
-        IAsyncStreamReader<AgentMessage> requests, AgentSession session, AgentStream stream, Caller caller, CancellationToken ct)
+        IAsyncStreamReader<AgentMessage> requests, AgentSession session, AgentStream stream, SessionInbox inbox, CancellationToken ct)
     {
-        NodeUpdateRateLimit pace = new(timeProvider);
         LoadRateLimit loadPace = new(timeProvider);
-        Task storing = Task.CompletedTask;
         while (await requests.MoveNext(ct))
         {
             AgentMessage message = requests.Current;
             TimeSpan? clockSkew = message.Heartbeat is { } heartbeat ? WallClocks.Ahead(heartbeat.WallClockTicks, timeProvider) : null;
             await control.PostAsync(() => sessions.Heard(session, clockSkew, control.Core.Elapsed), ct);
-
-            // Heartbeats overtake a report that waits for a busy leader: without them, the node would be taken for lost.
-            if (message.MessageCase is not (AgentMessage.MessageOneofCase.Heartbeat or AgentMessage.MessageOneofCase.Load)) await storing;
             switch (message.MessageCase)
             {
                 case AgentMessage.MessageOneofCase.Heartbeat:
                     stream.TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck() });
-                    break;
-                case AgentMessage.MessageOneofCase.Statuses:
-                    storing = StoreAsync(session.NodeId, message.Statuses, stream, ct);
-                    break;
-                case AgentMessage.MessageOneofCase.Volumes:
-                    ReportVolumesRequest report =
-                        new() { NodeId = session.NodeId.ToString(), Report = message.Volumes };
-                    stream.TrySend(new ManagerMessage { Volumes = await leader.ReportVolumesAsync(report, ct) });
                     break;
                 case AgentMessage.MessageOneofCase.Load:
                     if (loadPace.TryPass()) load.Take(session.NodeId, message.Load);
                     break;
                 case AgentMessage.MessageOneofCase.Inventory:
                     stream.GiveInventory([.. message.Inventory.Items.Select(ReadItem)]);
+                    break;
+                default:
+                    await inbox.AddAsync(message, ct);
+                    break;
+            }
+        }
+
+        inbox.Complete();
+    }
+
+    /// <summary>Passes the other messages to the leader. Returns after the last, or when the node has left.</summary>
+    private async Task HandleAsync(SessionInbox inbox, AgentSession session, AgentStream stream, Caller caller, CancellationToken ct)
+    {
+        NodeUpdateRateLimit pace = new(timeProvider);
+        while (await inbox.TakeAsync(ct) is { } message)
+        {
+            switch (message.MessageCase)
+            {
+                case AgentMessage.MessageOneofCase.Statuses:
+                    // Updates are acknowledged only after they are committed.
+                    await statuses.PassAsync(new() { NodeId = session.NodeId.ToString(), Updates = { message.Statuses.Updates } }, ct);
+                    await LowPriority.WaitAsync(ct); // one commit may answer thousands of sessions
+                    stream.TrySend(new ManagerMessage { StatusAck = new StatusAck { Sequence = message.Statuses.Sequence } });
+                    break;
+                case AgentMessage.MessageOneofCase.Volumes:
+                    ReportVolumesRequest report = new() { NodeId = session.NodeId.ToString(), Report = message.Volumes };
+                    stream.TrySend(new ManagerMessage { Volumes = await leader.ReportVolumesAsync(report, ct) });
                     break;
                 case AgentMessage.MessageOneofCase.News:
                     await pace.KeepAsync(ct);
@@ -152,23 +169,6 @@ internal sealed class DispatcherService(
                 default:
                     throw Refused(ErrorKind.Invalid, $"{message.MessageCase} has no place in a session that has begun");
             }
-        }
-
-        await storing;
-    }
-
-    /// <summary>Acknowledges the updates when they are committed, and otherwise ends the session with the reason.</summary>
-    private async Task StoreAsync(NodeId node, StatusBatch report, AgentStream stream, CancellationToken ct)
-    {
-        try
-        {
-            await statuses.PassAsync(new UpdateTaskStatusesRequest { NodeId = node.ToString(), Updates = { report.Updates } }, ct);
-            await LowPriority.WaitAsync(ct); // one commit may answer thousands of sessions
-            stream.TrySend(new ManagerMessage { StatusAck = new StatusAck { Sequence = report.Sequence } });
-        }
-        catch (Exception e)
-        {
-            stream.Fail(e);
         }
     }
 

@@ -142,11 +142,13 @@ internal sealed class NodeReportsClient(LeaderClient leader, NodeReports here, N
     public Task<TakeNodeNewsResponse> UpdateNodeAsync(TakeNodeNewsRequest request, CancellationToken ct) =>
         CallAsync(managers => managers.TakeNodeNewsAsync(request, Options(ct)), stop => here.UpdateNodeAsync(request, stop), ct);
 
-    public Task UpdateTaskStatusesAsync(IReadOnlyList<UpdateTaskStatusesRequest> reports, CancellationToken ct) => CallAsync(
-        managers => reports is [var only]
-            ? managers.UpdateTaskStatusesAsync(only, Options(ct))
-            : managers.UpdateStatusesOfNodesAsync(new() { Nodes = { reports } }, Options(ct)),
-        stop => here.UpdateTaskStatusesAsync(reports, stop), ct);
+    public Task UpdateTaskStatusesAsync(IEnumerable<UpdateTaskStatusesRequest> reports, CancellationToken ct) => CallAsync(
+        managers => reports.ToArray() switch
+        {
+            [var only] => managers.UpdateTaskStatusesAsync(only, Options(ct)),
+            var all => managers.UpdateStatusesOfNodesAsync(new() { Nodes = { all } }, Options(ct)),
+        },
+        stop => here.UpdateTaskStatusesAsync([.. reports], stop), ct);
 
     public Task<VolumeAnswer> ReportVolumesAsync(ReportVolumesRequest request, CancellationToken ct) =>
         CallAsync(managers => managers.ReportVolumesAsync(request, Options(ct)),

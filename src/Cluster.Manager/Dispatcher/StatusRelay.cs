@@ -10,22 +10,23 @@ namespace Cluster.Manager.Dispatcher;
 /// that arrive meanwhile share the next one. Thousands of agents thus cost the leader few changes, and leave room for
 /// those of users. Thread-safe.
 /// </summary>
-/// <param name="storeAsync">Returns when the leader has committed the reports.</param>
-internal sealed class StatusRelay(Func<IReadOnlyList<UpdateTaskStatusesRequest>, CancellationToken, Task> storeAsync)
+/// <param name="storeAsync">Returns when the leader has committed the reports. It enumerates them anew for each attempt.</param>
+internal sealed class StatusRelay(Func<IEnumerable<UpdateTaskStatusesRequest>, CancellationToken, Task> storeAsync)
 {
     public const int CallsAtOnce = 4;
 
-    private const int BatchBytes = 256 << 10;
+    private const int BatchBytes = 256 << 10, SingleCallsAtOnce = 16;
 
     // A session has at most one report here.
     private readonly Channel<Report> _waiting = Channel.CreateUnbounded<Report>();
 
     /// <summary>Returns when the statuses are committed.</summary>
-    public Task PassAsync(UpdateTaskStatusesRequest statuses, CancellationToken ct)
+    public async Task PassAsync(UpdateTaskStatusesRequest statuses, CancellationToken ct)
     {
         Report report = new(statuses, ct);
         _waiting.Writer.TryWrite(report);
-        return report.Stored.Task.WaitAsync(ct);
+        await report.Stored.Task.WaitAsync(ct);
+        ct.ThrowIfCancellationRequested(); // it may have been left out
     }
 
     public Task RunAsync(CancellationToken ct) => Task.WhenAll(Enumerable.Range(0, CallsAtOnce).Select(_ => SendAsync(ct)));
@@ -37,22 +38,22 @@ internal sealed class StatusRelay(Func<IReadOnlyList<UpdateTaskStatusesRequest>,
             List<Report> batch = [await _waiting.Reader.ReadAsync(ct)];
             for (int bytes = batch[0].Bytes; bytes < BatchBytes && _waiting.Reader.TryRead(out Report? report); bytes += report.Bytes)
                 batch.Add(report);
-            batch.RemoveAll(static report => report.SessionEnded.IsCancellationRequested); // its agent repeats it
-            if (batch.Count > 0) await StoreAsync(batch, ct);
+            await StoreAsync([.. batch], ct);
         }
     }
 
-    private async Task StoreAsync(List<Report> batch, CancellationToken ct)
+    private async Task StoreAsync(Report[] batch, CancellationToken ct)
     {
         try
         {
-            await storeAsync([.. batch.Select(static report => report.Statuses)], ct);
+            // An agent repeats the report of a session that has ended, and this one must not overwrite what it says then.
+            await storeAsync(from report in batch where !report.SessionEnded.IsCancellationRequested select report.Statuses, ct);
             foreach (Report report in batch) report.Stored.SetResult();
         }
-        catch (Exception e) when (batch.Count > 1 && e is not (RpcException { StatusCode: StatusCode.Unavailable } or OperationCanceledException))
+        catch (Exception e) when (batch.Length > 1 && e is not (RpcException { StatusCode: StatusCode.Unavailable } or OperationCanceledException))
         {
             // One bad report must not fail the others, and a leader of the last release takes only one in a call.
-            await Task.WhenAll(batch.Select(report => StoreAsync([report], ct)));
+            foreach (Report[] some in batch.Chunk(SingleCallsAtOnce)) await Task.WhenAll(some.Select(report => StoreAsync([report], ct)));
         }
         catch (Exception e) // the edge: it ends the sessions, and not the manager
         {

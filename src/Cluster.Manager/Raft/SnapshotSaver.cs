@@ -7,8 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. Snapshots are
-/// saved in the background, one at a time. The event loop notifies it.
+/// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. With many
+/// tasks it waits for more log (<see cref="IsDue"/>). Snapshots are saved in the background, one at a time. The event
+/// loop notifies it.
 /// </summary>
 internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, ILogger<SnapshotSaver> logger) : IAsyncDisposable
 {
@@ -71,7 +72,7 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         }
         catch (Exception e)
         {
-            // The log stays longer; the next snapshot is attempted after the usual number of entries.
+            // The log stays longer; the next snapshot is attempted after as much log again.
             LogFailed(logger, index, e);
         }
     }

@@ -50,19 +50,24 @@ public sealed class StatusReportTests : IAsyncLifetime
 
     /// <summary>A leader that was slow for three heartbeats took its nodes for lost, and got the work of replacing their tasks on top.</summary>
     [Fact]
-    public async Task Heartbeats_are_answered_while_a_report_waits_for_a_busy_leader()
+    public async Task Heartbeats_are_answered_while_reports_wait_for_a_busy_leader()
     {
         ClusterInfo cluster = (await Control.GetClusterAsync(new GetClusterRequest())).Cluster;
         cluster.Spec.Autolock = true;
         using var locking = Control.UpdateClusterAsync(new() { RequestId = Base36.Format(2), Version = cluster.Meta.Version, Spec = cluster.Spec });
         await _isBusy.Task.WaitAsync(_giveUp.Token);
 
-        await _session.RequestStream.WriteAsync(new AgentMessage { Statuses = new() { Sequence = 7, Updates = { _tasks.Select(Running) } } });
+        ulong sequence = 0;
+        foreach (string task in _tasks)
+            await _session.RequestStream.WriteAsync(new AgentMessage { Statuses = new() { Sequence = ++sequence, Updates = { Running(task) } } });
+        await _session.RequestStream.WriteAsync(new AgentMessage { Volumes = new() });
         await _session.RequestStream.WriteAsync(new AgentMessage { Heartbeat = new() });
         Assert.NotNull((await NextAsync()).HeartbeatAck);
 
         _goesOn.SetResult();
-        Assert.Equal(7UL, (await NextAsync()).StatusAck.Sequence);
+        List<ulong> acknowledged = [];
+        while ((await NextAsync()).StatusAck is { } ack) acknowledged.Add(ack.Sequence);
+        Assert.Equal((true, sequence), (acknowledged.Count <= 2, acknowledged[^1]));
         Assert.All(await TasksAsync(), static task => Assert.Equal(TaskState.Running, task.Status.State));
     }
 

@@ -22,6 +22,7 @@ find_dotnet() {
 }
 
 # The compiler of SDK 10.0.400 and later keeps its results here, by all that went into them: another clone compiles only what differs.
+# What nobody has used for three days goes.
 compiler_cache=$out/compiled
 
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,

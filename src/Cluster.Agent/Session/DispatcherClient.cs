@@ -1,5 +1,6 @@
 using Cluster.Api.Codec;
 using Cluster.Model.Certificates;
+using Cluster.Rpc;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -44,7 +45,7 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
                 // corrected.
                 bool isGone = e.StatusCode == StatusCode.PermissionDenied;
                 delay = Ask(ring => isGone ? ring.Refused() : ring.Failed()) ?? throw Refused(manager, e);
-                _lastFailure = $"{manager}: {(isGone ? "it does not know this node" : e.Status.Detail)}";
+                _lastFailure = isGone ? $"{manager}: it does not know this node" : e.At(manager);
                 if (e.StatusCode == StatusCode.FailedPrecondition) options.RenewalWanted?.Invoke();
 
                 // The manager's advice is not logged: it counts only when all managers agree.

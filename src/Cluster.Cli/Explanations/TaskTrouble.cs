@@ -67,6 +67,12 @@ internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskR
         string service = Service.Spec.Name;
         if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' says more";
         if (HasStartedSince) return null;
+        if (Ended is null && Task.Status is { State: TaskState.Starting, Message: TaskStatus.Opening })
+        {
+            string ports = string.Join(" or ", Service.Spec.Ports.Select(static port => port.TargetPort).Distinct());
+            return $"its program must listen on port {ports}; 'cluster service logs {service}' often names the port that it uses";
+        }
+
         if (Ended is null) return IsAwaitingHealth ? $"'cluster task exec {Name} COMMAND' runs a command in its container" : null;
         if (Ended.Status.Error.StartsWith(ImageErrors.NoImage, StringComparison.Ordinal))
             return $"'cluster service update --image IMAGE {service}' sets another image, 'cluster image load' loads this one";

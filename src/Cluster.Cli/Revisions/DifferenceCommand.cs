@@ -44,7 +44,9 @@ internal sealed class DifferenceCommand : CliCommand
 
         Revision before = flags.GetValue(_from) is { } from ? Find(revisions, name, from) : revisions[^2];
         Revision after = flags.GetValue(_to) is { } to ? Find(revisions, name, to) : revisions[^1];
-        foreach (string line in RevisionChanges.Between(list, before, after, _isStack)) await Output.WriteLineAsync(line);
+        string[] lines = [.. RevisionChanges.Between(list, before, after, _isStack)];
+        foreach (string line in lines) await Output.WriteLineAsync(line);
+        if (lines.Length == 0) await Context.Error.WriteLineAsync($"no differences between revisions {before.Key.Number} and {after.Key.Number}");
     }
 
     private static Revision Find(IReadOnlyList<Revision> revisions, string name, int number) =>

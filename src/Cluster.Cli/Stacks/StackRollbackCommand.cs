@@ -40,8 +40,8 @@ internal sealed class StackRollbackCommand : CliCommand
             && (await daemon.GetStackAsync(stack.Id, ct)).Revision?.Number == stack.Revision?.Number;
         if (isUnchanged)
             await Context.Error.WriteLineAsync(
-                $"nothing to take back: stack {stack.Name} is already as it was in that revision; "
-                    + $"'cluster stack history {stack.Name}' shows the others");
+                $"nothing to take back: stack {stack.Name} already is what this rollback would make it; "
+                    + $"'cluster stack history {stack.Name}' shows its revisions");
         if (flags.GetValue(_detach)) return;
         await new StackWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))
             .WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);

@@ -81,7 +81,7 @@ internal static class FilterReasons
     public static FilterReason OfData(string volume, string node, string service) => new(
         $"data of volume {volume}", $"the data are on {node}",
         $"let the service run on {node}, which must be up, active and suitable; "
-            + $"or cluster service update --release-volumes {service}, to start without the data");
+            + $"or cluster service update --release-volumes {service}, to start with the volume of that name that another node has, or an empty one");
 
     public static FilterReason OfNeighbour(ConstraintExpression expression, string service) => new(
         $"constraint {expression.Text}",
@@ -112,7 +112,7 @@ internal static class FilterReasons
         "raise --replicas-max-per-node, or add nodes");
 
     private static string Lack(long wanted, long free, long has, Func<long, string> format) =>
-        $"each task needs {format(wanted)}, but {format(Math.Max(0, free))} of {format(has)} are free";
+        $"each task needs {format(wanted)}, but only {format(Math.Max(0, free))} of {format(has)} are free";
 }
 
 /// <summary>Explains to the user why a node can take no more tasks of a service.</summary>

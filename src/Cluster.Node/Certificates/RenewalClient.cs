@@ -40,7 +40,7 @@ internal sealed class RenewalClient(TimeProvider timeProvider)
             }
             catch (RpcException e) when (e.StatusCode is not StatusCode.Cancelled || !ct.IsCancellationRequested)
             {
-                failures.Add($"{manager}: {e.Status.Detail}");
+                failures.Add(e.At(manager));
             }
         }
 

@@ -37,7 +37,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
             {
-                failures.Add($"{manager}: {e.Status.Detail}");
+                failures.Add(e.At(manager));
             }
             catch (RpcException e) when (e.StatusCode is not StatusCode.Cancelled)
             {

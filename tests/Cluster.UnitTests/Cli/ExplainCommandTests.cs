@@ -144,6 +144,19 @@ public sealed class ExplainCommandTests : IAsyncLifetime
             await _daemon.OkAsync("explain", "web"));
     }
 
+    [Fact]
+    public async Task Names_the_port_on_which_a_program_does_not_listen()
+    {
+        Cluster.Api.V1.Task starting = Records.Task(3, 1, TaskState.Starting);
+        starting.Status.Message = Cluster.Model.Objects.TaskStatus.Opening;
+        _daemon.Control.Tasks.Clear();
+        _daemon.Control.Tasks.Add(starting);
+        PortSpec port = new() { PublishedPort = 8095, TargetPort = 3000 };
+        _daemon.Control.Services[0].Spec.Ports.Clear();
+        _daemon.Control.Services[0].Spec.Ports.Add(port);
+        Assert.Contains("its program must listen on port 3000; ", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
+    }
+
     /// <summary>Managers before feature level 2 say nothing of the tasks that went before.</summary>
     [Fact]
     public async Task Counts_the_failures_that_are_listed_where_managers_do_not()

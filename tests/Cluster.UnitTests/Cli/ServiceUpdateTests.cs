@@ -240,7 +240,8 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
         Assert.Equal(
             $"{path}.Image: {web.PreviousSpec.Container.Image} -> lab/web:9\n{path}.Env: - A=1\n{path}.Env: + C=1\n{path}.User: (not set) -> web\n",
             await _daemon.OkAsync("service", "diff", "web"));
-        Assert.Equal("", await _daemon.OkAsync("service", "diff", "web", "1", "1"));
+        CliResult same = await _daemon.RunAsync("service", "diff", "web", "1", "1");
+        Assert.Equal((0, "", "no differences between revisions 1 and 1\n"), (same.ExitCode, same.Output, same.Error));
         Assert.Contains("web has no revision 7: there are 1, 2", await _daemon.FailAsync("service", "diff", "web", "7"), StringComparison.Ordinal);
         _daemon.Control.Nodes.Add(Records.Node(Records.M1, "m1"));
         Assert.Equal(

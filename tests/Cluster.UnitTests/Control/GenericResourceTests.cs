@@ -56,7 +56,7 @@ public sealed class GenericResourceTests
         Declare(node, new GenericResource("gpu", 1));
         _scene.Settle();
         reason = Assert.Single(Assert.Single(PlacementReport.Of(_scene.State, _scene.State.GetService(web)!)).Reasons);
-        Assert.Equal("each task needs 2, but 1 of 1 are free", reason.Detail);
+        Assert.Equal("each task needs 2, but only 1 of 1 are free", reason.Detail);
         Declare(node, new GenericResource("gpu", 0, ["x", "y"]));
         _scene.Settle();
         Assert.Equal("gpu=x,gpu=y", _scene.CurrentOf(web).Single().Generic.Single().ToString());

@@ -52,7 +52,7 @@ public sealed class PlacementReportTests
         Assert.Equal(["fits", "small"], fits.Select(fit => fit.Node.Spec.Name));
         Assert.Empty(fits[0].Reasons);
         Assert.Equal(["active nodes", "CPUs", "constraint node.labels.disk==ssd"], fits[1].Reasons.Select(reason => reason.Filter));
-        Assert.Equal("each task needs 2, but 1 of 1 are free", fits[1].Reasons[1].Detail);
+        Assert.Equal("each task needs 2, but only 1 of 1 are free", fits[1].Reasons[1].Detail);
         Assert.Equal("cluster node update --label-add disk=ssd small", fits[1].Reasons[2].Remedy);
     }
 
@@ -224,7 +224,7 @@ public sealed class PlacementReportTests
         string[] expected =
         [
             "service away: no node meets node.role == worker",
-            "service big: no node can take a task: CPUs (m1: each task needs 8, but 2 of 2 are free)",
+            "service big: no node can take a task: CPUs (m1: each task needs 8, but only 2 of 2 are free)",
         ];
         Assert.Equal(expected, Foresee());
 

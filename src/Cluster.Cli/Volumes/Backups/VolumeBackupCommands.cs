@@ -47,7 +47,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         BackupRepository? usual = known is [var only] ? only : null;
         string because = known.Length > 1
             ? $"volume {volume} has several backup jobs"
-            : $"volume {volume} has no backup job that says it";
+            : $"volume {volume} has no scheduled backup to take it from";
         return new BackupRepository(
             address ?? usual?.Address ?? throw new CliException($"{_address.Name} is missing, and {because}"),
             flags.GetValue(_secret) ?? usual?.Secret

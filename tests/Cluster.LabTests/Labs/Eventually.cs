@@ -6,7 +6,8 @@ internal static class Eventually
     /// <summary>The limit of a step that takes seconds on an idle machine. A busy one can be twenty times slower.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    /// <summary>Each look starts programs, which take the processors from what is waited for. So pauses grow with the wait.</summary>
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250), LongestPause = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Ends when <paramref name="unmet"/> returns null; after <paramref name="limit"/> fails with what it last said. The limit only keeps
@@ -15,7 +16,7 @@ internal static class Eventually
     public static async Task HoldsAsync(string what, TimeSpan limit, Func<CancellationToken, Task<string?>> unmet, CancellationToken ct)
     {
         var start = TimeProvider.System.GetTimestamp();
-        while (true)
+        for (var pause = FirstPause; ; pause = pause * 1.25 < LongestPause ? pause * 1.25 : LongestPause)
         {
             var reason = await unmet(ct);
             if (reason is null)
@@ -28,7 +29,7 @@ internal static class Eventually
                 throw new TimeoutException($"after {limit.TotalSeconds} s still not: {what}\n{reason}");
             }
 
-            await Task.Delay(Pause, TimeProvider.System, ct);
+            await Task.Delay(pause, TimeProvider.System, ct);
         }
     }
 }

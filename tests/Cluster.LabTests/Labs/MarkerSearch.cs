@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.LabTests.Labs;
 
@@ -9,7 +11,7 @@ namespace Cluster.LabTests.Labs;
 /// </summary>
 internal sealed partial class MarkerSearch
 {
-    private const int BlockBytes = 4 << 20;
+    private const int BlockBytes = 4 << 20, SeekData = 3;
 
     private readonly IReadOnlyList<byte[]> _forms;
     private readonly int _longest;
@@ -40,21 +42,22 @@ internal sealed partial class MarkerSearch
     {
         // Only what is on this disk and has content: no pipe, which would wait for a writer, and no name of a namespace.
         var files = (await Command.RunAsync("find", [directory, "-ignore_readdir_race", "-xdev", "-type", "f", "-size", "+0"], ct)).OrThrow().Lines;
-        return [.. files.Where(IsIn)];
+        var block = new byte[BlockBytes];
+        return [.. files.Where(file => IsIn(file, block))];
     }
 
-    private bool IsIn(string path)
+    private bool IsIn(string path, byte[] block)
     {
         try
         {
             using var file = File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            return IsIn(file);
+            return IsIn(file, block);
         }
         catch (IOException)
         {
             // A database of containerd's, which is locked while that runs: for programs that look at locks, as ours are.
             using var cat = Process.Start(new ProcessStartInfo("cat", [path]) { RedirectStandardOutput = true })!;
-            if (IsIn(cat.StandardOutput.BaseStream))
+            if (IsIn(cat.StandardOutput.BaseStream, block))
             {
                 return true;
             }
@@ -64,9 +67,8 @@ internal sealed partial class MarkerSearch
         }
     }
 
-    private bool IsIn(Stream content)
+    private bool IsIn(Stream content, byte[] block)
     {
-        var block = new byte[BlockBytes];
         for (var kept = 0; ;)
         {
             var read = content.ReadAtLeast(block.AsSpan(kept), block.Length - kept, throwOnEndOfStream: false);
@@ -84,8 +86,15 @@ internal sealed partial class MarkerSearch
             // What is cut in two by the end of the block.
             kept = _longest;
             searched[^kept..].CopyTo(block);
+
+            // The image of a pool of volumes is as large as the disk, and nearly all of it is holes.
+            if (content is FileStream file && !searched[^kept..].ContainsAnyExcept((byte)0))
+                file.Position = Seek(file.SafeFileHandle, file.Position, SeekData) is var data and >= 0 ? data : file.Length;
         }
     }
+
+    [LibraryImport("libc", EntryPoint = "lseek")]
+    private static partial long Seek(SafeFileHandle file, long offset, int whence);
 
     private bool IsIn(ReadOnlySpan<byte> bytes)
     {

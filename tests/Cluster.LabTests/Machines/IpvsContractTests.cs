@@ -12,12 +12,15 @@ public sealed class IpvsContractTests
 
     private static readonly string Boot = Path.Combine(Path.GetDirectoryName(Lab.Script)!, "kernel", "boot");
 
+    /// <summary>Mapping memory and compiling are slow in there, and the contract's code runs too briefly for a second compilation.</summary>
+    private static readonly string[] Runtime = ["DOTNET_EnableWriteXorExecute=0", "DOTNET_TC_CallCounting=0", "DOTNET_EnableDiagnostics=0"];
+
     [Fact]
     public async Task Holds_with_ipvs()
     {
         using CancellationTokenSource timeout = new(Limit, TimeProvider.System);
         CommandResult result = await Command.RunAsync(
-            Boot, [Environment.ProcessPath!, "exec", typeof(DriverContract).Assembly.Location, "ipvs"], timeout.Token);
+            Boot, ["env", .. Runtime, Environment.ProcessPath!, "exec", typeof(DriverContract).Assembly.Location, "ipvs"], timeout.Token);
         string[] passed =
             [.. result.Output.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("passed ", StringComparison.Ordinal))];
         Assert.True(passed.SequenceEqual(DriverContract.Cases.Keys.Select(name => "passed " + name)), result.Output + result.Errors);

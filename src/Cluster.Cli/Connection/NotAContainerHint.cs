@@ -35,11 +35,12 @@ internal static class NotAContainerHint
     }
 
     /// <summary>Returns null if there is none, or if this node cannot find out.</summary>
-    public static async Task<Service?> FindServiceAsync(DaemonConnection daemon, string name, CancellationToken ct)
+    /// <param name="isHint">Whether the answer only adds to an error, and is not worth a longer wait.</param>
+    public static async Task<Service?> FindServiceAsync(DaemonConnection daemon, string name, CancellationToken ct, bool isHint = true)
     {
         try
         {
-            return (await daemon.Control.GetServiceAsync(new GetServiceRequest { Service = name }, Shortly(daemon, ct))).Service;
+            return (await daemon.Control.GetServiceAsync(new GetServiceRequest { Service = name }, OptionsOf(daemon, isHint, ct))).Service;
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
@@ -47,12 +48,12 @@ internal static class NotAContainerHint
         }
     }
 
-    /// <summary>Returns null if there is none, or if this node cannot find out.</summary>
-    public static async Task<Api.V1.Task?> FindTaskAsync(DaemonConnection daemon, string name, CancellationToken ct)
+    /// <inheritdoc cref="FindServiceAsync"/>
+    public static async Task<Api.V1.Task?> FindTaskAsync(DaemonConnection daemon, string name, CancellationToken ct, bool isHint = true)
     {
         try
         {
-            return (await daemon.Control.GetTaskAsync(new GetTaskRequest { Task = name }, Shortly(daemon, ct))).Task;
+            return (await daemon.Control.GetTaskAsync(new GetTaskRequest { Task = name }, OptionsOf(daemon, isHint, ct))).Task;
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
@@ -65,7 +66,7 @@ internal static class NotAContainerHint
         if (daemon.IsRemote) return false;
         try
         {
-            return await daemon.Node.GetStatusAsync(new GetNodeStatusRequest(), Shortly(daemon, ct))
+            return await daemon.Node.GetStatusAsync(new GetNodeStatusRequest(), OptionsOf(daemon, isHint: true, ct))
                 is { State: LocalNodeState.Active, Role: NodeRole.Worker };
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
@@ -74,8 +75,8 @@ internal static class NotAContainerHint
         }
     }
 
-    private static CallOptions Shortly(DaemonConnection daemon, CancellationToken ct) =>
-        new(deadline: daemon.Within(Timeout), cancellationToken: ct);
+    private static CallOptions OptionsOf(DaemonConnection daemon, bool isHint, CancellationToken ct) =>
+        isHint ? new(deadline: daemon.Within(Timeout), cancellationToken: ct) : daemon.Soon(ct);
 
     private static string OfService(string verb, string name) => verb switch
     {

@@ -52,6 +52,15 @@ public sealed class DockerHabitTests : IAsyncLifetime
         Assert.Contains("web is a service with 2 tasks: name one of them, such as web.1", several, StringComparison.Ordinal);
     }
 
+    /// <summary>With this clock, the two seconds that a mere hint may take are over before a call begins.</summary>
+    [Fact]
+    public async Task Exec_finds_a_service_though_the_manager_is_slow()
+    {
+        _daemon.Time = new Manager.SetClock { Ahead = TimeSpan.FromSeconds(-3) };
+        await _daemon.OkAsync("exec", "web", "ls");
+        Assert.Equal("web.1", _daemon.Exec.Asked!.TaskId);
+    }
+
     [Theory]
     [InlineData("web is a service: 'cluster service rm web' removes it", "rm", "web")]
     [InlineData("web is a service: 'cluster service scale web=0' stops its tasks", "stop", "web")]

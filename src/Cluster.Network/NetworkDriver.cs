@@ -224,6 +224,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
             await PlaceOf(own.NetworkId).PlugAsync(request.TaskId, own, TaskDevice.NameInside(own.Address, inside.Links()), inside, taskNamespace);
         _attached[request.TaskId] = request;
         if (isInternal) _internal.Add(request.TaskId);
+        else _internal.Remove(request.TaskId);
         ValueList<NetworkId> networks = overlay.Select(static own => own.NetworkId).ToValueList();
         await _bridges.UnplugAsync(request.TaskId, networks);
         if (_naming.IsElsewhere(request.TaskId, networks)) await _overlays.UnplugAsync(request.TaskId, networks);

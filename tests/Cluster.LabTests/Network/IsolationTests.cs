@@ -65,7 +65,7 @@ public sealed class IsolationTests
         }
     }
 
-    /// <summary>The node missed the rules for such tasks, blamed another program, and cut the container off from the outside.</summary>
+    /// <summary>The node missed the rules for internal tasks, and blamed another program.</summary>
     [Fact]
     public async Task A_container_whose_network_is_gone_before_it_does_not_become_internal()
     {

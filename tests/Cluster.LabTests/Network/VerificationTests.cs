@@ -86,6 +86,23 @@ public sealed class VerificationTests
         Assert.Empty(await VerifyAsync(node, task)); // which compares with what new rules would be
     }
 
+    [Fact]
+    public async Task Rules_that_a_task_needed_while_it_was_internal_are_not_missed_afterwards()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode node = cluster.Nodes[0];
+        cluster.Network = TestCluster.App with { IsInternal = true };
+        TaskEndpoint task = await cluster.StartTaskAsync(cluster.AddService("web", 50), node, 11);
+        cluster.Network = TestCluster.App;
+        await cluster.TellAsync();
+        await node.Thread.RunAsync(() => node.Plane.AttachAsync(TestNode.Request(task), CancellationToken.None));
+        await RunAsync(node.Thread.Namespace, "nft flush ruleset");
+        await node.MaintainAsync();
+        string tables = await ListTablesAsync(node.Thread.Namespace);
+        await node.MaintainAsync();
+        Assert.Equal(tables, await ListTablesAsync(node.Thread.Namespace));
+    }
+
     /// <summary>A table can belong to a program, until that ends. The neighbour comes after this task in each list.</summary>
     private static async Task Hurts_only_itself_when_it_keeps_our_rules_out(TestCluster cluster, TaskEndpoint task)
     {

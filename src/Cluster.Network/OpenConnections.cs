@@ -7,6 +7,9 @@ namespace Cluster.Network;
 /// </summary>
 internal static class OpenConnections
 {
+    /// <summary>A peer that has ignored more retransmissions counts as gone.</summary>
+    private const int IgnoredRetransmissions = 1;
+
     /// <summary>Closed locally, and the peer has not yet acknowledged all data.</summary>
     private static readonly SocketState[] Unsent = [SocketState.FinWait1, SocketState.LastAck, SocketState.Closing];
 
@@ -19,17 +22,18 @@ internal static class OpenConnections
     /// <summary>Whether a program listens on one of these ports.</summary>
     public static bool IsOneOpen(IReadOnlySet<int> ports) => SocketTable.Tcp(SocketState.Listening).Any(socket => ports.Contains(socket.Port));
 
-    /// <summary>
-    /// Whether a peer still waits for data from a program that has closed its socket or exited. A peer that has ignored
-    /// several retransmissions counts as gone.
-    /// </summary>
+    /// <summary>Whether a peer still waits for data from a program that has closed its socket or exited.</summary>
     public static bool HaveUnsent() =>
-        SocketTable.Tcp(Unsent).Any(static socket => !IPAddress.IsLoopback(socket.Address) && socket.Retransmissions <= 1);
+        SocketTable.Tcp(Unsent).Any(static socket => !IPAddress.IsLoopback(socket.Address) && socket.Retransmissions <= IgnoredRetransmissions);
 
     /// <summary>Connections to the ports of listening sockets are incoming.</summary>
     public static int Count(IReadOnlyList<SocketRow> sockets)
     {
         HashSet<int> ports = [.. sockets.Where(static socket => socket.State == SocketState.Listening).Select(static socket => socket.Port)];
-        return sockets.Count(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address));
+        return sockets.Count(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address)
+            && !IsAbandoned(socket));
     }
+
+    /// <summary>The kernel answers a lone SYN for a minute, as when the client's second SYN has reached another task.</summary>
+    private static bool IsAbandoned(SocketRow socket) => socket is { State: SocketState.SynReceived, Retransmissions: > IgnoredRetransmissions };
 }

@@ -17,8 +17,10 @@ public sealed class OpenConnectionsTests
             "   3: 0500000A:0050 640200C0:8D04 06 00000000:00000000 03:00001770 00000000     0        0 0 3 0", // over
             "   4: 0500000A:9C40 0600000A:1538 01 00000000:00000000 00:00000000 00000000     0        0 3 1 0 20 4 30 10 -1", // its own
             "   5: 0100007F:0050 0100007F:9C41 01 00000000:00000000 00:00000000 00000000     0        0 4 1 0 20 4 30 10 -1", // with itself
+            "   6: 0500000A:0050 640200C0:8D05 03 00000000:00000000 01:00000064 00000001     0        0 0 1 0", // it begins
+            "   7: 0500000A:0050 640200C0:8D06 03 00000000:00000000 01:00000190 00000002     0        0 0 1 0", // its client has gone
         ];
-        Assert.Equal(2, OpenConnections.Count([.. SocketRow.Parse(table)]));
+        Assert.Equal(3, OpenConnections.Count([.. SocketRow.Parse(table)]));
         string[] table6 =
         [
             "  sl  local_address                         remote_address                        st tx_queue",

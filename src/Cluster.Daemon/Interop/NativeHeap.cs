@@ -3,15 +3,23 @@ using System.Runtime.InteropServices;
 namespace Cluster.Daemon;
 
 /// <summary>
-/// Limits the memory of native libraries, such as those of nftables and OpenSSL. The C library keeps freed memory in
-/// each of its arenas, and has up to eight arenas per processor: 35 MB on a busy manager.
+/// Manages the memory of native libraries, such as those of nftables and OpenSSL. The C library would keep freed memory
+/// in up to eight arenas per processor, 35 MB on a busy manager, and <see cref="Trim()"/> empties only the first of them.
 /// </summary>
 internal static partial class NativeHeap
 {
-    private const int ArenaMax = -8, Heaps = 2;
+    private const int TrimThreshold = -1, MapThreshold = -3, ArenaMax = -8;
+
+    /// <summary>nftables takes and frees megabytes for each command. To get them from the kernel was a third of its time.</summary>
+    private const int KeptBytes = 16 << 20, LeastMappedBytes = 1 << 20;
 
     /// <summary>Must be called before other threads start.</summary>
-    public static void Limit() => _ = SetOption(ArenaMax, Heaps);
+    public static void Limit()
+    {
+        _ = SetOption(ArenaMax, 1);
+        _ = SetOption(TrimThreshold, KeptBytes);
+        _ = SetOption(MapThreshold, LeastMappedBytes);
+    }
 
     /// <summary>Returns free memory to the system.</summary>
     public static void Trim() => _ = Trim(0);

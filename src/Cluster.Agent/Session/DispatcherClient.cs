@@ -49,14 +49,14 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
                 if (e.StatusCode == StatusCode.FailedPrecondition) options.RenewalWanted?.Invoke();
 
                 // The manager's advice is not logged: it counts only when all managers agree.
-                LogAttemptFailed(options.Logger, manager, isGone ? "it does not know this node" : $"{e.StatusCode}: {e.Status.Detail}");
+                LogAttemptFailed(options.Logger, _lastFailure);
             }
             catch (Exception e) when (e is SessionLostException or CodecException or IOException or InvalidOperationException
                 && !ct.IsCancellationRequested)
             {
                 delay = Ask(ring => ring.Failed());
                 _lastFailure = $"{manager}: {e.Message}";
-                LogAttemptFailed(options.Logger, manager, e.Message);
+                LogAttemptFailed(options.Logger, _lastFailure);
             }
         }
     }
@@ -89,15 +89,15 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
     private void FollowManagers(ValueList<string> addresses)
     {
         if (Ask(ring => ring.Update(addresses))) options.ManagersChanged?.Invoke(addresses);
-        }
+    }
 
     private T Ask<T>(Func<ManagerRemotes, T> question)
     {
         lock (_lock) return question(_remotes);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot connect to manager {Manager}: {Reason}")]
-    private static partial void LogAttemptFailed(ILogger logger, string manager, string reason);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot connect to manager {Failure}")]
+    private static partial void LogAttemptFailed(ILogger logger, string failure);
 
     [LoggerMessage(
         Level = LogLevel.Critical,

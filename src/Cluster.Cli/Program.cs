@@ -1,1 +1,2 @@
+Cluster.Cli.Interop.IgnoreSystemRoots();
 return await CliProgram.RunAsync(args, CliContext.ForProcess(), CancellationToken.None);

@@ -11,7 +11,7 @@ internal static class CliProgram
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, CliContext context, CancellationToken ct)
     {
-        RootCommand root = CliRoot.Create(context);
+        RootCommand root = CliRoot.Create(context, arguments.Count > 0 ? arguments[0] : null);
         if (LineCompletion.Of(root, context, arguments) is { } offered)
         {
             foreach (string one in offered) await context.Output.WriteLineAsync(one);
@@ -23,6 +23,7 @@ internal static class CliProgram
         InvocationConfiguration invocation = new() { Output = context.Output, Error = context.Error, EnableDefaultExceptionHandler = false };
         if (parsed.Action is System.CommandLine.Help.HelpAction && !NamesNoCommand(parsed))
         {
+            RemoveReplacedFlags(root, parsed.CommandResult.Command);
             StringWriter help = new() { NewLine = "\n" };
             invocation.Output = help;
             int exitCode = await parsed.InvokeAsync(invocation, ct);
@@ -33,6 +34,13 @@ internal static class CliProgram
         if (parsed.Errors.Count == 0 && !NamesNoCommand(parsed)) return await parsed.InvokeAsync(invocation, ct);
         await context.Error.WriteLineAsync($"cluster: {Describe(parsed)}");
         return (parsed.CommandResult.Command as CliCommand)?.FailureCode ?? 1;
+    }
+
+    /// <summary>A command's own flag takes the place of the common flag of that name, which its help must not list.</summary>
+    private static void RemoveReplacedFlags(RootCommand root, Command command)
+    {
+        Option[] replaced = [.. root.Options.Where(common => command.Options.Any(own => own != common && own.Name == common.Name))];
+        foreach (Option common in replaced) root.Options.Remove(common);
     }
 
     /// <summary>

@@ -30,94 +30,95 @@ namespace Cluster.Cli.CommandLine;
 /// <summary>
 /// Builds the command tree: noun-verb commands, and Docker's top-level verbs for standalone containers.
 /// </summary>
-internal static class CliRoot
+internal sealed class CliRoot(CliContext context, string? typedWord)
 {
-    public static RootCommand Create(CliContext context)
+    /// <param name="context">What the commands get.</param>
+    /// <param name="firstArgument">If it is a command, other nouns stay empty: their flags take milliseconds to build.</param>
+    public static RootCommand Create(CliContext context, string? firstArgument = null)
     {
-        RootCommand root = Nouns(context);
+        RootCommand root = new CliRoot(context, firstArgument is [>= 'a' and <= 'z', ..] ? firstArgument : null).Nouns();
+        foreach (Option flag in ConnectionChoice.CreateFlags()) root.Add(flag);
         foreach (Command verb in OfContainers(context)) root.Add(verb);
         return root;
     }
 
-    private static RootCommand Nouns(CliContext context) => new(
+    private RootCommand Nouns() => new(
         "Runs containers on a cluster of machines. Start with 'cluster node init' on the first machine, 'cluster node join' on the others, "
             + "then 'cluster service create'.")
     {
-        ConnectionChoice.Socket,
-        ConnectionChoice.Context,
-        ConnectionChoice.Identity,
-        ConnectionChoice.Host,
-        Noun(
-            "node", "Create or join a cluster, and manage its nodes",
+        Noun("node", "Create or join a cluster, and manage its nodes", () =>
+        [
             new NodeInitCommand(context), new NodeJoinCommand(context), new NodeJoinTokenCommand(context), new NodeLeaveCommand(context),
             new NodeListCommand(context), new NodeInspectCommand(context), new NodeUpdateCommand(context), NodeRoleCommand.Promote(context),
             NodeRoleCommand.Demote(context), new NodeUnlockCommand(context), new NodeUnlockKeyCommand(context), new NodeTasksCommand(context),
-            new NodeRemoveCommand(context), new NodeCaCommand(context)),
-        Noun(
-            "service", "Manage services: containers that the cluster keeps running",
+            new NodeRemoveCommand(context), new NodeCaCommand(context),
+        ]),
+        Noun("service", "Manage services: containers that the cluster keeps running", () =>
+        [
             new ServiceCreateCommand(context), new ServiceListCommand(context), new ServiceTasksCommand(context), new ServiceInspectCommand(context),
             new ServiceRunsCommand(context), new ServiceUpdateCommand(context), HistoryCommand.OfServices(context),
             DifferenceCommand.OfServices(context), new ServiceRollbackCommand(context), new ServiceScaleCommand(context),
             new ServiceRebalanceCommand(context),
-            new ServiceLogsCommand(context), new ServiceStatsCommand(context), new ServiceRemoveCommand(context)),
-        Noun(
-            "stack", "Manage stacks: services deployed together from a Compose file",
+            new ServiceLogsCommand(context), new ServiceStatsCommand(context), new ServiceRemoveCommand(context),
+        ]),
+        Noun("stack", "Manage stacks: services deployed together from a Compose file", () =>
+        [
             new StackDeployCommand(context), new StackConfigCommand(context), new StackListCommand(context), new StackTasksCommand(context),
             new StackServicesCommand(context), HistoryCommand.OfStacks(context), DifferenceCommand.OfStacks(context),
-            new StackLogsCommand(context), new StackRollbackCommand(context), new StackExportCommand(context),
-            new StackRemoveCommand(context)),
-        Noun(
-            "network", "Manage overlay networks, which connect containers across nodes, and this machine's networks",
+            new StackLogsCommand(context), new StackRollbackCommand(context), new StackExportCommand(context), new StackRemoveCommand(context),
+        ]),
+        Noun("network", "Manage overlay networks, which connect containers across nodes, and this machine's networks", () =>
+        [
             new NetworkCreateCommand(context), new NetworkListCommand(context), new NetworkInspectCommand(context),
             new NetworkRemoveCommand(context), new NetworkPruneCommand(context),
-            NetworkConnectCommand.Connect(context), NetworkConnectCommand.Disconnect(context),
-            new NetworkVerifyCommand(context)),
-        Noun(
-            "route", "Manage routes: the names under which the nodes answer for services on ports 80 and 443",
-            new RouteListCommand(context), new RouteInspectCommand(context), new RouteConfigCommand(context)),
-        Files(context, SecretKind.Secret, "Manage secrets: confidential files for containers"),
-        Files(context, SecretKind.Config, "Manage configs: non-confidential files for containers"),
-        Noun("task", "Manage tasks: single attempts to run a container of a service", new AllTasksCommand(context), TaskExecCommand.OfTasks(context),
-            new TaskInspectCommand(context), new TaskKillCommand(context), new TaskTopCommand(context)),
-        Noun(
-            "container", "Manage standalone containers on this machine; these commands also work at the top level: 'cluster run'",
+            NetworkConnectCommand.Connect(context), NetworkConnectCommand.Disconnect(context), new NetworkVerifyCommand(context),
+        ]),
+        Noun("route", "Manage routes: the names under which the nodes answer for services on ports 80 and 443", () =>
+            [new RouteListCommand(context), new RouteInspectCommand(context), new RouteConfigCommand(context)]),
+        Files(SecretKind.Secret, "Manage secrets: confidential files for containers"),
+        Files(SecretKind.Config, "Manage configs: non-confidential files for containers"),
+        Noun("task", "Manage tasks: single attempts to run a container of a service", () =>
+        [
+            new AllTasksCommand(context), TaskExecCommand.OfTasks(context), new TaskInspectCommand(context), new TaskKillCommand(context),
+            new TaskTopCommand(context),
+        ]),
+        Noun("container", "Manage standalone containers on this machine; these commands also work at the top level: 'cluster run'", () =>
             [.. OfContainers(context), new ContainerTopCommand(context), new ContainerPruneCommand(context)]),
-        Noun(
-            "image", "Manage images on this machine", ImageTransferCommand.Pull(context), ImageTransferCommand.Push(context),
+        Noun("image", "Manage images on this machine", () =>
+        [
+            ImageTransferCommand.Pull(context), ImageTransferCommand.Push(context),
             new ImageBuildCommand(context), new ImageTagCommand(context), new ImageLoadCommand(context), new ImageSaveCommand(context),
-            new ImageListCommand(context), new ImageHistoryCommand(context), new ImageRemoveCommand(context), new ImagePruneCommand(context)),
-        Noun(
-            "volume",
-                "Manage volumes and their data", new VolumeCreateCommand(context), new VolumeListCommand(context), new VolumeInspectCommand(context),
+            new ImageListCommand(context), new ImageHistoryCommand(context), new ImageRemoveCommand(context), new ImagePruneCommand(context),
+        ]),
+        Noun("volume", "Manage volumes and their data", () =>
+        [
+            new VolumeCreateCommand(context), new VolumeListCommand(context), new VolumeInspectCommand(context),
             new VolumeCopyCommand(context), new VolumeSaveCommand(context), new VolumeLoadCommand(context),
-            Noun(
+            Group(
                 "snapshot", "Keep the files of a volume as they are at one moment",
                 new SnapshotCreateCommand(context), new SnapshotListCommand(context), new SnapshotRemoveCommand(context)),
             new VolumeRestoreCommand(context),
-            Noun(
+            Group(
                 "backup", "Back up volumes with restic, to a directory, an NFS share or S3", new VolumeBackupCreateCommand(context),
                 new VolumeBackupListCommand(context), new VolumeBackupRestoreCommand(context)),
             new VolumeRemoveCommand(context), new VolumePruneCommand(context),
-            new VolumeUpdateCommand(context), new VolumeMoveCommand(context)),
-        Noun(
-            "registry", "Manage registry logins and certificates",
-            new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)),
-        Noun(
-            "backup", "Back up and restore the cluster state",
-            new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context)),
-        Noun("cert", "Identities of people", new CertIssueCommand(context)),
-        Noun(
-            "context", "Manage contexts: saved connections to other clusters",
-            new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)),
-        Noun(
-            "debug", "Show internal state for troubleshooting",
-            new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)),
+            new VolumeUpdateCommand(context), new VolumeMoveCommand(context),
+        ]),
+        Noun("registry", "Manage registry logins and certificates", () =>
+            [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),
+        Noun("backup", "Back up and restore the cluster state", () =>
+            [new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context)]),
+        Noun("cert", "Identities of people", () => [new CertIssueCommand(context)]),
+        Noun("context", "Manage contexts: saved connections to other clusters", () =>
+            [new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)]),
+        Noun("debug", "Show internal state for troubleshooting", () =>
+            [new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)]),
         new ExplainCommand(context),
         new ForwardCommand(context),
         new DashboardCommand(context),
         new TopCommand(context),
         new EventsCommand(context),
-        Noun("system", "Manage this machine", new SystemPruneCommand(context)),
+        Noun("system", "Manage this machine", () => [new SystemPruneCommand(context)]),
         new CompletionCommand(context),
         new HelpCommand(context),
         new InfoCommand(context),
@@ -137,12 +138,16 @@ internal static class CliRoot
         new ContainerCommitCommand(context),
     ];
 
-    private static Command Files(CliContext context, SecretKind kind, string description) => Noun(
-        SecretReferenceSyntax.Name(kind), description,
+    private Command Files(SecretKind kind, string description) => Noun(SecretReferenceSyntax.Name(kind), description, () =>
+    [
         new SecretCreateCommand(context, kind), new SecretListCommand(context, kind), new SecretInspectCommand(context, kind),
-        new SecretUpdateCommand(context, kind), new SecretRemoveCommand(context, kind));
+        new SecretUpdateCommand(context, kind), new SecretRemoveCommand(context, kind),
+    ]);
 
-    private static Command Noun(string name, string description, params Command[] verbs)
+    private Command Noun(string name, string description, Func<Command[]> verbs) =>
+        Group(name, description, typedWord is null || typedWord == name ? verbs() : []);
+
+    private static Command Group(string name, string description, params Command[] verbs)
     {
         Command noun = new(name, description);
         foreach (Command verb in verbs) noun.Add(verb);

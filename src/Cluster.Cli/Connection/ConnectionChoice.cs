@@ -10,38 +10,25 @@ internal static class ConnectionChoice
 {
     public const string ContextVariable = "CLUSTER_CONTEXT";
 
-    public static readonly Option<string> Socket = new("--socket")
-    {
-        Description = $"The daemon's unix socket (default: ${CliContext.SocketVariable}, else {CliContext.DefaultSocket})",
-        Recursive = true,
-    };
+    private const string Socket = "--socket", Context = "--context", Identity = "--identity", Host = "--host";
 
-    public static readonly Option<string> Context = new("--context")
-    {
-        Description = $"Context to use (default: ${ContextVariable}, else that of 'cluster context use', else this machine's daemon)",
-        Recursive = true,
-    };
-
-    public static readonly Option<string> Identity = new("--identity")
-    {
-        Description = "Identity file from 'cluster cert issue', to use instead of a context",
-        Recursive = true,
-    };
-
-    public static readonly Option<string> Host = new("--host", "-H")
-    {
-        Description = "Addresses of managers, HOST:PORT,HOST:PORT (default: those in the identity or context)",
-        Recursive = true,
-    };
+    /// <summary>Returns the flags that all commands have. A flag keeps its command tree alive, so each tree gets its own.</summary>
+    public static Option[] CreateFlags() =>
+    [
+        Flag(Socket, $"The daemon's unix socket (default: ${CliContext.SocketVariable}, else {CliContext.DefaultSocket})"),
+        Flag(Context, $"Context to use (default: ${ContextVariable}, else that of 'cluster context use', else this machine's daemon)"),
+        Flag(Identity, "Identity file from 'cluster cert issue', to use instead of a context"),
+        Flag(Host, "Addresses of managers, HOST:PORT,HOST:PORT (default: those in the identity or context)", "-H"),
+    ];
 
     public static DaemonConnection Open(ParseResult flags, CliContext context)
     {
-        string? socket = NotEmpty(flags.GetValue(Socket)) ?? NotEmpty(context.Environment(CliContext.SocketVariable));
-        string? name = flags.GetValue(Context);
-        string? identity = flags.GetValue(Identity);
-        if (new[] { flags.GetValue(Socket), name, identity }.Count(way => way is not null) > 1)
+        string? socket = NotEmpty(ValueOf(flags, Socket)) ?? NotEmpty(context.Environment(CliContext.SocketVariable));
+        string? name = ValueOf(flags, Context);
+        string? identity = ValueOf(flags, Identity);
+        if (new[] { ValueOf(flags, Socket), name, identity }.Count(way => way is not null) > 1)
             throw new CliException("give one of --socket, --context and --identity");
-        IReadOnlyList<string>? hosts = flags.GetValue(Host) is { } host ? ParseHosts(host) : null;
+        IReadOnlyList<string>? hosts = ValueOf(flags, Host) is { } host ? ParseHosts(host) : null;
         if (identity is not null) return new DaemonConnection(context, identity, () => At(IdentityBundle.Read(identity), hosts));
 
         // Flags take precedence over the environment, and a socket over the current context.
@@ -55,7 +42,14 @@ internal static class ConnectionChoice
 
     /// <summary>Returns the connection flags that were given, for a command that runs other commands.</summary>
     public static IEnumerable<string> Repeat(ParseResult flags) => new[] { Socket, Context, Identity, Host }.SelectMany(
-        option => flags.GetValue(option) is { } value ? (string[])[option.Name, value] : []);
+        name => ValueOf(flags, name) is { } value ? (string[])[name, value] : []);
+
+    private static Option<string> Flag(string name, string description, params string[] aliases) =>
+        new(name, aliases) { Description = description, Recursive = true };
+
+    /// <summary>Asks the root, because a command may have another flag of the same name.</summary>
+    private static string? ValueOf(ParseResult flags, string name) =>
+        flags.GetValue((Option<string>)flags.RootCommandResult.Command.Options.First(flag => flag.Name == name));
 
     /// <summary>An empty value counts as unset, as in <c>CLUSTER_SOCKET= cluster</c>.</summary>
     private static string? NotEmpty(string? text) => text is { Length: > 0 } ? text : null;

@@ -10,7 +10,7 @@ internal sealed class ContextCreateCommand : CliCommand
     public ContextCreateCommand(CliContext context)
         : base(context, "create", "Save access to a cluster under a name")
     {
-        _identity = Text("--identity", "The file that 'cluster cert issue' wrote (required)");
+        _identity = Text("--identity", "The file that 'cluster cert issue' wrote");
         _identity.Required = true;
         _host = Text("--host", "Address of a manager, host:port, several separated by ',' (default: those in the file)");
         _name = One("NAME", "The context's name");

@@ -36,6 +36,16 @@ public sealed class DockerHabitTests : IAsyncLifetime
         Assert.Contains("'servcie' is not known here", await _daemon.FailAsync("servcie", "--help"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("backup", "restore", "--identity <", "age-keygen")]
+    [InlineData("context", "create", "--identity <", "wrote")]
+    [InlineData("context", "create", "--host <", "in the file")]
+    public async Task Help_lists_a_flag_once_with_the_meaning_that_it_has_there(string noun, string verb, string flag, string meaning)
+    {
+        string[] lines = (await _daemon.OkAsync(noun, verb, "--help")).Split('\n');
+        Assert.Contains(meaning, Assert.Single(lines, line => line.Contains(flag, StringComparison.Ordinal)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Logs_and_exec_take_services_and_tasks()
     {

@@ -1,4 +1,3 @@
-using Cluster.Api.V1;
 using Cluster.Cli.Stacks;
 using Grpc.Core;
 
@@ -26,57 +25,14 @@ internal static class NotAContainerHint
     {
         if (daemon is null || !IsAbout(error)) return error;
         string name = error[Missing.Length..];
-        if (await IsWorkerAsync(daemon, ct))
+        CallOptions Briefly() => new(deadline: daemon.Within(Timeout), cancellationToken: ct);
+        if (await daemon.IsWorkerAsync(Briefly()))
             return $"{error} (this node is a worker: for a service or its tasks, run the command on a manager)";
-        if (await FindServiceAsync(daemon, name, ct) is { } service) return $"{name} is a service: {OfService(verb, service.Spec.Name)}";
-        return await FindTaskAsync(daemon, name, ct) is { } task && await FindServiceAsync(daemon, task.ServiceId, ct) is { } owner
+        if (await daemon.FindServiceAsync(name, Briefly()) is { } service) return $"{name} is a service: {OfService(verb, service.Spec.Name)}";
+        return await daemon.FindTaskAsync(name, Briefly()) is { } task && await daemon.FindServiceAsync(task.ServiceId, Briefly()) is { } owner
             ? $"{name} is a task: {OfTask(verb, name, owner.Spec.Name)}"
             : await daemon.DescribeStackAsync(name, ct) ?? error;
     }
-
-    /// <summary>Returns null if there is none, or if this node cannot find out.</summary>
-    /// <param name="isHint">Whether the answer only adds to an error, and is not worth a longer wait.</param>
-    public static async Task<Service?> FindServiceAsync(DaemonConnection daemon, string name, CancellationToken ct, bool isHint = true)
-    {
-        try
-        {
-            return (await daemon.Control.GetServiceAsync(new GetServiceRequest { Service = name }, OptionsOf(daemon, isHint, ct))).Service;
-        }
-        catch (RpcException) when (!ct.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
-
-    /// <inheritdoc cref="FindServiceAsync"/>
-    public static async Task<Api.V1.Task?> FindTaskAsync(DaemonConnection daemon, string name, CancellationToken ct, bool isHint = true)
-    {
-        try
-        {
-            return (await daemon.Control.GetTaskAsync(new GetTaskRequest { Task = name }, OptionsOf(daemon, isHint, ct))).Task;
-        }
-        catch (RpcException) when (!ct.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
-
-    private static async Task<bool> IsWorkerAsync(DaemonConnection daemon, CancellationToken ct)
-    {
-        if (daemon.IsRemote) return false;
-        try
-        {
-            return await daemon.Node.GetStatusAsync(new GetNodeStatusRequest(), OptionsOf(daemon, isHint: true, ct))
-                is { State: LocalNodeState.Active, Role: NodeRole.Worker };
-        }
-        catch (RpcException) when (!ct.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
-    private static CallOptions OptionsOf(DaemonConnection daemon, bool isHint, CancellationToken ct) =>
-        isHint ? new(deadline: daemon.Within(Timeout), cancellationToken: ct) : daemon.Soon(ct);
 
     private static string OfService(string verb, string name) => verb switch
     {

@@ -18,7 +18,7 @@ internal readonly record struct ExecTarget(bool IsLocal, string Id)
     public static async Task<ExecTarget> FindAsync(DaemonConnection daemon, string name, CancellationToken ct)
     {
         if (!await IsOfClusterAsync(daemon, name, ct)) return new(IsLocal: true, name);
-        if (await NotAContainerHint.FindServiceAsync(daemon, name, ct, isHint: false) is not { } service) return new(IsLocal: false, name);
+        if (await daemon.FindServiceAsync(name, daemon.Soon(ct)) is not { } service) return new(IsLocal: false, name);
         string[] tasks =
         [
             .. (await daemon.ListTasksAsync(service.Id, "", ct))
@@ -44,8 +44,7 @@ internal readonly record struct ExecTarget(bool IsLocal, string Id)
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
-            return await NotAContainerHint.FindServiceAsync(daemon, name, ct, isHint: false) is not null
-                || await NotAContainerHint.FindTaskAsync(daemon, name, ct, isHint: false) is not null;
+            return await daemon.FindServiceAsync(name, daemon.Soon(ct)) is not null || await daemon.FindTaskAsync(name, daemon.Soon(ct)) is not null;
         }
     }
 }

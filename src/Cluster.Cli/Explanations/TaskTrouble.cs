@@ -67,13 +67,7 @@ internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskR
         string service = Service.Spec.Name;
         if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' says more";
         if (HasStartedSince) return null;
-        if (Ended is null && Task.Status is { State: TaskState.Starting, Message: TaskStatus.Opening })
-        {
-            string ports = string.Join(" or ", Service.Spec.Ports.Select(static port => port.TargetPort).Distinct());
-            return $"its program must listen on port {ports}; 'cluster service logs {service}' often names the port that it uses";
-        }
-
-        if (Ended is null) return IsAwaitingHealth ? $"'cluster task exec {Name} COMMAND' runs a command in its container" : null;
+        if (Ended is null) return AdviceForStart();
         if (Ended.Status.Error.StartsWith(ImageErrors.NoImage, StringComparison.Ordinal))
             return $"'cluster service update --image IMAGE {service}' sets another image, 'cluster image load' loads this one";
         if (Ended.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal))
@@ -140,6 +134,14 @@ internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskR
     {
         string text = DurationText.Of(span < TimeSpan.Zero ? TimeSpan.Zero : span);
         return string.Concat(text[..1].ToLowerInvariant(), text.AsSpan(1));
+    }
+
+    private string? AdviceForStart()
+    {
+        if (IsAwaitingHealth) return $"'cluster task exec {Name} COMMAND' runs a command in its container";
+        if (Task.Status is not { State: TaskState.Starting, Message: TaskStatus.Opening }) return null;
+        string ports = string.Join(" or ", Service.Spec.Ports.Select(static port => port.TargetPort).Distinct());
+        return $"its program must listen on port {ports}; 'cluster service logs {Service.Spec.Name}' often names the port that it uses";
     }
 
     private string DescribeStart(ClusterTime now)

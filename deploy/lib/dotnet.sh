@@ -43,8 +43,11 @@ dotnet_in_background() {
     with_standard_files as_caller "${giving_way[@]}" "$DOTNET_ROOT/dotnet" "$@"
 }
 
+# Most code of tests runs too seldom to be worth a second compilation. The guard against writable code is for servers, and slows compiling.
+tune_compiler_for_tests() { export DOTNET_TC_CallCountThreshold=0x200 DOTNET_EnableWriteXorExecute=0; }
+
 # For the simulator and unit tests: they make much garbage that is dead soon, and a sixth of their time went into collecting it early.
-# Most of their code runs too seldom to be worth a second compilation.
+# They trust none of the machine's root certificates, which OpenSSL would sort anew for each chain.
 tune_runtime_for_tests() {
-    export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000 DOTNET_gcConcurrent=0 DOTNET_TC_CallCountThreshold=0x200
+    export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000 DOTNET_gcConcurrent=0 SSL_CERT_FILE=/nonexistent SSL_CERT_DIR=/nonexistent
 }

@@ -6,8 +6,8 @@ namespace Cluster.LabTests.Disorder;
 
 /// <summary>
 /// What befalls an overlay network and its services, each once and in an order that is left to chance: a host reboots, one loses its daemon, one
-/// its cable, the leader changes, the replicas are scaled to 20 and to 3, and the network is removed and made again under the same name. A host stays
-/// broken until the next one breaks, so that whatever comes between happens without it.
+/// its cable, the leader changes, the replicas are scaled to four a host and to 3, and the network is removed and made again under the same name.
+/// A host stays broken until the next one breaks, so that whatever comes between happens without it.
 /// </summary>
 internal sealed class Troubles(Lab lab, Action<string> print)
 {
@@ -64,7 +64,7 @@ internal sealed class Troubles(Lab lab, Action<string> print)
     }
 
     /// <summary>First up, then down.</summary>
-    private Task ScaleAsync(CancellationToken ct) => ScaleAsync(_replicas == 5 ? 20 : 3, ct);
+    private Task ScaleAsync(CancellationToken ct) => ScaleAsync(_replicas == 5 ? 4 * lab.Hosts.Count : 3, ct);
 
     private async Task ScaleAsync(int replicas, CancellationToken ct)
     {

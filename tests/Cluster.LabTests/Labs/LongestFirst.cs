@@ -9,7 +9,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly string[] Longest =
     [
         QuorumLabCollection.Name, SmallLabCollection.Name, StackLabCollection.Name, ClientLabCollection.Name, ManualLabCollection.Name,
-        ImageLabCollection.Name, ReleaseLabCollection.Name,
+        ImageLabCollection.Name, Tour.QuickStartTests.Collection, ReleaseLabCollection.Name,
     ];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>

@@ -5,8 +5,11 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Tour;
 
 /// <summary>What a new user types first: the commands of README.md and of the quick start, on a new lab.</summary>
+[Collection(Collection)]
 public sealed class QuickStartTests(SmallLabFixture fixture, ITestOutputHelper output) : IClassFixture<SmallLabFixture>
 {
+    public const string Collection = "quick start";
+
     private const string QuickStart = "docs/quickstart.md";
 
     /// <summary>Commands of README.md that are not for a host of the lab, and where they are run.</summary>

@@ -25,8 +25,9 @@ find_programs() {
     # Of managed programs; native ones need none.
     read -r runtime 2>/dev/null <"$directory/dotnet-root" || true
     program_path=$directory:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-    # Profiles, and a second compilation of what runs seldom, cost more processor time than they save in a lab.
-    with_programs=(env ${runtime:+"DOTNET_ROOT=$runtime" DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400} "PATH=$program_path")
+    with_programs=(env "PATH=$program_path")
+    # Profiles, a second compilation of what runs seldom, and the guard against writable code cost more processor time than they are worth in a lab.
+    [[ -z $runtime ]] || with_programs+=("DOTNET_ROOT=$runtime" DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0)
 }
 
 # Sets $node_command to what a command line on the current node begins with.

@@ -14,6 +14,8 @@ find_dotnet() {
         export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 # a small system has no ICU
         export DOTNET_ROOT DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 MSBUILDDISABLENODEREUSE=1
         export PATH=$DOTNET_ROOT:$PATH
+        # Most code of builds and tests runs too seldom to be worth a second compilation, and the guard against writable code slows each one.
+        export DOTNET_TC_CallCountThreshold=0x200 DOTNET_EnableWriteXorExecute=0
         return 0
     done
     die "the .NET SDK $wanted is missing: get it with" \
@@ -25,12 +27,15 @@ find_dotnet() {
 # What nobody has used for three days goes.
 compiler_cache=$out/compiled
 
+# The warnings about null take a tenth of the compiler's time, and change nothing in what it makes.
+skipped_checks=(-p:Features=run-nullable-analysis=never)
+
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
-# its profiling and its many small collections are two fifths of the time.
+# its profiling and its many small collections are two fifths of the time. It uses several processors for each project.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
     ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        dotnet_as_caller build "$@"
+        dotnet_as_caller build "-maxCpuCount:$((($(nproc) + 1) / 2))" "${skipped_checks[@]}" "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.
@@ -42,9 +47,6 @@ dotnet_as_caller() {
 dotnet_in_background() {
     with_standard_files as_caller "${giving_way[@]}" "$DOTNET_ROOT/dotnet" "$@"
 }
-
-# Most code of tests runs too seldom to be worth a second compilation. The guard against writable code is for servers, and slows compiling.
-tune_compiler_for_tests() { export DOTNET_TC_CallCountThreshold=0x200 DOTNET_EnableWriteXorExecute=0; }
 
 # For the simulator and unit tests: they make much garbage that is dead soon, and a sixth of their time went into collecting it early.
 # They trust none of the machine's root certificates, which OpenSSL would sort anew for each chain.

@@ -74,7 +74,9 @@ internal static class FilterReasons
     public static FilterReason OfVolume(string volume, NodeRecord node)
     {
         string like = NearestName.Of(volume, node.Description.Volumes) is { } nearest ? $", but {nearest}" : "";
-        return new($"external volume {volume}", $"it has no volume of this name{like}", $"cluster volume create {volume}, on {node.Spec.Name}");
+        return new(
+            $"external volume {volume}", $"it has no volume of this name{like}",
+            $"cluster volume move {volume} {node.Spec.Name}; if no node has the volume, create it there");
     }
 
     /// <param name="node">The name of the node that has the data.</param>

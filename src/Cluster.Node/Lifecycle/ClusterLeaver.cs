@@ -88,7 +88,8 @@ internal sealed class ClusterLeaver(
                     + "--force would delete its cluster state, which may be the only copy"),
         { Active.Keys: { Role: NodeRole.Manager, Managers.Length: > 1, NodeId: var id } } =>
             ClusterError.FailedPrecondition(
-                $"this node is a manager: run 'cluster node demote {id}' first, so that the quorum does not count on it; or leave with --force"),
+                $"this node is a manager: run 'cluster node demote {id}' first, so that the quorum does not count on it; or leave with --force. "
+                    + "If most managers are lost, 'cluster node init --force-new-cluster' keeps the cluster instead"),
         { Active.Keys.Role: NodeRole.Manager } =>
             ClusterError.FailedPrecondition(
                 "this node is the cluster's last manager: leaving ends the cluster and deletes its state; to do so, use --force"),

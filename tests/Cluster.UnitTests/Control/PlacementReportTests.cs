@@ -206,6 +206,7 @@ public sealed class PlacementReportTests
         Assert.Equal("it has no volume of this name, but data", Assert.Single(Of(db)[0].Reasons).Detail);
         SetVolumes(nodes[1], "dat");
         _scene.Settle();
+        Assert.StartsWith("cluster volume move dat a;", Assert.Single(Of(db)[0].Reasons).Remedy, StringComparison.Ordinal);
         Assert.All(_scene.CurrentOf(db), task => Assert.Equal(nodes[1], task.NodeId));
     }
 

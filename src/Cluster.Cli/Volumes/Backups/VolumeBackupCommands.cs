@@ -276,7 +276,7 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
         (string volume, string created) = (flags.GetRequiredValue(_volume), flags.GetRequiredValue(_newVolume));
         BackupRepository repository = await ReadRepositoryAsync(flags, daemon, volume, ct);
         if (await OwnersAsync(daemon, created, ct) is [var owner, ..])
-            throw new CliException($"volume {created} already exists on {owner.Name}: choose another name");
+            throw new CliException($"volume {created} already exists on {owner.Name}: choose another name, and then mount that volume instead");
         ServiceSpec job =
             repository.Restore(TemporaryName(daemon, "restore"), volume, flags.GetValue(_backup) ?? "latest", created);
         job = await PlaceAsync(job, flags, daemon, repository, volume, ct);

@@ -101,7 +101,7 @@ public sealed class ContainerEngine : IDisposable
         _snapshots.Resume();
         TaskInventory inventory = new(_client, tasks, _volumes, files, _logs);
         TaskSnapshots snapshots = new(_client, _images);
-        BuildImageStore workshop = new(_client, blobs, _images, installer, host.Architecture);
+        BuildImageStore workshop = new(_client, blobs, reader, _images, installer, host.Architecture);
         LayerMaker layers = new(_client, tasks, blobs, _paths.Builds, timeProvider);
         Build.Mounts.StepMounts.RemoveLeftovers(_paths.Builds, _paths.Secrets);
         Build.Mounts.CacheDirectories caches = new(Path.Combine(_paths.Builds, "caches"), timeProvider);

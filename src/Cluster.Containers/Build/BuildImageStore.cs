@@ -7,7 +7,7 @@ namespace Cluster.Containers.Build;
 
 /// <summary>Opens base images for a build, and stores the resulting images. A lease holds all content.</summary>
 internal sealed class BuildImageStore(
-    ContainerdClient client, BlobStore blobs, ImageStore images, ImageInstaller installer, Architecture architecture)
+    ContainerdClient client, BlobStore blobs, ImageReader reader, ImageStore images, ImageInstaller installer, Architecture architecture)
 {
     /// <summary>This machine's architecture, as named in images.</summary>
     public string Architecture { get; } = Platform.ArchitectureName(architecture);
@@ -24,12 +24,21 @@ internal sealed class BuildImageStore(
         return StagedImage.On(image, config);
     }
 
-    /// <summary>Stores and unpacks the complete image, without naming it.</summary>
+    /// <summary>Stores and unpacks the result of a build, without naming it, and verifies that no part is missing.</summary>
     public async Task<DescriptorDocument> StoreAsync(StagedImage image, string lease, CancellationToken ct)
+    {
+        DescriptorDocument manifest = await StoreForStepAsync(image, lease, ct);
+        await installer.ReadCompleteAsync("the image", manifest, ct);
+        return manifest;
+    }
+
+    /// <summary>Stores and unpacks the image for a step. It asks for no layer below the new ones, so a late step costs no more.</summary>
+    public async Task<DescriptorDocument> StoreForStepAsync(StagedImage image, string lease, CancellationToken ct)
     {
         DescriptorDocument config = await WriteAsync(image.ToBytes(), lease, ct);
         DescriptorDocument manifest = await WriteAsync(ManifestWriter.Write(config, image.Layers), lease, ct);
-        await installer.UnpackAsync("the image", manifest, lease, ct);
+        (ImageLayers layers, IReadOnlyList<string> path) = await reader.ReadAsync(manifest.Digest!, ct);
+        await installer.UnpackAsync(layers, path, lease, ct);
         return manifest;
     }
 

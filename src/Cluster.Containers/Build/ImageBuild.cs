@@ -153,7 +153,7 @@ internal sealed class ImageBuild(
         StagedImage image = index >= 0 ? _stages[index].Draft : await OpenAsync(from, ct);
         return new Origin(image.ChainId, async () =>
         {
-            await workshop.StoreAsync(image, build.Lease, ct);
+            await workshop.StoreForStepAsync(image, build.Lease, ct);
             return await layers.ReadAsync(image.ChainId, paths, build.Lease, ct);
         });
     }
@@ -221,7 +221,7 @@ internal sealed class ImageBuild(
                 if (step.Checksum.Length > 0) await DownloadAsync();
                 if (origin is { IsSent: false })
                     sources.AddRange(step.SourcesIn(await origin.ReadAsync(), isSent: false));
-                await workshop.StoreAsync(draft, build.Lease, ct);
+                await workshop.StoreForStepAsync(draft, build.Lease, ct);
                 return await layers.OfFilesAsync(
                     draft.ChainId, (layer, image) => step.Write(sources, directory, now, layer, image), build.Lease,
                     ct);
@@ -249,7 +249,7 @@ internal sealed class ImageBuild(
         string path = draft.Settings.WorkingDirectory.Trim('/'), user = draft.Settings.UserName;
         return MakeAsync([draft.ChainId, "WORKDIR", path, user], stage, async () =>
         {
-            await workshop.StoreAsync(draft, build.Lease, ct);
+            await workshop.StoreForStepAsync(draft, build.Lease, ct);
             if (path.Length == 0
                 || await layers.LookAsync(draft.ChainId, image => image.Look(path) is not null, build.Lease, ct))
                 return null;

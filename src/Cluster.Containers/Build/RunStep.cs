@@ -41,7 +41,7 @@ internal sealed class RunStep(
         IReadOnlyList<(RunMount Mount, Func<Task<CopySource>>? ReadAsync)> mounts,
         BuildScope build, CancellationToken ct)
     {
-        string digest = (await workshop.StoreAsync(draft, build.Lease, ct)).Digest!;
+        string digest = (await workshop.StoreForStepAsync(draft, build.Lease, ct)).Digest!;
         using IDisposable taken = await caches.TakeAsync(
             [.. mounts.Select(static one => one.Mount).Where(static mount => mount.Type == RunMountType.Cache)], ct);
         using StepMounts made = new(directories.Disk, directories.Memory);

@@ -23,13 +23,12 @@ internal sealed class LayerUnpacker(ContainerdClient client) : IDisposable
         try
         {
             IReadOnlyList<string> chainIds = BlobDigest.ChainIds(image.DiffIds);
-            string parent = "";
-            for (int i = 0; i < chainIds.Count; i++)
-            {
-                if (!await IsThereAsync(chainIds[i], leaseId, ct))
-                    await ExtractAsync(image.Layers[i], image.DiffIds[i], parent, chainIds[i], leaseId, ct);
-                parent = chainIds[i];
-            }
+
+            // A snapshot holds those below it, so only the highest one that exists needs a look and the lease.
+            int present = chainIds.Count;
+            while (present > 0 && !await IsThereAsync(chainIds[present - 1], leaseId, ct)) present--;
+            for (int i = present; i < chainIds.Count; i++)
+                await ExtractAsync(image.Layers[i], image.DiffIds[i], i == 0 ? "" : chainIds[i - 1], chainIds[i], leaseId, ct);
         }
         finally
         {

@@ -56,11 +56,18 @@ internal static class CliProgram
     {
         ParseResult parsed = root.Parse(arguments, AsTyped);
         if (parsed.CommandResult.Command.Arguments.LastOrDefault() is not { CaptureRemainingTokens: true } command) return parsed;
+        int end = arguments.TakeWhile(static argument => argument != "--").Count();
+        if (!Reaches(end)) return parsed;
+
+        // The command begins with the last word of the shortest line that reaches it. Halving finds that among thousands of flags.
         int before = 0;
-        while (before < arguments.Count && arguments[before] != "--" && !Reaches(before + 1)) before++;
-        return before == arguments.Count || arguments[before] == "--"
-            ? parsed
-            : root.Parse([.. arguments.Take(before), "--", .. arguments.Skip(before)], AsTyped);
+        while (end - before > 1)
+        {
+            int middle = (before + end) / 2;
+            (before, end) = Reaches(middle) ? (before, middle) : (middle, end);
+        }
+
+        return root.Parse([.. arguments.Take(before), "--", .. arguments.Skip(before)], AsTyped);
 
         bool Reaches(int count) => root.Parse([.. arguments.Take(count)], AsTyped).GetResult(command) is { Tokens.Count: > 0 };
     }

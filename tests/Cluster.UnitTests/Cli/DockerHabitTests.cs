@@ -46,6 +46,19 @@ public sealed class DockerHabitTests : IAsyncLifetime
         Assert.Contains(meaning, Assert.Single(lines, line => line.Contains(flag, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(999)]
+    public async Task Flags_after_the_image_are_the_containers_however_many_come_before(int count)
+    {
+        string[] flags = [.. Enumerable.Range(0, count).SelectMany(static i => (string[])["--env", $"A{i}=b"])];
+        await _daemon.OkAsync(["service", "create", "--detach", .. flags, "lab/web:1", "-dt", "--env", "--", "x"]);
+        ContainerSpec container = Assert.IsType<CreateServiceRequest>(_daemon.Control.Changes[^1]).Spec.Container;
+        Assert.Equal(["-dt", "--env", "--", "x"], container.Args);
+        Assert.Equal(count, container.Env.Count);
+    }
+
     [Fact]
     public async Task Logs_and_exec_take_services_and_tasks()
     {

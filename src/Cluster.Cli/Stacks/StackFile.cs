@@ -61,10 +61,17 @@ internal static class StackFile
     private static (string FileName, string Text) ReadText(CliContext context, string path)
     {
         bool isInput = path == StandardInput;
-        byte[] content =
-            isInput ? ReadAll(context.OpenInput()) : ReadFile(path) ?? throw new CliException($"there is no file '{path}' (--compose-file)");
         string name = isInput ? "stdin" : path;
-        return (name, TextFileDecoder.Decode(content, name).OrFail());
+        try
+        {
+            byte[] content =
+                isInput ? ReadAll(context.OpenInput()) : ReadFile(path) ?? throw new CliException($"there is no file '{path}' (--compose-file)");
+            return (name, TextFileDecoder.Decode(content, name).OrFail());
+        }
+        catch (IOException e)
+        {
+            throw new CliException($"{name} cannot be read: {e.Message}");
+        }
     }
 
     private static byte[]? ReadFile(string path)
@@ -82,7 +89,7 @@ internal static class StackFile
         for (int read; (read = stream.Read(buffer)) > 0;)
         {
             all.Write(buffer, 0, read);
-            if (all.Length > MaxBytes) throw new IOException($"it has more than {MaxBytes} bytes");
+            if (all.Length > MaxBytes) throw new IOException($"it is larger than {MaxBytes >> 20} MiB");
         }
 
         return all.ToArray();

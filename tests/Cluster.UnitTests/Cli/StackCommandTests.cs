@@ -307,6 +307,7 @@ public sealed class StackCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("no Compose file is given", "app")]
     [InlineData("there is no file 'nope.yml'", "-c", "nope.yml", "app")]
+    [InlineData("/dev/zero cannot be read: it is larger than 8 MiB", "-c", "/dev/zero", "app")]
     public async Task Refuses_in_one_line_before_anything_is_asked(string error, params string[] flags)
     {
         string line = await _daemon.FailAsync(["stack", "deploy", .. flags]);

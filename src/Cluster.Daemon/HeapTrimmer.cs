@@ -25,7 +25,8 @@ internal sealed class HeapTrimmer(TimeProvider time)
     /// </summary>
     private const long MostGarbageAtRest = 2 << 20;
 
-    private const int CollectionsAfterWork = 30;
+    /// <summary>Some of them are full ones, because the log and the pools of buffers let go only a while after the work.</summary>
+    private const int CollectionsAfterWork = 32, FullCollectionEvery = 10;
 
     /// <summary>
     /// Several are needed, because work in progress during the first may still have held the dropped data.
@@ -90,8 +91,9 @@ internal sealed class HeapTrimmer(TimeProvider time)
             return 0;
         }
 
-        GC.Collect(due == CollectionsAfterWork ? GC.MaxGeneration : 0, GCCollectionMode.Forced, blocking: false);
-        if (due == CollectionsAfterWork) NativeHeap.Trim();
+        bool isFull = (CollectionsAfterWork - due) % FullCollectionEvery == 0;
+        GC.Collect(isFull ? GC.MaxGeneration : 0, GCCollectionMode.Forced, blocking: false);
+        if (isFull) NativeHeap.Trim();
         return due - 1;
     }
 }

@@ -75,7 +75,7 @@ public sealed partial class ManagerRole
         _load = new LoadRelay(sessions, leaderReports, options.TimeProvider);
         _sessions = new SessionReporter(
             _control, _raft, sessions, leaderReports, options.TimeProvider, options.Loggers.CreateLogger<SessionReporter>());
-        _snapshots = new SnapshotSaver(_raft, recovered.Snapshot?.Index ?? 0, options.Loggers.CreateLogger<SnapshotSaver>());
+        _snapshots = new SnapshotSaver(_raft, recovered.Snapshot?.Index ?? 0, options.TimeProvider, options.Loggers.CreateLogger<SnapshotSaver>());
         FailedTasks failed = new();
         _metrics = new ManagerMetrics(
             _raft, _control, sessions, assignments, new ControlLoopMeter(_control.Core, options.TimeProvider), failed,

@@ -8,13 +8,20 @@ namespace Cluster.Manager.Raft;
 
 /// <summary>
 /// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. With many
-/// tasks it waits for more log (<see cref="IsDue"/>). Snapshots are saved in the background, one at a time. The event
-/// loop notifies it.
+/// tasks it waits for more log (<see cref="IsDue"/>). When large changes have ended, one more snapshot frees the rest
+/// of their log. Snapshots are saved in the background. The event loop notifies it.
 /// </summary>
-internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, ILogger<SnapshotSaver> logger) : IAsyncDisposable
+internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, TimeProvider time, ILogger<SnapshotSaver> logger)
+    : IAsyncDisposable
 {
     public const ulong EntriesBetween = 10_000;
     public const long BytesBetween = 16L << 20;
+
+    /// <summary>Less log than this is not worth a snapshot at rest.</summary>
+    public const long LeastBytesToFree = 4L << 20;
+
+    /// <summary>A manager rests when its log has grown by at most this much in the time of <see cref="Rest"/>.</summary>
+    private const long MostBytesAtRest = 256 << 10;
 
     /// <summary>
     /// About what a task takes in a snapshot. The log may grow as large as that, or else a state that grows would spend
@@ -22,10 +29,19 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     /// </summary>
     private const long BytesOfTask = 160;
 
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(30);
+
     private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _lock = new();
     private ulong _lastSavedIndex = lastSavedIndex;
-    private long _lastSavedBytes;
-    private Task _saving = Task.CompletedTask;
+    private long _lastSavedBytes, _freedBytes;
+    private Task _saving = Task.CompletedTask, _freeing = Task.CompletedTask;
+
+    private AppliedState Latest
+    {
+        get { lock (_lock) return field; }
+        set { lock (_lock) field = value; }
+    }
 
     /// <summary>Whether so much log since the last snapshot calls for the next one.</summary>
     public static bool IsDue(ulong entries, long bytes, int tasks) =>
@@ -33,38 +49,62 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
 
     public void Applied(AppliedState applied)
     {
-        if (!IsDue(applied.Index - _lastSavedIndex, applied.LogBytes - _lastSavedBytes, applied.State.CountOf(Table.Tasks))) return;
-        if (!_saving.IsCompleted) return;
+        Latest = applied;
+        int tasks = applied.State.CountOf(Table.Tasks);
+        if (_freeing.IsCompleted && applied.LogBytes - _freedBytes >= Math.Max(LeastBytesToFree, tasks * BytesOfTask))
+            _freeing = FreeLogAtRestAsync(_stopping.Token);
+        if (!_saving.IsCompleted || !IsDue(applied.Index - _lastSavedIndex, applied.LogBytes - _lastSavedBytes, tasks)) return;
         (_lastSavedIndex, _lastSavedBytes) = (applied.Index, applied.LogBytes);
-        _saving = Task.Run(() => SaveAsync(applied.Index, applied.State, _stopping.Token), CancellationToken.None);
+        _saving = Task.Run(() => TrySaveAsync(applied, keepTrailing: true, _stopping.Token), CancellationToken.None);
     }
 
     /// <summary>
     /// Saves a snapshot now, in addition to the automatic ones, and keeps none of the log before it. Safe on any
     /// thread.
     /// </summary>
-    public async Task SaveNowAsync(AppliedState applied, CancellationToken ct)
-    {
-        await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing: false, ct);
-        LogSaved(logger, applied.Index);
-    }
+    public Task SaveNowAsync(AppliedState applied, CancellationToken ct) => SaveAsync(applied, keepTrailing: false, ct);
 
     /// <summary>Notes that the state comes from a snapshot that is already saved.</summary>
-    public void Restored(AppliedState restored) => (_lastSavedIndex, _lastSavedBytes) = (restored.Index, restored.LogBytes);
+    public void Restored(AppliedState restored)
+    {
+        Latest = restored;
+        (_lastSavedIndex, _lastSavedBytes) = (restored.Index, restored.LogBytes);
+    }
 
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _saving;
+        await Task.WhenAll(_saving, _freeing);
         _stopping.Dispose();
     }
 
-    private async Task SaveAsync(ulong index, StoreSnapshot state, CancellationToken ct)
+    private async Task FreeLogAtRestAsync(CancellationToken ct)
+    {
+        long before;
+        do
+        {
+            before = Latest.LogBytes;
+            await Task.Delay(Rest, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            if (ct.IsCancellationRequested) return;
+        }
+        while (Latest.LogBytes - before > MostBytesAtRest);
+
+        AppliedState latest = Latest;
+        _freedBytes = latest.LogBytes; // the event loop reads it only after this task has ended
+        await TrySaveAsync(latest, keepTrailing: false, ct);
+    }
+
+    private async Task SaveAsync(AppliedState applied, bool keepTrailing, CancellationToken ct)
+    {
+        await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing, ct);
+        LogSaved(logger, applied.Index);
+    }
+
+    private async Task TrySaveAsync(AppliedState applied, bool keepTrailing, CancellationToken ct)
     {
         try
         {
-            await raft.SaveSnapshotAsync(index, stream => StateWriter.Write(state, stream, ct), keepTrailing: true, ct);
-            LogSaved(logger, index);
+            await SaveAsync(applied, keepTrailing, ct);
         }
         catch (Exception e) when (e is OperationCanceledException or ChannelClosedException)
         {
@@ -73,7 +113,7 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         catch (Exception e)
         {
             // The log stays longer; the next snapshot is attempted after as much log again.
-            LogFailed(logger, index, e);
+            LogFailed(logger, applied.Index, e);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Cluster.Control.EventLoop;
 using Cluster.Manager.Raft;
 using Cluster.Raft;
@@ -11,10 +12,45 @@ using Xunit;
 
 namespace Cluster.UnitTests.Manager.EventLoop;
 
-public sealed class SnapshotSaverTests
+public sealed class SnapshotSaverTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly MemberId Self = new(1);
+
+    private readonly TaskCompletionSource _saved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly IRaftStorage _storage = new SimulatedRaftDisk().Open();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly RecordedLog _log;
+    private readonly RaftHost _host;
+    private Task _running = Task.CompletedTask;
+
+    public SnapshotSaverTests()
+    {
+        _log = new(() => _saved.TrySetResult());
+        _host = new(
+            Self, _storage, RaftBootstrap.Initialize(_storage, Membership.OfVoters(Self)), new Random(1), NoTransport.Instance, new StoppedTime(),
+            (_, _) => { });
+    }
+
+    /// <summary>Index 1, the first configuration, is applied at once.</summary>
+    public Task InitializeAsync()
+    {
+        _running = _host.RunAsync(_stopping.Token);
+        return DescribeAsync();
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running);
+    }
+
+    public void Dispose()
+    {
+        _stopping.Dispose();
+        _storage.Dispose();
+        _log.Dispose();
+    }
 
     [Theory]
     [InlineData(SnapshotSaver.EntriesBetween - 1, SnapshotSaver.BytesBetween - 1, false)]
@@ -22,23 +58,44 @@ public sealed class SnapshotSaverTests
     [InlineData(1, SnapshotSaver.BytesBetween, true)]
     public async Task Saves_after_so_many_entries_or_so_many_bytes(ulong entries, long bytes, bool isDue)
     {
-        TaskCompletionSource saved = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using RecordedLog log = new(() => saved.TrySetResult());
-        using IRaftStorage storage = new SimulatedRaftDisk().Open();
-        using CancellationTokenSource stopping = new();
-        RaftHost host = new(
-            Self, storage, RaftBootstrap.Initialize(storage, Membership.OfVoters(Self)), new Random(1), NoTransport.Instance, new StoppedTime(),
-            (_, _) => { });
-        Task running = host.RunAsync(stopping.Token);
-
-        // Index 1, the first configuration, is applied at once; how far the last save was behind it is what the saver is told.
-        await using SnapshotSaver saver = new(host, unchecked(1 - entries), log.CreateLogger<SnapshotSaver>());
-        await host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
+        // The saver is told how far its last snapshot was behind index 1.
+        await using SnapshotSaver saver = new(_host, unchecked(1 - entries), new StoppedTime(), _log.CreateLogger<SnapshotSaver>());
         saver.Applied(new AppliedState(1, bytes, StoreSnapshot.Empty));
-        if (isDue) await saved.Task.WaitAsync(Timeout);
+        if (isDue) await _saved.Task.WaitAsync(Timeout);
+        Assert.Equal(isDue ? 1u : 0u, (await DescribeAsync()).SnapshotIndex);
+    }
 
-        Assert.Equal(isDue ? 1u : 0u, (await host.DescribeAsync(CancellationToken.None)).SnapshotIndex);
-        await stopping.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    [Fact]
+    public async Task Frees_the_log_of_large_changes_when_they_have_ended()
+    {
+        HandTimers time = new();
+        await using SnapshotSaver saver = new(_host, 0, time, _log.CreateLogger<SnapshotSaver>());
+        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToFree - 1, StoreSnapshot.Empty));
+        Assert.Equal(0, time.Begun.Reader.Count);
+        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToFree, StoreSnapshot.Empty));
+        saver.Applied(new AppliedState(1, 2 * SnapshotSaver.LeastBytesToFree, StoreSnapshot.Empty));
+        (await NextTimerAsync())();
+
+        Action endRest = await NextTimerAsync();
+        Assert.NotEqual(0, (await DescribeAsync()).LogBytes);
+        endRest();
+        await _saved.Task.WaitAsync(Timeout);
+        Assert.Equal(0, (await DescribeAsync()).LogBytes);
+
+        Task<Action> NextTimerAsync() => time.Begun.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+    }
+
+    private Task<RaftStatus> DescribeAsync() => _host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
+
+    /// <summary>Timers that end when the test calls their actions.</summary>
+    private sealed class HandTimers : TimeProvider
+    {
+        public Channel<Action> Begun { get; } = Channel.CreateUnbounded<Action>();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Begun.Writer.TryWrite(() => callback(state));
+            return new StoppedTime().CreateTimer(callback, state, dueTime, period);
+        }
     }
 }

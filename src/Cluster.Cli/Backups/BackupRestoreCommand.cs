@@ -49,6 +49,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
                 + "each node must join again:\n"
                 + "  here:         cluster node rm --force NODE    (prints how to add its labels again)\n"
                 + "  on the node:  cluster node leave --force      (stops its tasks)\n"
-                + "  on the node:  the command that 'cluster node join-token worker' prints here");
+                + "  on the node:  the command that 'cluster node join-token worker' prints here\n"
+                + "Switch old managers on one at a time: together they would lead the old cluster again. Each returns as a worker.");
     }
 }

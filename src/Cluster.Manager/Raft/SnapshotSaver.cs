@@ -1,5 +1,7 @@
 using System.Threading.Channels;
 using Cluster.Control.EventLoop;
+using Cluster.Raft;
+using Cluster.Raft.Replication;
 using Cluster.Store;
 using Cluster.Store.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -8,8 +10,8 @@ namespace Cluster.Manager.Raft;
 
 /// <summary>
 /// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. With many
-/// tasks it waits for more log (<see cref="IsDue"/>). When large changes have ended, one more snapshot frees the rest
-/// of their log. Snapshots are saved in the background. The event loop notifies it.
+/// tasks it waits for more log (<see cref="IsDue"/>). At rest, it does not wait for so much, and also frees the log that
+/// it otherwise keeps for slow members. Snapshots are saved in the background. The event loop notifies it.
 /// </summary>
 internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, TimeProvider time, ILogger<SnapshotSaver> logger)
     : IAsyncDisposable
@@ -33,7 +35,7 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _lock = new();
-    private ulong _lastSavedIndex = lastSavedIndex;
+    private ulong _lastSavedIndex = lastSavedIndex, _freedIndex;
     private long _lastSavedBytes, _freedBytes;
     private Task _saving = Task.CompletedTask, _freeing = Task.CompletedTask;
 
@@ -51,11 +53,15 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     {
         Latest = applied;
         int tasks = applied.State.CountOf(Table.Tasks);
-        if (_freeing.IsCompleted && applied.LogBytes - _freedBytes >= Math.Max(LeastBytesToFree, tasks * BytesOfTask))
-            _freeing = FreeLogAtRestAsync(_stopping.Token);
+        if (_freeing.IsCompleted)
+        {
+            (_lastSavedIndex, _lastSavedBytes) = (Math.Max(_lastSavedIndex, _freedIndex), Math.Max(_lastSavedBytes, _freedBytes));
+            if (applied.LogBytes - _freedBytes >= Math.Max(LeastBytesToFree, tasks * BytesOfTask)) _freeing = TryAsync(FreeLogAtRestAsync);
+        }
+
         if (!_saving.IsCompleted || !IsDue(applied.Index - _lastSavedIndex, applied.LogBytes - _lastSavedBytes, tasks)) return;
         (_lastSavedIndex, _lastSavedBytes) = (applied.Index, applied.LogBytes);
-        _saving = Task.Run(() => TrySaveAsync(applied, keepTrailing: true, _stopping.Token), CancellationToken.None);
+        _saving = Task.Run(() => TryAsync(ct => SaveAsync(applied, keepTrailing: true, ct)), CancellationToken.None);
     }
 
     /// <summary>
@@ -78,20 +84,21 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         _stopping.Dispose();
     }
 
+    /// <summary>Saves the state in which the rest began. Members that answer have its log by then, and need no snapshot.</summary>
     private async Task FreeLogAtRestAsync(CancellationToken ct)
     {
-        long before;
+        AppliedState rested;
         do
         {
-            before = Latest.LogBytes;
-            await Task.Delay(Rest, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-            if (ct.IsCancellationRequested) return;
+            rested = Latest;
+            await Task.Delay(Rest, time, ct);
         }
-        while (Latest.LogBytes - before > MostBytesAtRest);
+        while (Latest.LogBytes - rested.LogBytes > MostBytesAtRest || (await raft.DescribeAsync(ct)).Members.Any(IsCatchingUp));
 
-        AppliedState latest = Latest;
-        _freedBytes = latest.LogBytes; // the event loop reads it only after this task has ended
-        await TrySaveAsync(latest, keepTrailing: false, ct);
+        (_freedIndex, _freedBytes) = (rested.Index, rested.LogBytes); // the event loop reads them only after this task has ended
+        await SaveAsync(rested, keepTrailing: false, ct);
+
+        bool IsCatchingUp(MemberStatus member) => member.Match < rested.Index && (member.IsActive || member.State == MemberState.Snapshot);
     }
 
     private async Task SaveAsync(AppliedState applied, bool keepTrailing, CancellationToken ct)
@@ -100,11 +107,11 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         LogSaved(logger, applied.Index);
     }
 
-    private async Task TrySaveAsync(AppliedState applied, bool keepTrailing, CancellationToken ct)
+    private async Task TryAsync(Func<CancellationToken, Task> saveAsync)
     {
         try
         {
-            await SaveAsync(applied, keepTrailing, ct);
+            await saveAsync(_stopping.Token);
         }
         catch (Exception e) when (e is OperationCanceledException or ChannelClosedException)
         {
@@ -113,13 +120,13 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         catch (Exception e)
         {
             // The log stays longer; the next snapshot is attempted after as much log again.
-            LogFailed(logger, applied.Index, e);
+            LogFailed(logger, e);
         }
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Saved a snapshot at index {Index}")]
     private static partial void LogSaved(ILogger logger, ulong index);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The snapshot at index {Index} could not be saved")]
-    private static partial void LogFailed(ILogger logger, ulong index, Exception error);
+    [LoggerMessage(Level = LogLevel.Error, Message = "The snapshot of the state could not be saved")]
+    private static partial void LogFailed(ILogger logger, Exception error);
 }

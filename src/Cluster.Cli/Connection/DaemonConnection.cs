@@ -70,6 +70,9 @@ internal sealed class DaemonConnection : ClusterConnection
 
     public DateTime Within(TimeSpan timeout) => _context.Time.GetUtcNow().UtcDateTime + timeout;
 
+    /// <summary>For a call whose answer only adds a hint, and is not worth a longer wait.</summary>
+    public CallOptions Briefly(CancellationToken ct) => new(deadline: Within(TimeSpan.FromSeconds(2)), cancellationToken: ct);
+
     public override async Task<T> CallAsync<T>(Func<AsyncUnaryCall<T>> call)
     {
         try

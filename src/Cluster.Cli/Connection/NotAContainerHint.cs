@@ -1,5 +1,4 @@
 using Cluster.Cli.Stacks;
-using Grpc.Core;
 
 namespace Cluster.Cli.Connection;
 
@@ -10,8 +9,6 @@ namespace Cluster.Cli.Connection;
 internal static class NotAContainerHint
 {
     private const string Missing = "No such container: ";
-
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether the error is the daemon's "no such container".</summary>
     public static bool IsAbout(string error) => error.StartsWith(Missing, StringComparison.Ordinal);
@@ -25,11 +22,12 @@ internal static class NotAContainerHint
     {
         if (daemon is null || !IsAbout(error)) return error;
         string name = error[Missing.Length..];
-        CallOptions Briefly() => new(deadline: daemon.Within(Timeout), cancellationToken: ct);
-        if (await daemon.IsWorkerAsync(Briefly()))
+        if (await daemon.IsWorkerAsync(daemon.Briefly(ct)))
             return $"{error} (this node is a worker: for a service or its tasks, run the command on a manager)";
-        if (await daemon.FindServiceAsync(name, Briefly()) is { } service) return $"{name} is a service: {OfService(verb, service.Spec.Name)}";
-        return await daemon.FindTaskAsync(name, Briefly()) is { } task && await daemon.FindServiceAsync(task.ServiceId, Briefly()) is { } owner
+        if (await daemon.FindServiceAsync(name, daemon.Briefly(ct)) is { } service)
+            return $"{name} is a service: {OfService(verb, service.Spec.Name)}";
+        return await daemon.FindTaskAsync(name, daemon.Briefly(ct)) is { } task
+            && await daemon.FindServiceAsync(task.ServiceId, daemon.Briefly(ct)) is { } owner
             ? $"{name} is a task: {OfTask(verb, name, owner.Spec.Name)}"
             : await daemon.DescribeStackAsync(name, ct) ?? error;
     }

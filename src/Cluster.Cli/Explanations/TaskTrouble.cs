@@ -9,8 +9,8 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Cli.Explanations;
 
 /// <summary>
-/// Explains why a service's task is not running or keeps restarting. This is the only place that turns reasons into
-/// sentences, for <c>explain</c>, the task lists and the commands that wait. Pure.
+/// Explains why a service's task is not running or keeps restarting. It makes the sentences for <c>explain</c>, the
+/// task lists and the commands that wait. Why no node suits a task is in <c>FilterReasons</c> of Cluster.Control. Pure.
 /// </summary>
 /// <param name="Service">The task's service.</param>
 /// <param name="Task">The task that should run or, if there is no replacement, the one that terminated.</param>

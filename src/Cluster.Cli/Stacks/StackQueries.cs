@@ -22,7 +22,7 @@ internal static class StackQueries
     {
         try
         {
-            CallOptions shortly = new(deadline: daemon.Within(TimeSpan.FromSeconds(2)), cancellationToken: ct);
+            CallOptions shortly = daemon.Briefly(ct);
             Stack stack = (await daemon.Control.GetStackAsync(new GetStackRequest { Stack = name }, shortly)).Stack.Stack;
             if (stack.Name != name) return null;
             string services = string.Join(", ", (await daemon.ListStackServicesAsync(stack, ct))

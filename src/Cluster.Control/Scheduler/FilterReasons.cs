@@ -76,7 +76,7 @@ internal static class FilterReasons
         string like = NearestName.Of(volume, node.Description.Volumes) is { } nearest ? $", but {nearest}" : "";
         return new(
             $"external volume {volume}", $"it has no volume of this name{like}",
-            $"cluster volume move {volume} {node.Spec.Name}; if no node has the volume, create it there");
+            $"cluster volume move {volume} {node.Spec.Name}; or create it there, for data of its own");
     }
 
     /// <param name="node">The name of the node that has the data.</param>

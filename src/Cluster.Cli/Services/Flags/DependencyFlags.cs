@@ -25,7 +25,7 @@ internal sealed class DependencyFlags : SpecFlags
         foreach (ServiceDependency other in dependencies)
         {
             if (other.Condition != DependencyCondition.Healthy) continue;
-            if (await daemon.FindServiceAsync(other.Service, daemon.Soon(ct)) is not { } service) continue;
+            if (await daemon.FindServiceAsync(other.Service, daemon.Briefly(ct)) is not { } service) continue;
             if (NoteOf(service.ToModel().Spec) is { } note) await context.Error.WriteLineAsync(note);
         }
     }

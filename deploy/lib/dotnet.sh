@@ -27,15 +27,16 @@ find_dotnet() {
 # What nobody has used for three days goes.
 compiler_cache=$out/compiled
 
-# The warnings about null take a tenth of the compiler's time, and change nothing in what it makes.
-skipped_checks=(-p:Features=run-nullable-analysis=never)
+# For builds that mostly compile everything. The compiler uses several processors for each project, so more processes of MSBuild only cost their
+# start. The warnings about null take a tenth of the compiler's time, and change nothing in what it makes.
+first_build=("-maxCpuCount:$((($(nproc) + 1) / 2))" -p:Features=run-nullable-analysis=never)
 
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
-# its profiling and its many small collections are two fifths of the time. It uses several processors for each project.
+# its profiling and its many small collections are two fifths of the time.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
     ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        dotnet_as_caller build "-maxCpuCount:$((($(nproc) + 1) / 2))" "${skipped_checks[@]}" "$@"
+        dotnet_as_caller build "${first_build[@]}" "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.

@@ -20,6 +20,7 @@ internal static class Users
     public static async Task<T> WaitUntilGoneAsync<T>(
         NodeConnection node, Func<Task<T>> change, StatusCode error, Func<Service, bool> isInTheWay, CancellationToken ct)
     {
+        bool wasFree = false;
         while (true)
         {
             try
@@ -29,10 +30,13 @@ internal static class Users
             catch (RpcException e) when (e.StatusCode == error)
             {
                 Service[] users = [.. (await node.ListServicesAsync(ct)).Select(row => row.Service).Where(isInTheWay)];
-                if (users.Length == 0 || !Array.TrueForAll(users, user => user.Removing)) throw;
+
+                // The last user may have gone between the refusal and the list, so only a refusal after an empty list is final.
+                if (users.Length == 0 ? wasFree : !Array.TrueForAll(users, user => user.Removing)) throw;
+                wasFree = users.Length == 0;
             }
 
-            await Task.Delay(Period, node.Clock, ct);
+            if (!wasFree) await Task.Delay(Period, node.Clock, ct);
         }
     }
 }

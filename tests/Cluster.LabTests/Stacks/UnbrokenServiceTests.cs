@@ -10,7 +10,7 @@ public sealed class UnbrokenServiceTests(QuorumLabFixture fixture, ITestOutputHe
 {
     [Fact]
     public Task Answers_every_request_while_it_is_scaled_updated_and_moved() =>
-        RunAsync(fixture, output, 10, Repetitions.Of("LAB_REQUESTS_PER_SECOND", 150), isChecked: false);
+        RunAsync(fixture, output, 10, Repetitions.Of("LAB_REQUESTS_PER_SECOND", 300), isChecked: false);
 
     internal static Task RunAsync(
         LabFixture fixture, ITestOutputHelper output, int replicas, int rate, bool isChecked) => fixture.RunAsync(output, async (lab, ct) =>

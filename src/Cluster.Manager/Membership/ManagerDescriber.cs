@@ -52,7 +52,7 @@ internal sealed class ManagerDescriber(RaftHost raft, ManagerEventLoop control, 
             LogBytes = (ulong)status.LogBytes,
             HistoryBatches = (ulong)history.Batches,
             HistoryRows = (ulong)history.Rows,
-            HistoryBytes = (ulong)history.EntryBytes,
+            HistoryBytes = (ulong)history.Bytes,
         };
     }
 

@@ -29,7 +29,7 @@ internal struct ChangeHistory
         next._batches = _batches.Freeze();
         next._batches.Set(batch.Version, batch);
         next._rows += batch.Changes.Count;
-        next._bytes += batch.EntryBytes;
+        next._bytes += batch.Bytes;
         if (!next.Size.IsWithin(limits)) next.Trim(_batches.All(), limits);
         next._batches.Freeze();
         return next;
@@ -67,7 +67,7 @@ internal struct ChangeHistory
             if (Size.IsWithin(limits)) break;
             _batches.Remove(oldest.Version);
             _rows -= oldest.Changes.Count;
-            _bytes -= oldest.EntryBytes;
+            _bytes -= oldest.Bytes;
             _floor = oldest.Version;
         }
     }
@@ -76,15 +76,15 @@ internal struct ChangeHistory
 /// <summary>The changes of one committed entry, ordered by table and key.</summary>
 public sealed record ChangeBatch(ulong PreviousVersion, ulong Version, ClusterTime Time, string Actor, IReadOnlyList<Change> Changes)
 {
-    /// <summary>The size of the entry in the log, which approximates the memory that its records take.</summary>
-    public int EntryBytes { get; init; }
+    /// <summary>About the memory that its records take: the size of the entry in the log, and of secrets that it replaced or removed.</summary>
+    public long Bytes { get; init; }
 }
 
 /// <summary>The size of the history that a replica keeps for watchers.</summary>
-public readonly record struct HistorySize(int Batches, int Rows, long EntryBytes)
+public readonly record struct HistorySize(int Batches, int Rows, long Bytes)
 {
     internal bool IsWithin(StoreReplicaOptions limits) =>
-        Batches <= limits.MaxHistoryBatches && Rows <= limits.MaxHistoryRows && EntryBytes <= limits.MaxHistoryBytes;
+        Batches <= limits.MaxHistoryBatches && Rows <= limits.MaxHistoryRows && Bytes <= limits.MaxHistoryBytes;
 }
 
 /// <summary>

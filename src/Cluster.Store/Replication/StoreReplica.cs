@@ -74,7 +74,8 @@ public sealed class StoreReplica
     private ApplyResult Advance(StoreSnapshot next, string actor, IReadOnlyList<Change> changes, int entryBytes)
     {
         Invariant.Check(next.Time >= Committed.Time, "cluster time does not go backwards");
-        ChangeBatch batch = new(Committed.Version, next.Version, next.Time, actor, changes) { EntryBytes = entryBytes };
+        long formerBytes = changes.Sum(static change => change.Before is SecretRecord secret ? secret.Content.Length : 0L);
+        ChangeBatch batch = new(Committed.Version, next.Version, next.Time, actor, changes) { Bytes = entryBytes + formerBytes };
         _state = _state.Append(next, batch, _options);
         return new(batch);
     }
@@ -119,7 +120,7 @@ public sealed record StoreReplicaOptions
     /// </summary>
     public int MaxHistoryRows { get; init; } = 20_000;
 
-    /// <summary>The maximum total size of the log entries, since some records, such as secrets, are large.</summary>
+    /// <summary>The maximum total size of the batches, since some records, such as secrets, are large.</summary>
     public long MaxHistoryBytes { get; init; } = 8L << 20;
 
     /// <summary>The maximum number of batches in one response to a watcher.</summary>

@@ -1,4 +1,5 @@
 using Cluster.Api.Codec;
+using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Cluster.Store;
 using Cluster.Store.Replication;
@@ -155,9 +156,19 @@ public sealed class StoreReplicaTests
         StoreReplica replica = new(new() { MaxHistoryBytes = 1_000_000 });
         for (ulong id = 1; id <= 100; id++) replica.Apply(Entry(replica.Committed, out _, tx => tx.Put(StoreRows.Secret(id, bytes: 100_000))));
         Assert.Equal(9, replica.History.Batches);
-        Assert.InRange(replica.History.EntryBytes, 900_000, 1_000_000);
+        Assert.InRange(replica.History.Bytes, 900_000, 1_000_000);
         Assert.True(replica.WatchFrom(90).Compacted);
         Assert.False(replica.WatchFrom(91).Compacted);
+    }
+
+    [Fact]
+    public void Counts_the_content_of_removed_secrets()
+    {
+        StoreReplica replica = new(new() { MaxHistoryBytes = 1_000_000 });
+        SecretRecord[] secrets = [.. Enumerable.Range(1, 100).Select(static id => StoreRows.Secret((ulong)id, bytes: 100_000))];
+        foreach (SecretRecord secret in secrets) replica.Apply(Entry(replica.Committed, out _, tx => tx.Put(secret)));
+        foreach (SecretRecord secret in secrets) replica.Apply(Entry(replica.Committed, out _, tx => tx.Delete(secret)));
+        Assert.Equal(9, replica.History.Batches);
     }
 
     [Fact]
@@ -173,7 +184,7 @@ public sealed class StoreReplicaTests
                 for (ulong id = 1; id <= 1_000; id++) tx.Put(StoreRows.Task(id, slot: (int)round));
             }));
             Assert.InRange(replica.History.Rows, 1, limits.MaxHistoryRows);
-            Assert.InRange(replica.History.EntryBytes, 1, limits.MaxHistoryBytes);
+            Assert.InRange(replica.History.Bytes, 1, limits.MaxHistoryBytes);
         }
     }
 

@@ -169,10 +169,11 @@ internal sealed class RaftHost
     /// <param name="keepTrailing">False discards the whole log before it, including entries that slightly lagging
     /// members would need.</param>
     /// <param name="ct">Cancels the operation.</param>
-    public async Task SaveSnapshotAsync(ulong appliedIndex, Action<Stream> write, bool keepTrailing, CancellationToken ct)
+    /// <returns>False if there was nothing to save, as when a newer snapshot exists.</returns>
+    public async Task<bool> SaveSnapshotAsync(ulong appliedIndex, Action<Stream> write, bool keepTrailing, CancellationToken ct)
     {
         SnapshotMetadata? metadata = appliedIndex == 0 ? null : await AskAsync(core => core.DescribeSnapshot(appliedIndex), ct);
-        if (metadata is null) return;
+        if (metadata is null) return false;
         using (IRaftSnapshotWriter writer = _storage.CreateSnapshot(metadata))
         {
             write(writer.Content);
@@ -188,6 +189,7 @@ internal sealed class RaftHost
             },
             ct);
         await UnlessEndedAsync(synced.Task, ct);
+        return true;
     }
 
     private async Task UnlessEndedAsync(Task task, CancellationToken ct)

@@ -10,8 +10,8 @@ namespace Cluster.Manager.Raft;
 
 /// <summary>
 /// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. With many
-/// tasks it waits for more log (<see cref="IsDue"/>). At rest, it does not wait for so much, and also frees the log that
-/// it otherwise keeps for slow members. Snapshots are saved in the background. The event loop notifies it.
+/// tasks it waits for more log (<see cref="IsDue"/>). At rest, it does not wait for so much, and also compacts the log
+/// that it otherwise keeps for slow members. Snapshots are saved in the background. The event loop notifies it.
 /// </summary>
 internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, TimeProvider time, ILogger<SnapshotSaver> logger)
     : IAsyncDisposable
@@ -20,7 +20,7 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     public const long BytesBetween = 16L << 20;
 
     /// <summary>Less log than this is not worth a snapshot at rest.</summary>
-    public const long LeastBytesToFree = 4L << 20;
+    public const long LeastBytesToCompact = 4L << 20;
 
     /// <summary>A manager rests when its log has grown by at most this much in the time of <see cref="Rest"/>.</summary>
     private const long MostBytesAtRest = 256 << 10;
@@ -31,36 +31,40 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     /// </summary>
     private const long BytesOfTask = 160;
 
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Rest = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _lock = new();
-    private ulong _lastSavedIndex = lastSavedIndex, _freedIndex;
-    private long _lastSavedBytes, _freedBytes;
-    private Task _saving = Task.CompletedTask, _freeing = Task.CompletedTask;
+    private AppliedState _latest;
+    private (ulong Index, long Bytes) _saved = (lastSavedIndex, 0);
+    private long _compactedBytes;
+    private Task _saving = Task.CompletedTask, _compacting = Task.CompletedTask;
 
     private AppliedState Latest
     {
-        get { lock (_lock) return field; }
-        set { lock (_lock) field = value; }
+        get { lock (_lock) return _latest; }
     }
 
     /// <summary>Whether so much log since the last snapshot calls for the next one.</summary>
     public static bool IsDue(ulong entries, long bytes, int tasks) =>
         (entries >= EntriesBetween || bytes >= BytesBetween) && bytes >= tasks * BytesOfTask;
 
+    /// <summary>Whether a member that answers still needs the log up to the index.</summary>
+    public static bool IsCatchingUp(MemberStatus member, ulong index) =>
+        member.Match < index && (member.IsActive || member.State == MemberState.Snapshot);
+
     public void Applied(AppliedState applied)
     {
-        Latest = applied;
         int tasks = applied.State.CountOf(Table.Tasks);
-        if (_freeing.IsCompleted)
+        lock (_lock)
         {
-            (_lastSavedIndex, _lastSavedBytes) = (Math.Max(_lastSavedIndex, _freedIndex), Math.Max(_lastSavedBytes, _freedBytes));
-            if (applied.LogBytes - _freedBytes >= Math.Max(LeastBytesToFree, tasks * BytesOfTask)) _freeing = TryAsync(FreeLogAtRestAsync);
+            _latest = applied;
+            if (_compacting.IsCompleted && applied.LogBytes - _compactedBytes >= Math.Max(LeastBytesToCompact, tasks * BytesOfTask))
+                _compacting = TryAsync(CompactAtRestAsync);
+            if (!_saving.IsCompleted || !IsDue(applied.Index - _saved.Index, applied.LogBytes - _saved.Bytes, tasks)) return;
+            _saved = (applied.Index, applied.LogBytes);
         }
 
-        if (!_saving.IsCompleted || !IsDue(applied.Index - _lastSavedIndex, applied.LogBytes - _lastSavedBytes, tasks)) return;
-        (_lastSavedIndex, _lastSavedBytes) = (applied.Index, applied.LogBytes);
         _saving = Task.Run(() => TryAsync(ct => SaveAsync(applied, keepTrailing: true, ct)), CancellationToken.None);
     }
 
@@ -73,19 +77,18 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     /// <summary>Notes that the state comes from a snapshot that is already saved.</summary>
     public void Restored(AppliedState restored)
     {
-        Latest = restored;
-        (_lastSavedIndex, _lastSavedBytes) = (restored.Index, restored.LogBytes);
+        lock (_lock) (_latest, _saved) = (restored, (restored.Index, restored.LogBytes));
     }
 
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await Task.WhenAll(_saving, _freeing);
+        await Task.WhenAll(_saving, _compacting);
         _stopping.Dispose();
     }
 
     /// <summary>Saves the state in which the rest began. Members that answer have its log by then, and need no snapshot.</summary>
-    private async Task FreeLogAtRestAsync(CancellationToken ct)
+    private async Task CompactAtRestAsync(CancellationToken ct)
     {
         AppliedState rested;
         do
@@ -93,18 +96,22 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
             rested = Latest;
             await Task.Delay(Rest, time, ct);
         }
-        while (Latest.LogBytes - rested.LogBytes > MostBytesAtRest || (await raft.DescribeAsync(ct)).Members.Any(IsCatchingUp));
+        while (Latest.LogBytes - rested.LogBytes > MostBytesAtRest
+            || (await raft.DescribeAsync(ct)).Members.Any(member => IsCatchingUp(member, rested.Index)));
 
-        (_freedIndex, _freedBytes) = (rested.Index, rested.LogBytes); // the event loop reads them only after this task has ended
+        lock (_lock)
+        {
+            _compactedBytes = rested.LogBytes;
+            if (rested.Index > _saved.Index) _saved = (rested.Index, rested.LogBytes);
+        }
+
         await SaveAsync(rested, keepTrailing: false, ct);
-
-        bool IsCatchingUp(MemberStatus member) => member.Match < rested.Index && (member.IsActive || member.State == MemberState.Snapshot);
     }
 
     private async Task SaveAsync(AppliedState applied, bool keepTrailing, CancellationToken ct)
     {
-        await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing, ct);
-        LogSaved(logger, applied.Index);
+        if (await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing, ct))
+            LogSaved(logger, applied.Index);
     }
 
     private async Task TryAsync(Func<CancellationToken, Task> saveAsync)

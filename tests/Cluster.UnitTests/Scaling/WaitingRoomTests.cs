@@ -56,7 +56,7 @@ public sealed class WaitingRoomTests : RunningProxy
     [Fact]
     public async Task The_number_of_requests_and_their_time_are_bounded()
     {
-        HeldTime time = new();
+        HeldTime time = new(WaitingRoom.Timeout);
         WaitingRoom room = new TaskPool("web", time).Waiting;
         room.Update(static () => { }, hasTasks: false);
         using CancellationTokenSource leaving = new();
@@ -66,7 +66,7 @@ public sealed class WaitingRoomTests : RunningProxy
         Assert.False(await room.PassAsync(80, default));
         await leaving.CancelAsync();
         Assert.False(await left);
-        time.Timeouts.ForEach(static expire => expire());
+        while (time.Held.TryRead(out Action? expire)) expire();
         Assert.All(await Task.WhenAll(waiting), Assert.False);
         Assert.Equal(0, room.Count);
     }
@@ -84,18 +84,5 @@ public sealed class WaitingRoomTests : RunningProxy
         }
 
         directory.Delete(recursive: true);
-    }
-
-    /// <summary>The timeouts of requests expire when the test says so.</summary>
-    private sealed class HeldTime : TimeProvider
-    {
-        public List<Action> Timeouts { get; } = [];
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            if (dueTime != WaitingRoom.Timeout) return base.CreateTimer(callback, state, dueTime, period);
-            Timeouts.Add(() => callback(state));
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
-        }
     }
 }

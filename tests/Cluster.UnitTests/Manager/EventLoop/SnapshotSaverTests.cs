@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Cluster.Control.EventLoop;
 using Cluster.Manager.Raft;
 using Cluster.Raft;
@@ -66,14 +65,14 @@ public sealed class SnapshotSaverTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Frees_the_log_of_large_changes_when_they_have_ended()
+    public async Task Compacts_the_log_of_large_changes_when_they_have_ended()
     {
-        HandTimers time = new();
+        HeldTime time = new(SnapshotSaver.Rest);
         await using SnapshotSaver saver = new(_host, 0, time, _log.CreateLogger<SnapshotSaver>());
-        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToFree - 1, StoreSnapshot.Empty));
-        Assert.Equal(0, time.Begun.Reader.Count);
-        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToFree, StoreSnapshot.Empty));
-        saver.Applied(new AppliedState(1, 2 * SnapshotSaver.LeastBytesToFree, StoreSnapshot.Empty));
+        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToCompact - 1, StoreSnapshot.Empty));
+        Assert.Equal(0, time.Held.Count);
+        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToCompact, StoreSnapshot.Empty));
+        saver.Applied(new AppliedState(1, 2 * SnapshotSaver.LeastBytesToCompact, StoreSnapshot.Empty));
         (await NextTimerAsync())();
 
         Action endRest = await NextTimerAsync();
@@ -82,20 +81,8 @@ public sealed class SnapshotSaverTests : IAsyncLifetime, IDisposable
         await _saved.Task.WaitAsync(Timeout);
         Assert.Equal(0, (await DescribeAsync()).LogBytes);
 
-        Task<Action> NextTimerAsync() => time.Begun.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+        Task<Action> NextTimerAsync() => time.Held.ReadAsync().AsTask().WaitAsync(Timeout);
     }
 
     private Task<RaftStatus> DescribeAsync() => _host.DescribeAsync(CancellationToken.None).WaitAsync(Timeout);
-
-    /// <summary>Timers that end when the test calls their actions.</summary>
-    private sealed class HandTimers : TimeProvider
-    {
-        public Channel<Action> Begun { get; } = Channel.CreateUnbounded<Action>();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Begun.Writer.TryWrite(() => callback(state));
-            return new StoppedTime().CreateTimer(callback, state, dueTime, period);
-        }
-    }
 }

@@ -1,4 +1,7 @@
 using Cluster.Manager.Raft;
+using Cluster.Raft;
+using Cluster.Raft.Members;
+using Cluster.Raft.Replication;
 using Xunit;
 
 namespace Cluster.UnitTests.Manager.Raft;
@@ -13,4 +16,12 @@ public sealed class SnapshotSaverTests
     [InlineData(100, 160, 1_000_000, true)]
     public void A_larger_state_is_saved_more_seldom(ulong entries, long megabytes, int tasks, bool isDue) =>
         Assert.Equal(isDue, SnapshotSaver.IsDue(entries, megabytes << 20, tasks));
+
+    [Theory]
+    [InlineData(9, MemberState.Replicate, true, true)]
+    [InlineData(9, MemberState.Snapshot, false, true)]
+    [InlineData(9, MemberState.Probe, false, false)]
+    [InlineData(10, MemberState.Replicate, true, false)]
+    public void The_log_stays_for_a_member_that_lags_and_answers(ulong match, MemberState state, bool isActive, bool stays) =>
+        Assert.Equal(stays, SnapshotSaver.IsCatchingUp(new MemberStatus(new MemberId(2), match, match + 1, state, isActive, 0), 10));
 }

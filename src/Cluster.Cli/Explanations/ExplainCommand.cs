@@ -7,7 +7,6 @@ using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
-using UpdateState = Cluster.Model.States.UpdateState;
 using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 
 namespace Cluster.Cli.Explanations;
@@ -32,13 +31,14 @@ internal sealed class ExplainCommand : CliCommand
         await Output.WriteLineAsync(Summary(service, tasks));
         foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
-        if (RollbackOf(service) is { } rollback) await Output.WriteLineAsync("  " + rollback);
+        IReadOnlyList<TaskTrouble> troubles = TaskTrouble.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));
+        foreach (string line in await RolledBackUpdate.TellAsync(daemon, service, tasks, troubles, Context.Time, ct))
+            await Output.WriteLineAsync("  " + line);
         foreach (string line in await ScalingReport.TellAsync(daemon, service, Context.Time, ct))
             await Output.WriteLineAsync("  " + line);
         foreach (string port in (await ClosedPorts.ReadAsync(daemon, [service], ct)).Describe(service)) await Output.WriteLineAsync("  " + port);
         foreach (string line in await Volumes.VolumeMoves.DescribeAsync(daemon, service, now: null, ct))
             await Output.WriteLineAsync("  " + line);
-        IReadOnlyList<TaskTrouble> troubles = TaskTrouble.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));
         await WriteAsync(daemon, troubles, ct);
 
         // Placement reasons do not explain a task that has a node and fails there.
@@ -59,19 +59,6 @@ internal sealed class ExplainCommand : CliCommand
         if (fitting.Length < placement.Nodes.Count) await WriteAsync(FiltersOf(placement));
         if (flags.GetValue(_nodes)) await WriteAsync(NodesOf(placement));
         if (!isForMore) await WriteAsync(claims.Select(VolumeText.Of));
-    }
-
-    /// <summary>When and why the last update was rolled back; null if it was not.</summary>
-    private string? RollbackOf(ServiceRecord service)
-    {
-        const string Prefix = "rolled back";
-        if (service.Update is not { State: UpdateState.RollbackStarted or UpdateState.RollbackCompleted } update)
-            return null;
-        string why = update.Message.StartsWith(Prefix, StringComparison.Ordinal)
-            ? update.Message[Prefix.Length..]
-            : $": {update.Message}";
-        string when = HumanText.Ago(update.StartedAt, Context.Time).ToLowerInvariant();
-        return $"its last update was rolled back {when}{why.ReplaceLineEndings(" ")}";
     }
 
     private static async Task<Service> FindAsync(DaemonConnection daemon, string name, CancellationToken ct)

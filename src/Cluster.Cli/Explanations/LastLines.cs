@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Api.V1;
+using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
@@ -18,6 +19,13 @@ internal static class LastLines
 
     /// <summary>A slow or absent node must not hold up the rest of the output.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the lines below a heading that names the task.</summary>
+    public static async Task<IReadOnlyList<string>> TellAsync(DaemonConnection daemon, string service, TaskRecord ended, CancellationToken ct) =>
+    [
+        $"{TaskName.Short(service, ended.Slot, ended.SlotNode)} printed last:",
+        .. (await OfAsync(daemon, ended, ct)).Select(static line => "    " + line),
+    ];
 
     /// <summary>
     /// Returns the lines, shortened for reading, or in brackets the reason why there are none. Empty if the task never

@@ -201,8 +201,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         TaskRecord? last = progress.Tasks.Where(task => task.Status.State is TaskState.Failed or TaskState.Complete && task.Status.Since >= since)
             .MaxBy(static task => task.Status.Since);
         if (progress.IsRemoved || progress.Service.Removing || last is null || last.Id == _told) return;
-        string name = TaskName.Short(progress.Service.Spec.Name, last.Slot, last.SlotNode);
-        display.Say([$"{name} printed last:", .. (await LastLines.OfAsync(daemon, last, ct)).Select(static line => "    " + line)]);
+        display.Say(await LastLines.TellAsync(daemon, progress.Service.Spec.Name, last, ct));
     }
 
     private bool IsStable(ServiceProgress progress)

@@ -73,14 +73,25 @@ internal sealed class StackDeployCommand : CliCommand
         if (hasBuilt) await BuiltImageTags.RemoveUnusedAsync(daemon, response.Stack, ct);
         if (request.DryRun || flags.GetValue(_detach)) return;
         string[] deployed = [.. spec.Services.Select(static service => service.Name)];
-        StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
-        {
-            Advice = response.Stack.Revision is { Number: > 1 } ? $"'cluster stack rollback {spec.Name}' rolls back the whole deployment" : null,
-        };
+        StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet)) { Advise = () => AdviseRollbackAsync(response, daemon, ct) };
         await waiter.WaitAsync(response.Stack, deployed, flags.GetValue(_timeout), ct);
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(response.Stack, ct)).Select(static row => row.Service);
         await ClosedPorts.WarnAsync(
             daemon, Context, [.. services.Where(service => deployed.Contains(service.Spec.Name)).Select(static service => service.ToModel())], ct);
+    }
+
+    /// <summary>Returns null after the first deployment, and if all that this one changed has rolled back by itself.</summary>
+    private static async Task<string?> AdviseRollbackAsync(DeployStackResponse deployed, DaemonConnection daemon, CancellationToken ct)
+    {
+        if (deployed.Stack.Revision is not { Number: > 1 }) return null;
+        HashSet<(StackMember, string)> rolledBack =
+        [
+            .. (await daemon.ListStackServicesAsync(deployed.Stack, ct)).Select(static row => row.Service)
+                .Where(static service => service.Update?.State == UpdateState.RollbackCompleted)
+                .Select(static service => (StackMember.Service, service.Spec.Name)),
+        ];
+        bool isUndone = deployed.Changes.Count > 0 && deployed.Changes.All(change => rolledBack.Contains((change.Member, change.Name)));
+        return isUndone ? null : $"'cluster stack rollback {deployed.Stack.Name}' rolls back the whole deployment";
     }
 
     /// <returns>

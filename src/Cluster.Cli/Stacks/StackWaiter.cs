@@ -8,8 +8,8 @@ internal sealed class StackWaiter(DaemonConnection daemon, CliContext context, b
 {
     private readonly StackDisplay _display = new(context, isQuiet);
 
-    /// <summary>The advice to show if a service cannot converge. Null if none applies to the whole stack.</summary>
-    public string? Advice { get; init; }
+    /// <summary>Returns the advice to show if a service cannot converge, or null if none applies to the whole stack.</summary>
+    public Func<Task<string?>>? Advise { get; init; }
 
     /// <summary>Does not wait for scheduled jobs.</summary>
     /// <param name="stack">The stack whose services are awaited.</param>
@@ -45,9 +45,10 @@ internal sealed class StackWaiter(DaemonConnection daemon, CliContext context, b
             {
                 await first;
             }
-            catch (CliException e) when (Advice is not null)
+            catch (CliException e) when (Advise is not null)
             {
-                throw new CliException($"{e.Message}; {Advice}", e.ExitCode);
+                if (await Advise() is not { } advice) throw;
+                throw new CliException($"{e.Message}; {advice}", e.ExitCode);
             }
         }
     }

@@ -198,6 +198,21 @@ public sealed class ExplainCommandTests : IAsyncLifetime
             await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(TaskState.Failed, true)]
+    [InlineData(TaskState.Shutdown, false)]
+    public async Task Shows_the_last_lines_of_the_task_that_made_an_update_roll_back(TaskState state, bool isShown)
+    {
+        _daemon.Control.Services[0].Update = new UpdateStatus { State = UpdateState.RollbackCompleted, Message = "rolled back: it broke" };
+        Cluster.Api.V1.Task older = Records.Task(3, 1, TaskState.Failed, TaskState.Shutdown), tried = Records.Task(4, 1, state, TaskState.Shutdown);
+        (older.TemplateId, tried.TemplateId) = ("00000000000000000000000t8", "00000000000000000000000t9");
+        _daemon.Control.Tasks.Clear();
+        _daemon.Control.Tasks.AddRange([older, tried, Records.Task(5, 1, TaskState.Running)]);
+        _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line(tried.Id, "its last words\n") } });
+        string text = await _daemon.OkAsync("explain", "web");
+        Assert.Equal(isShown, text.Contains("it broke\n  web.1 printed last:\n      its last words\n", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Gives_no_advice_when_a_task_has_started_at_last()
     {

@@ -176,15 +176,18 @@ public sealed class StackCommandTests : IAsyncLifetime
             result.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>Before the second deployment there is nothing to go back to.</summary>
+    /// <summary>Before the second deployment there is nothing to go back to, and after a rollback nothing to take back.</summary>
     [Theory]
-    [InlineData(1, "'cluster service logs app_web' may tell more\n")]
-    [InlineData(2, "'cluster service logs app_web' may tell more; 'cluster stack rollback app' rolls back the whole deployment\n")]
-    public async Task Names_the_way_back_when_a_deployment_fails(int revision, string end)
+    [InlineData(1, false, "'cluster service logs app_web' may tell more\n")]
+    [InlineData(2, true, "'cluster service logs app_web' may tell more\n")]
+    [InlineData(2, false, "'cluster service logs app_web' may tell more; 'cluster stack rollback app' rolls back the whole deployment\n")]
+    public async Task Names_the_way_back_when_a_deployment_fails(int revision, bool isRolledBack, string end)
     {
         await File.WriteAllTextAsync(ComposeFile, "services: {web: {image: lab/web:1}}");
         _daemon.Control.StackRevision = new RevisionStamp { Number = revision };
+        _daemon.Control.StackChanges.Add(new StackChange { Member = StackMember.Service, Name = "app_web", Action = StackAction.Updated });
         _daemon.Control.Services.Add(Member());
+        if (isRolledBack) _daemon.Control.Services[0].Update = new UpdateStatus { State = UpdateState.RollbackCompleted };
         _daemon.Control.Counts.Add(new ServiceCounts { Desired = 1 });
         _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (1)"));
         Assert.EndsWith(end, await _daemon.FailAsync("stack", "deploy", "-c", ComposeFile, "app"), StringComparison.Ordinal);

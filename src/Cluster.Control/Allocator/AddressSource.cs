@@ -51,8 +51,8 @@ internal sealed class AddressSource
     }
 
     public string Explain() => _network.Spec.IpRange.IsNone
-        ? $"network {_network.Spec.Name} ({_network.Subnet}) has no free address"
-        : $"network {_network.Spec.Name} has no free address in its ip range {_network.Spec.IpRange}";
+        ? $"network {_network.Spec.Name} ({_network.Subnet}) has no free address; use a network with a larger subnet"
+        : $"network {_network.Spec.Name} has no free address in its ip range {_network.Spec.IpRange}; use a network with a larger range";
 
     /// <summary>
     /// Returns the parts of the subnet that nodes use themselves. Nodes route packets for tasks on the ingress network

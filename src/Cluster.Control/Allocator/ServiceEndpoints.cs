@@ -31,12 +31,7 @@ internal static class ServiceEndpoints
             if (view.GetNetwork(attachment.Id) is not { } network)
                 return ClusterError.NotFound($"service {service.Spec.Name}: network {attachment.Name} no longer exists");
             AddressSource source = new(view, network);
-            if (source.IsUsedUp)
-            {
-                return ClusterError.FailedPrecondition(
-                    $"service {service.Spec.Name}: {source.Explain()}; each service and each task takes one, so use a network with a larger subnet");
-            }
-
+            if (source.IsUsedUp) return ClusterError.FailedPrecondition($"service {service.Spec.Name}: {source.Explain()}");
             addresses.Add(source.Take());
             sources.Add(source);
         }

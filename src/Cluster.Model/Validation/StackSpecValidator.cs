@@ -6,7 +6,7 @@ public static class StackSpecValidator
     public static ClusterError? Validate(StackSpec spec) =>
         Name(spec.Name)
         ?? Members("network", spec.Name, spec.Networks, network => (network.Name, network.Labels))
-        ?? Members("secret or config", spec.Name, spec.Secrets, file => ($"{file.Kind} {file.Name}", file.Labels))
+        ?? Members("secret or config", spec.Name, spec.Secrets, file => ($"{file.Kind} {file.Name}", file.Labels), "secrets and configs")
         ?? Members("service", spec.Name, spec.Services, service => (service.Name, service.Labels))
         ?? Members("volume", spec.Name, spec.CsiVolumes, volume => (volume.Name, volume.Labels))
         ?? Dependencies(spec)
@@ -17,10 +17,11 @@ public static class StackSpecValidator
         : ClusterError.Invalid(
             $"stack name '{name}' is not allowed: 1 to {SpecLimits.MaxName} letters, digits, '-' and '_', the first and the last a letter or digit");
 
-    private static ClusterError? Members<T>(string noun, string stack, ValueList<T> members, Func<T, (string Name, Labels Labels)> read)
+    private static ClusterError? Members<T>(
+        string noun, string stack, ValueList<T> members, Func<T, (string Name, Labels Labels)> read, string? plural = null)
     {
         if (members.Count > SpecLimits.MaxItems)
-            return ClusterError.Invalid($"stack {stack}: {members.Count} of one kind ({noun}) are too many (at most {SpecLimits.MaxItems})");
+            return ClusterError.Invalid($"stack {stack} has {members.Count} {plural ?? noun + "s"} (at most {SpecLimits.MaxItems}): split it");
         HashSet<string> names = new(StringComparer.Ordinal);
         foreach (T member in members)
         {

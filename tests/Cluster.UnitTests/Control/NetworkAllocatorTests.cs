@@ -87,7 +87,8 @@ public sealed class NetworkAllocatorTests
             ["10.1.0.9", "10.1.0.11", "10.1.0.13", "10.1.0.14", "10.1.0.15"],
             _scene.TasksOf(web).Where(task => !task.Addresses.IsEmpty).Select(AddressOf));
         Assert.Equal(
-            "network back has no free address in its ip range 10.1.0.8/29", _scene.TasksOf(web).Single(task => task.Addresses.IsEmpty).Status.Error);
+            "network back has no free address in its ip range 10.1.0.8/29; use a network with a larger range",
+            _scene.TasksOf(web).Single(task => task.Addresses.IsEmpty).Status.Error);
     }
 
     [Fact]
@@ -111,7 +112,7 @@ public sealed class NetworkAllocatorTests
         Assert.Equal(4, _scene.TasksOf(web).Count(t => t.Status.State == TaskState.Running));
         Assert.All(
             _scene.TasksOf(web).Where(t => t.Status.State == TaskState.New),
-            t => Assert.Equal("network back (10.1.0.0/29) has no free address", t.Status.Error));
+            t => Assert.Equal("network back (10.1.0.0/29) has no free address; use a network with a larger subnet", t.Status.Error));
         Assert.False(_scene.Pass());
 
         _scene.Report(_scene.TasksOf(web).First(t => t.Status.State == TaskState.Running), TaskState.Failed);

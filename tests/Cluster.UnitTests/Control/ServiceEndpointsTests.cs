@@ -92,8 +92,7 @@ public sealed class ServiceEndpointsTests
         _scene.Do(t => NetworkCommands.Create(t, new NetworkSpec { Name = "tiny", Subnet = Subnet.Parse("10.1.0.0/29") }, _scene.Ids));
         for (int i = 0; i < 5; i++) Create(s => On(s, "tiny") with { Name = $"s{i}" });
         Assert.Equal(
-            "service web: network tiny (10.1.0.0/29) has no free address; "
-                + "each service and each task takes one, so use a network with a larger subnet",
+            "service web: network tiny (10.1.0.0/29) has no free address; use a network with a larger subnet",
             Refused(s => On(s, "tiny")));
     }
 

@@ -24,23 +24,26 @@ internal sealed class BuildImageStore(
         return StagedImage.On(image, config);
     }
 
-    /// <summary>Stores and unpacks the result of a build, without naming it, and verifies that no part is missing.</summary>
+    /// <summary>Stores the result of a build without naming it, verifies that no part is missing, and unpacks it.</summary>
     public async Task<DescriptorDocument> StoreAsync(StagedImage image, string lease, CancellationToken ct)
     {
-        DescriptorDocument manifest = await StoreForStepAsync(image, lease, ct);
-        await installer.ReadCompleteAsync("the image", manifest, ct);
+        DescriptorDocument manifest = await WriteAsync(image, lease, ct);
+        await installer.UnpackAsync("the image", manifest, lease, ct);
         return manifest;
     }
 
     /// <summary>Stores and unpacks the image for a step. It asks for no layer below the new ones, so a late step costs no more.</summary>
     public async Task<DescriptorDocument> StoreForStepAsync(StagedImage image, string lease, CancellationToken ct)
     {
-        DescriptorDocument config = await WriteAsync(image.ToBytes(), lease, ct);
-        DescriptorDocument manifest = await WriteAsync(ManifestWriter.Write(config, image.Layers), lease, ct);
+        DescriptorDocument manifest = await WriteAsync(image, lease, ct);
         (ImageLayers layers, IReadOnlyList<string> path) = await reader.ReadAsync(manifest.Digest!, ct);
         await installer.UnpackAsync(layers, path, lease, ct);
         return manifest;
     }
+
+    /// <returns>The manifest.</returns>
+    private async Task<DescriptorDocument> WriteAsync(StagedImage image, string lease, CancellationToken ct) =>
+        await WriteAsync(ManifestWriter.Write(await WriteAsync(image.ToBytes(), lease, ct), image.Layers), lease, ct);
 
     private async Task<DescriptorDocument> WriteAsync(byte[] document, string lease, CancellationToken ct)
     {

@@ -31,9 +31,9 @@ internal static class OpenConnections
     {
         HashSet<int> ports = [.. sockets.Where(static socket => socket.State == SocketState.Listening).Select(static socket => socket.Port)];
         return sockets.Count(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address)
-            && !IsAbandoned(socket));
+            && !IsHalfOpen(socket));
     }
 
     /// <summary>The kernel answers a lone SYN for a minute, as when the client's second SYN has reached another task.</summary>
-    private static bool IsAbandoned(SocketRow socket) => socket is { State: SocketState.SynReceived, Retransmissions: > IgnoredRetransmissions };
+    private static bool IsHalfOpen(SocketRow socket) => socket is { State: SocketState.SynReceived, Retransmissions: > IgnoredRetransmissions };
 }

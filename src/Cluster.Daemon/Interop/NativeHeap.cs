@@ -4,7 +4,7 @@ namespace Cluster.Daemon;
 
 /// <summary>
 /// Manages the memory of native libraries, such as those of nftables and OpenSSL. The C library would keep freed memory
-/// in up to eight arenas per processor, 35 MB on a busy manager, and <see cref="Trim()"/> empties only the first of them.
+/// in up to eight arenas per processor, 35 MB on a busy manager, and <see cref="Trim()"/> frees the top of the first only.
 /// </summary>
 internal static partial class NativeHeap
 {

@@ -20,23 +20,23 @@ internal static class Users
     public static async Task<T> WaitUntilGoneAsync<T>(
         NodeConnection node, Func<Task<T>> change, StatusCode error, Func<Service, bool> isInTheWay, CancellationToken ct)
     {
-        bool wasFree = false;
+        bool hadUsers = true;
         while (true)
         {
             try
             {
                 return await change();
             }
-            catch (RpcException e) when (e.StatusCode == error)
+            catch (RpcException e) when (e.StatusCode == error && hadUsers)
             {
                 Service[] users = [.. (await node.ListServicesAsync(ct)).Select(row => row.Service).Where(isInTheWay)];
+                if (!Array.TrueForAll(users, user => user.Removing)) throw;
 
-                // The last user may have gone between the refusal and the list, so only a refusal after an empty list is final.
-                if (users.Length == 0 ? wasFree : !Array.TrueForAll(users, user => user.Removing)) throw;
-                wasFree = users.Length == 0;
+                // The last user may have gone between the refusal and the list, so the change is tried once more.
+                hadUsers = users.Length > 0;
             }
 
-            if (!wasFree) await Task.Delay(Period, node.Clock, ct);
+            if (hadUsers) await Task.Delay(Period, node.Clock, ct);
         }
     }
 }

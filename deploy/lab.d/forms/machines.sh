@@ -84,10 +84,11 @@ make_cables() {
 
 # The machine's console goes to the node's log, and so does what clusterd says.
 switch_on() {
-    local memory netem number
+    local memory netem number place
     source "$lab_state/machines"
     number=$(printf %02x "${address##*.}")
-    with_standard_files nsenter --net="/run/netns/$switch" -- env "MEMORY=$memory" \
+    place=$(lab_nodes | grep -nxF "$node" | cut -d: -f1)
+    with_standard_files nsenter --net="/run/netns/$switch" -- env "MEMORY=$memory" "PROCESSOR=$place" \
         "KERNEL_OPTIONS=umid=$node uml_dir=$lab_run/machines ubda=$node_state.disk $(card 0 "$node" "$number") $(card 1 "$node-own" "$number")" \
         setsid -f bash -c "$record_process"'; exec "$@"' - "$lab_run/$node.machine" \
         "$here/kernel/boot" "$here/lab.d/forms/machine" run "$lab" "$node" </dev/null >>"$node_log" 2>&1

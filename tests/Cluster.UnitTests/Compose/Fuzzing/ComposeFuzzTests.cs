@@ -12,8 +12,8 @@ public sealed class ComposeFuzzTests(ITestOutputHelper output)
 {
     private const int UsualInputs = 16_000, MostFailures = 5;
 
-    /// <summary>Only for what would never end: work is measured otherwise.</summary>
-    private static readonly TimeSpan Hang = TimeSpan.FromMinutes(1);
+    /// <summary>Processor time, since on a busy machine these tests get none for minutes. Only for what would never end.</summary>
+    private static readonly TimeSpan Hang = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task Holds_for_fresh_inputs()
@@ -40,14 +40,15 @@ public sealed class ComposeFuzzTests(ITestOutputHelper output)
 
     private static async Task<string?> BreachOfAsync(FuzzInput input)
     {
-        try
+        TimeSpan end = Environment.CpuUsage.TotalTime + Hang;
+        Task<string?> checking = Task.Run(() => Expectations.BreachOf(input));
+        while (!checking.IsCompleted)
         {
-            return await Task.Run(() => Expectations.BreachOf(input)).WaitAsync(Hang, TimeProvider.System);
+            if (Environment.CpuUsage.TotalTime > end) return "hang: it did not end";
+            await ((Task)checking).WaitAsync(Hang, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        catch (TimeoutException)
-        {
-            return "hang: it did not end";
-        }
+
+        return await checking;
     }
 
     /// <summary>What two failures share that have one cause: of an exception its type.</summary>

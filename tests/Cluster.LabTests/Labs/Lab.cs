@@ -100,7 +100,7 @@ internal sealed class Lab(string name, int managers, int workers)
         await TablesCheck.RunAsync(this, ct);
     }
 
-    /// <summary>Has the script look for what nobody owns, as people do. It takes its time.</summary>
+    /// <summary>Has the script look for what nobody owns, as people do. Some tests ask it, so that it agrees with <see cref="CheckAsync"/>.</summary>
     public async Task CheckWithScriptAsync(CancellationToken ct) => (await RunAsync(["check"], ct)).OrThrow();
 
     /// <summary>Runs <c>cluster</c> on the first manager.</summary>

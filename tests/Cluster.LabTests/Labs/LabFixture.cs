@@ -31,13 +31,13 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
         await RemoveOrphansAsync(limit.Token);
     }
 
-    /// <summary>What people check with must agree with what every test was checked with.</summary>
+    /// <summary>In virtual machines only the script can look for leftovers. It is slow there, so it looks once, at the end.</summary>
     public async Task DisposeAsync()
     {
         using var limit = new CancellationTokenSource(UpLimit, TimeProvider.System);
         try
         {
-            if (_isUp)
+            if (_isUp && _lab.HasMachines)
             {
                 await _lab.CheckWithScriptAsync(limit.Token);
             }

@@ -38,6 +38,7 @@ public sealed class VotingTests(SmallLabFixture fixture, ITestOutputHelper outpu
         }, ct);
 
         await ChangeQuestionAsync(lab, ct);
+        await lab.CheckWithScriptAsync(ct); // with tasks, overlays, volumes and a build cache
         await RemoveAsync(lab, ct);
 
         async Task VoteAsync()

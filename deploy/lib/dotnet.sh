@@ -50,7 +50,10 @@ dotnet_in_background() {
 }
 
 # For the simulator and unit tests: they make much garbage that is dead soon, and a sixth of their time went into collecting it early.
-# They trust none of the machine's root certificates, which OpenSSL would sort anew for each chain.
 tune_runtime_for_tests() {
-    export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000 DOTNET_gcConcurrent=0 SSL_CERT_FILE=/nonexistent SSL_CERT_DIR=/nonexistent
+    export DOTNET_GCgen0size=0x10000000 DOTNET_GCSegmentSize=0x80000000 DOTNET_gcConcurrent=0
+    trust_no_roots
 }
+
+# Tests need none of the machine's root certificates, which OpenSSL would read in each process and sort anew for each chain.
+trust_no_roots() { export SSL_CERT_FILE=/nonexistent SSL_CERT_DIR=/nonexistent; }

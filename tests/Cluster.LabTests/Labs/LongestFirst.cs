@@ -3,13 +3,16 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Labs;
 
-/// <summary>Collections that take minutes begin first, so that the last one does not run alone at the end.</summary>
+/// <summary>
+/// Collections that take minutes begin first, so that the last one does not run alone at the end. Two that mostly wait begin with them,
+/// since the tier hosts still runs then.
+/// </summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly string[] Longest =
     [
-        QuorumLabCollection.Name, SmallLabCollection.Name, StackLabCollection.Name, ClientLabCollection.Name, ManualLabCollection.Name,
-        ImageLabCollection.Name, Tour.QuickStartTests.Collection, ReleaseLabCollection.Name,
+        QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
+        SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
     ];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>

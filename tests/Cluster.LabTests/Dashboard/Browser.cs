@@ -35,7 +35,10 @@ internal sealed class Browser : IAsyncDisposable
                   "acceptInsecureCerts": true,
                   "timeouts": {"script": 300000},
                   "goog:chromeOptions": {
-                    "args": ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1400,900"],
+                    "args": [
+                      "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-component-update", "--disable-dev-shm-usage",
+                      "--window-size=1400,900"
+                    ],
                     "prefs": {
                       "intl.accept_languages": "en",
                       "profile.content_settings.exceptions.auto_select_certificate": {"*,*": {"setting": {"filters": [{}]}}}

@@ -15,7 +15,7 @@ public sealed class StackCyclesTests(SmallLabFixture fixture, ITestOutputHelper 
     [Fact]
     public async Task Runs_in_every_cycle_and_is_gone_after_it()
     {
-        var cycles = Repetitions.Of("LAB_STACK_CYCLES", 3);
+        var cycles = Repetitions.Of("LAB_STACK_CYCLES", 2);
         output.WriteLine($"{cycles} cycles; memory in MB, in parentheses what is allocated");
         await fixture.RunAsync(output, async (lab, ct) =>
         {

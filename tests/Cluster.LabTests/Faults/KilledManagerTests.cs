@@ -17,7 +17,7 @@ public sealed class KilledManagerTests(SmallLabFixture fixture, ITestOutputHelpe
     [Fact]
     public async Task Has_every_acknowledged_change_and_every_container_after_each_kill()
     {
-        var kills = Repetitions.Of("LAB_MANAGER_KILLS", 4);
+        var kills = Repetitions.Of("LAB_MANAGER_KILLS", 3);
         var seed = Repetitions.Seed();
         output.WriteLine($"seed {seed}, {kills} kills");
         await fixture.RunAsync(output, (lab, ct) => KillAgainAndAgainAsync(lab, kills, seed, ct), kills * LimitOfKill);

@@ -55,21 +55,36 @@ public sealed class SupervisionTests(EngineFixture fixture)
     }
 
     [Fact]
-    public Task A_container_whose_shim_was_killed_has_ended_and_can_be_removed() => LosesShimAsync("-KILL", static _ => Task.CompletedTask);
+    public Task A_container_whose_shim_was_killed_has_ended_and_can_be_removed() => LosesShimAsync(static (shim, _) =>
+    {
+        Process.GetProcessById(shim).Kill();
+        return Task.CompletedTask;
+    });
 
     [Fact]
-    public Task A_container_whose_shim_hangs_can_be_stopped_and_removed() =>
-        LosesShimAsync("-STOP", taskId => fixture.Runtime.StopAsync(taskId, new StopOptions(null, TimeSpan.Zero), Ct));
+    public Task A_container_whose_shim_hangs_can_be_stopped_and_removed() => LosesShimAsync(async (shim, taskId) =>
+    {
+        await HangAsync(shim);
+        await fixture.Runtime.StopAsync(taskId, new StopOptions(null, TimeSpan.Zero), Ct);
+    });
 
-    private async Task LosesShimAsync(string signal, Func<TaskId, Task> stopAsync)
+    /// <summary>The signal stops one thread first. On a busy machine the others go on answering until that one has had its turn.</summary>
+    private static async Task HangAsync(int shim)
+    {
+        (await Command.RunAsync("kill", ["-STOP", $"{shim}"], Ct)).OrThrow();
+        await Eventually.HoldsAsync("all threads of the shim are stopped", Limit, _ => Task.FromResult(
+            Directory.GetDirectories($"/proc/{shim}/task")
+                .FirstOrDefault(static thread => !File.ReadAllText(thread + "/status").Contains("State:\tT", StringComparison.Ordinal))), Ct);
+    }
+
+    private async Task LosesShimAsync(Func<int, TaskId, Task> loseAsync)
     {
         ContainerPlan plan = EngineFixture.Plan("sleep", "1000");
         try
         {
             await fixture.Runtime.PrepareAsync(plan, Ct);
             int pid = await fixture.Runtime.StartAsync(plan.TaskId, Ct);
-            (await Command.RunAsync("kill", [signal, $"{Shim(pid)}"], Ct)).OrThrow();
-            await stopAsync(plan.TaskId);
+            await loseAsync(Shim(pid), plan.TaskId);
             Assert.NotEqual(0, (await fixture.Runtime.WaitAsync(plan.TaskId, Ct)).ExitCode);
             await fixture.Runtime.RemoveAsync(plan.TaskId, Ct);
             await Eventually.HoldsAsync("the process is gone", Limit, _ => Task.FromResult(Directory.Exists($"/proc/{pid}") ? "it runs" : null), Ct);
@@ -90,7 +105,7 @@ public sealed class SupervisionTests(EngineFixture fixture)
             await fixture.Runtime.PrepareAsync(plan, Ct);
             int first = await fixture.Runtime.StartAsync(plan.TaskId, Ct), shim = Shim(first);
             await LoseAsync(plan.TaskId);
-            (await Command.RunAsync("kill", ["-STOP", $"{shim}"], Ct)).OrThrow();
+            await HangAsync(shim);
 
             await fixture.Runtime.PrepareAsync(plan, Ct);
             Assert.NotEqual(shim, Shim(await fixture.Runtime.StartAsync(plan.TaskId, Ct)));

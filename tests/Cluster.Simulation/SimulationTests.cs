@@ -9,25 +9,29 @@ namespace Cluster.Simulation;
 
 /// <summary>
 /// Fresh seeds, other ones each day, and those that once found something. SIMULATION_SEED sets the first of the fresh ones,
-/// SIMULATION_REPORT a file for the counts.
+/// SIMULATION_SEEDS their number, SIMULATION_REPORT a file for the counts.
 /// </summary>
 public sealed class SimulationTests(ITestOutputHelper output)
 {
-    private const int FreshSeeds = 500, VolumeSeeds = 20;
+    /// <summary>Enough for the rarest event to happen.</summary>
+    private const int FreshSeeds = 500;
+
+    private const int VolumeSeeds = 20;
 
     [Fact]
     public void Holds_for_fresh_seeds()
     {
         ulong first = FirstSeed();
+        int count = (int)(NumberIn("SIMULATION_SEEDS") ?? FreshSeeds);
         Stopwatch watch = Stopwatch.StartNew();
-        SeedBatch batch = SeedBatch.Run(Enumerable.Range(0, FreshSeeds).Select(i => first + (ulong)i));
+        SeedBatch batch = SeedBatch.Run(Enumerable.Range(0, count).Select(i => first + (ulong)i));
         string report =
-            $"Seeds {first} to {first + FreshSeeds - 1} in {watch.Elapsed.TotalSeconds:0} s; again: "
-                + $"deploy/simulate --seeds {first} {FreshSeeds}\n{batch.Counts}";
+            $"Seeds {first} to {first + (ulong)count - 1} in {watch.Elapsed.TotalSeconds:0} s; again: "
+                + $"deploy/simulate --seeds {first} {count}\n{batch.Counts}";
         output.WriteLine(report);
         if (Environment.GetEnvironmentVariable("SIMULATION_REPORT") is { Length: > 0 } file) File.WriteAllText(file, report);
         Assert.True(!batch.Failures.Any(), string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
-        Assert.All(MustHappen(), what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
+        if (count >= FreshSeeds) Assert.All(MustHappen(), what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
     }
 
     [Fact]
@@ -86,8 +90,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     private static IEnumerable<string> MustHappen() => Enum.GetNames<FaultKind>().Select(kind => $"fault: {kind}").Concat(ExpectedCounts.All);
 
-    private static ulong FirstSeed() =>
-        ulong.TryParse(Environment.GetEnvironmentVariable("SIMULATION_SEED"), NumberStyles.None, CultureInfo.InvariantCulture, out ulong seed)
-            ? seed
-            : ulong.Parse(TimeProvider.System.GetUtcNow().ToString("yyyyMMdd", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture) * 1_000;
+    private static ulong FirstSeed() => NumberIn("SIMULATION_SEED")
+        ?? ulong.Parse(TimeProvider.System.GetUtcNow().ToString("yyyyMMdd", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture) * 1_000;
+
+    private static ulong? NumberIn(string variable) =>
+        ulong.TryParse(Environment.GetEnvironmentVariable(variable), NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
+            ? number
+            : null;
 }

@@ -29,10 +29,10 @@ internal sealed class Replicas(Lab lab)
         {
             IReadOnlyList<ManagedService> services = (await ManagedNetwork.ListAsync(lab, token)).Single(network => network.Name == Network).Services;
             List<ManagedEndpoint> tasks = [.. services.SelectMany(service => service.Tasks)];
-            IReadOnlyList<ContainerRow> containers = await lab.ContainersAsync(token);
             if (services.Select(service => (service.Name, service.Tasks.Count)).ToHashSet() is var counts
                 && !counts.SetEquals([(Replicated, replicas), (Everywhere, lab.Hosts.Count)]))
                 return string.Join(' ', counts);
+            IReadOnlyList<ContainerRow> containers = await lab.ContainersAsync(token);
             if (!containers.Select(container => container.Id).ToHashSet(StringComparer.Ordinal).SetEquals(tasks.Select(task => task.Id)))
                 return $"managers have {string.Join(' ', tasks)}, the hosts {string.Join(' ', containers)}";
 

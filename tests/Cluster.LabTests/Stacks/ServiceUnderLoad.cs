@@ -48,7 +48,7 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
         await DoAsync("scaled up", ["service", "scale", $"{Service}={Text(replicas)}"]);
         await DoAsync("updated", ["service", "update", "--image", NextImage, Service]);
         await DoAsync("rolled back", ["service", "rollback", Service]);
-        await DoAsync("drained a node", ["node", "update", "--availability", "drain", Drained]);
+        await DoAsync("drained a node", ["node", "update", "--availability", "drain", "--wait", Drained]);
         await Eventually.HoldsAsync($"nothing runs on {Drained}", Limit, async token =>
         {
             var containers = await lab.ContainersAsync(Drained, token);

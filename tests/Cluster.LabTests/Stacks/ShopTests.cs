@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>A Compose file as tutorials have them, for images that everybody knows: it works as it stands.</summary>
-[Collection(SmallLabCollection.Name)]
+[Collection(ManualLabCollection.Name)]
 public sealed class ShopTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "shop";

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Labs;
 
-/// <summary>Tests of builds, registries, Prometheus and small stacks, which share a lab of one manager and two workers.</summary>
+/// <summary>Tests of builds, registries and Prometheus, which share a lab of one manager and two workers.</summary>
 [CollectionDefinition(Name)]
 public sealed class ImageLabCollection : ICollectionFixture<SmallLabFixture>
 {

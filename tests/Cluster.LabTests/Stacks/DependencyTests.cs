@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>A stack whose services wait for each other: a database that takes its time, a job that prepares it, and who uses it.</summary>
-[Collection(ImageLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class DependencyTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "ordered";

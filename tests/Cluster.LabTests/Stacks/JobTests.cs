@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>Services whose containers are to end.</summary>
-[Collection(ImageLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class JobTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Job = "job";

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>What each task has for itself: the way from the flags to the files of a container.</summary>
-[Collection(ImageLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class PlaceholderTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "own", Config = "own.conf", Secret = "own-secret", Host = "w1";

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Stacks;
 
 /// <summary>One <c>service update</c> that takes and adds something of every list, as the container sees it.</summary>
-[Collection(ImageLabCollection.Name)]
+[Collection(ClientLabCollection.Name)]
 public sealed class UpdateFlagTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "exchanged", Spread = "spread";

@@ -3,6 +3,7 @@
 
 lab_up() {
     local managers="" workers="" allowed="" stack=1 build=build_quickly form notes="" preparing wanted unwanted
+    local -A tokens=()
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
     unwanted=$(lab_nodes | grep -vxF -- "$wanted" || true)
@@ -31,43 +32,57 @@ lab_up() {
     on_each_node there renew_clusterd
     set_node m1
     set_environment
-    form_cluster
+    create_cluster
     on_each_node join_cluster
     if ! wait_until 60 all_nodes_ready "$wanted"; then
         on_node cluster node ls >&2 || true
         die "not all nodes are ready after 60 seconds: '$lab_command logs NODE' shows the log of each"
     fi
-    [[ -z $stack ]] || deploy_stack hello hello.yml counter_token
+    if [[ -n $stack ]]; then
+        open_dashboard & # while the deployment waits for its containers
+        preparing=$!
+        deploy_stack hello hello.yml counter_token
+        wait "$preparing" || exit 1
+    fi
     print_cluster
 }
 
-join_cluster() {
-    form_cluster
-    load_images
-}
-
-# Makes the current node the first manager, another, or a worker, unless it is one: its daemon knows.
-form_cluster() {
-    local role token state
-    wait_until 60 membership_is_known || die "clusterd on $node does not get ready: see '$lab_command logs $node'"
-    case $state in
-        active) return 0 ;;
-        inactive) ;;
-        *) die "$node is in the state '$state', and the lab cannot use it: see '$lab_command logs $node'" ;;
-    esac
-    if [[ $node == m1 ]]; then
+# Makes the current node the first manager, unless it is one, and sets $tokens for the roles of the others.
+create_cluster() {
+    if ! is_member; then
         step "creating the cluster on $node"
         on_node cluster node init --advertise-addr "$address" >/dev/null ||
             die "$node could not create the cluster: see its message above and '$lab_command logs $node'"
-        return 0
     fi
-    role=worker
+    ((managers == 1)) || get_token manager
+    ((workers == 0)) || get_token worker
+}
+
+# get_token ROLE: managers that have just started again elect a leader first.
+get_token() {
+    tokens[$1]=$(wait_until 60 on_node cluster node join-token "$1" -q 2>/dev/null) ||
+        die "$node prints no join token: '$lab_command exec $node cluster node join-token $1' says why"
+}
+
+# Makes the current node another manager or a worker, unless it is one, and gives it the images.
+join_cluster() {
+    local role=worker
     [[ $node != m* ]] || role=manager
-    token=$(set_node m1 && set_environment && on_node cluster node join-token "$role" -q) ||
-        die "m1 did not print a join token: see its message above and '$lab_command logs m1'"
-    step "$node joins as a $role"
-    on_node cluster node join --token "$token" --advertise-addr "$address" "$(node_address m1):2377" >/dev/null ||
-        die "$node could not join the cluster: see its message above and '$lab_command logs $node'"
+    if [[ $node != m1 ]] && ! is_member; then
+        step "$node joins as a $role"
+        on_node cluster node join --token "${tokens[$role]}" --advertise-addr "$address" "$(node_address m1):2377" >/dev/null ||
+            die "$node could not join the cluster: see its message above and '$lab_command logs $node'"
+    fi
+    load_images
+}
+
+# Whether the current node is in a cluster: its daemon knows.
+is_member() {
+    local state
+    wait_until 60 membership_is_known || die "clusterd on $node does not get ready: see '$lab_command logs $node'"
+    [[ $state == active || $state == inactive ]] ||
+        die "$node is in the state '$state', and the lab cannot use it: see '$lab_command logs $node'"
+    [[ $state == active ]]
 }
 
 # Sets $state to what the current node's daemon is: inactive, active, or what went wrong.
@@ -96,7 +111,7 @@ all_nodes_ready() {
 print_cluster() {
     local page dashboard
     on_node cluster node ls
-    if on_node cluster stack ls --format '{{.Name}}' | grep -qxF hello; then
+    if [[ -n $stack ]] || on_node cluster stack ls --format '{{.Name}}' | grep -qxF hello; then
         step "opening the page and the dashboard for this machine's browser"
         open_port 8080
         open_dashboard

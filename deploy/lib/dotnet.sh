@@ -32,12 +32,12 @@ compiler_cache=$out/compiled
 first_build=("-maxCpuCount:$((($(nproc) + 1) / 2))" -p:Features=run-nullable-analysis=never)
 
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
-# its profiling and its many small collections are two fifths of the time. Only the compiler's server keeps results, and the environment of a
-# build machine often turns it off.
+# its profiling, its own second compilation and its many small collections are half of the time. Only the compiler's server keeps results, and
+# the environment of a build machine often turns it off.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
     ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        dotnet_as_caller build -p:UseSharedCompilation=true "${first_build[@]}" "$@"
+        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller build -p:UseSharedCompilation=true "${first_build[@]}" "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.

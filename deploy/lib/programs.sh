@@ -111,7 +111,7 @@ build_managed_programs() {
     lock_builds
     programs=$out/programs/managed.$(inputs_of Cluster.Daemon).$(inputs_of Cluster.Cli)
     if [[ ! -d $programs ]]; then
-        step "building clusterd and cluster: takes about a minute the first time, and seconds after a change"
+        step "building clusterd and cluster: takes one or two minutes the first time, and seconds after a change"
         staging=$programs.new
         rm -rf "$staging"
         publish_managed "$staging"

@@ -14,6 +14,7 @@ find_dotnet() {
         export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 # a small system has no ICU
         export DOTNET_ROOT DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 MSBUILDDISABLENODEREUSE=1
         export PATH=$DOTNET_ROOT:$PATH
+        export UseSharedCompilation=true # only the compiler's server uses $compiler_cache, and build machines often turn it off
         # Most code of builds and tests runs too seldom to be worth a second compilation, and the guard against writable code slows each one.
         export DOTNET_TC_CallCountThreshold=0x200 DOTNET_EnableWriteXorExecute=0
         return 0
@@ -32,12 +33,11 @@ compiler_cache=$out/compiled
 first_build=("-maxCpuCount:$((($(nproc) + 1) / 2))" -p:Features=run-nullable-analysis=never)
 
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
-# its profiling, its own second compilation and its many small collections are half of the time. Only the compiler's server keeps results, and
-# the environment of a build machine often turns it off.
+# its profiling, its own second compilation and its many small collections are about half of the time.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
     ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller build -p:UseSharedCompilation=true "${first_build[@]}" "$@"
+        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller build "${first_build[@]}" "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.

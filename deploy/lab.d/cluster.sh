@@ -2,11 +2,12 @@
 # up, down and status: from nothing to a cluster with a stack, and back.
 
 lab_up() {
-    local managers="" workers="" allowed="" stack=1 build=build_quickly form notes="" preparing wanted unwanted
+    local managers="" workers="" allowed="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
     local -A tokens=()
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
-    unwanted=$(lab_nodes | grep -vxF -- "$wanted" || true)
+    earlier=$(lab_nodes)
+    unwanted=$(grep -vxF -- "$wanted" <<<"$earlier" || true)
     [[ -z $unwanted ]] ||
         die "the lab '$lab' already has more hosts (${unwanted//$'\n'/ }):" \
             "include them (--managers, --workers), or remove the lab with '$lab_command down' first"
@@ -76,9 +77,10 @@ join_cluster() {
     load_images
 }
 
-# Whether the current node is in a cluster: its daemon knows.
+# Whether the current node is in a cluster. One that the lab had $earlier may be: its daemon knows.
 is_member() {
     local state
+    grep -qxF "$node" <<<"$earlier" || return 1
     wait_until 60 membership_is_known || die "clusterd on $node does not get ready: see '$lab_command logs $node'"
     [[ $state == active || $state == inactive ]] ||
         die "$node is in the state '$state', and the lab cannot use it: see '$lab_command logs $node'"

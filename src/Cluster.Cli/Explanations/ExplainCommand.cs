@@ -86,10 +86,12 @@ internal sealed class ExplainCommand : CliCommand
         }
     }
 
+    /// <summary>A task and the one that is to replace it count once, since the user has asked for one.</summary>
     private static string Summary(ServiceRecord service, IReadOnlyList<TaskRecord> tasks)
     {
-        TaskRecord[] wanted = [.. tasks.Where(static task => task.DesiredState <= TaskState.Running)];
-        int running = wanted.Count(static task => task.Status.State == TaskState.Running);
+        var wanted = tasks.Where(static task => task.DesiredState <= TaskState.Running)
+            .GroupBy(static task => (task.Slot, task.SlotNode)).ToArray();
+        int running = wanted.Count(static slot => slot.Any(static task => task.Status.State == TaskState.Running));
         return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {wanted.Length} tasks run");
     }
 

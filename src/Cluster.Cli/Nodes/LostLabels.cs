@@ -8,8 +8,8 @@ namespace Cluster.Cli.Nodes;
 /// </summary>
 internal static class LostLabels
 {
-    public const string AtLeave = "If it joins again, it has no labels: 'cluster node ls' on a manager "
-        + "then prints the command that adds the old ones, unless 'cluster node rm' has printed it already.";
+    public const string AtLeave = "A node that joins the same cluster again has lost its labels. "
+        + "There, 'cluster node ls' or 'cluster node rm' prints the command that adds them.";
 
     /// <summary>The note for a node that is being removed; null if no label is lost.</summary>
     public static string? AtRemoval(Node removed, IReadOnlyList<Node> nodes)

@@ -41,6 +41,13 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Counts_a_task_and_its_successor_once()
+    {
+        _daemon.Control.Tasks.Add(Records.Task(3, 1, TaskState.Starting));
+        Assert.StartsWith("service web: 1 of 2 tasks run\n", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Names_the_nodes_where_another_program_answers_on_a_published_port()
     {
         _daemon.Control.Nodes.AddRange([Records.Node(Records.W1, "w1"), Records.Node(Records.M1, "m1", NodeRole.Manager)]);

@@ -265,7 +265,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
     [Fact]
     public async Task Says_which_labels_a_machine_lacks_that_has_joined_again()
     {
-        Assert.Contains("no labels", (await _daemon.RunAsync("node", "leave", "-f")).Error, StringComparison.Ordinal);
+        Assert.Contains("has lost its labels", (await _daemon.RunAsync("node", "leave", "-f")).Error, StringComparison.Ordinal);
         Cluster.Api.V1.Node old = Records.Node("0000000000000000000000w11", "w1-2");
         (old.Status.State, old.Spec.Labels["rack"]) = (NodeState.Down, "Bob's rack");
         _daemon.Control.Nodes.Add(old);

@@ -1,0 +1,50 @@
+using System.Reflection;
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Cluster.LabTests.Labs;
+
+/// <summary>
+/// Begins collections in the order of <see cref="LongestFirst"/>. xunit itself lets them race for the free places, so that a long one may
+/// begin last.
+/// </summary>
+public sealed class InOrder(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
+{
+    /// <summary>
+    /// Tests of real clusters mostly wait, so two processors carry several collections at once, each with a lab of its own. With more of them,
+    /// daemons and containers get no processor for seconds.
+    /// </summary>
+    private const int CollectionsAtOnce = 4;
+
+    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
+        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+
+    private sealed class Executor(AssemblyName name, ISourceInformationProvider sources, IMessageSink diagnostics)
+        : XunitTestFrameworkExecutor(name, sources, diagnostics)
+    {
+        protected override async void RunTestCases(IEnumerable<IXunitTestCase> tests, IMessageSink results, ITestFrameworkExecutionOptions options)
+        {
+            using Runner runner = new(TestAssembly, tests, DiagnosticMessageSink, results, options);
+            await runner.RunAsync();
+        }
+    }
+
+    private sealed class Runner(
+        ITestAssembly assembly, IEnumerable<IXunitTestCase> tests, IMessageSink diagnostics, IMessageSink results,
+        ITestFrameworkExecutionOptions options)
+        : XunitTestAssemblyRunner(assembly, tests, diagnostics, results, options)
+    {
+        protected override async Task<RunSummary> RunTestCollectionsAsync(IMessageBus messages, CancellationTokenSource cancellation)
+        {
+            RunSummary all = new();
+            await Parallel.ForEachAsync(
+                OrderTestCollections(), new ParallelOptions { MaxDegreeOfParallelism = CollectionsAtOnce }, async (collection, _) =>
+                {
+                    if (cancellation.IsCancellationRequested) return;
+                    RunSummary one = await RunTestCollectionAsync(messages, collection.Item1, collection.Item2, cancellation);
+                    lock (all) all.Aggregate(one);
+                });
+            return all;
+        }
+    }
+}

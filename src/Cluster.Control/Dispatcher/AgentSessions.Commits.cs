@@ -9,6 +9,7 @@ namespace Cluster.Control.Dispatcher;
 public sealed partial class AgentSessions
 {
     private readonly SortedSet<NodeId> _concerned = [];
+    private readonly PlacementBurst _burst = new();
     private readonly List<AgentSession> _awaited = [];
     private volatile ClusterAssignments _assignments = ClusterAssignments.Of(StoreSnapshot.Empty);
 
@@ -57,6 +58,7 @@ public sealed partial class AgentSessions
     public void Committed(StoreView view, IReadOnlyList<Change> changes)
     {
         _changes.AddRange(changes);
+        _burst.Committed(changes, Count);
         bool managersChanged = false, rootsChanged = false;
         foreach (Change change in changes)
         {
@@ -83,9 +85,14 @@ public sealed partial class AgentSessions
     {
         if (_changes.Count > 0) _assignments = _assignments.After(view, _changes, _concerned);
         _changes.Clear();
+        if (!_burst.Holds) WakeConcerned();
+        WelcomeAwaited(view);
+    }
+
+    private void WakeConcerned()
+    {
         foreach (NodeId node in _concerned) Find(node)?.Stream.ChangeAssignments();
         _concerned.Clear();
-        WelcomeAwaited(view);
     }
 
     private void WelcomeAwaited(StoreView view)

@@ -111,6 +111,7 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     public (int Silent, int Leaderless) Tick(StoreView committed, bool hasLeader, TimeSpan now)
     {
         FollowPeriod(committed);
+        if (_burst.Tick(Count, now)) WakeConcerned();
         int silent = 0;
         for (; _deadlines.Count > 0 && _deadlines.Min.At <= now; silent++) End(_sessions[_deadlines.Min.Node]);
         if (hasLeader) _leaderSeenAt = now;

@@ -145,6 +145,65 @@ public sealed class AgentSessionsTests
         Assert.Equal(0, _sessions.Count);
     }
 
+    [Theory]
+    [InlineData(199, 4000)]
+    [InlineData(200, 1999)]
+    public void Few_sessions_or_few_tasks_are_told_at_once(int sessions, int tasks)
+    {
+        AgentSession session = WelcomeMany(sessions);
+        Place(tasks);
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
+    }
+
+    [Fact]
+    public void Many_sessions_hear_of_a_burst_of_tasks_when_it_is_over()
+    {
+        AgentSession session = WelcomeMany(200);
+        Place(2000);
+        Tick();
+        Place(499);
+        Assert.Equal(["welcome"], SaidTo(session));
+        Tick();
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
+        Place(1);
+        Assert.Equal(["welcome", "assignments", "assignments"], SaidTo(session));
+    }
+
+    [Fact]
+    public void Burst_that_goes_on_is_told_in_rounds()
+    {
+        AgentSession session = WelcomeMany(200);
+        List<int> told = [];
+        for (int tick = 0; tick < 6; tick++)
+        {
+            Place(2000);
+            _now += TimeSpan.FromMilliseconds(200);
+            Tick();
+            told.Add(SaidTo(session).Count(said => said == "assignments"));
+        }
+
+        Assert.Equal([0, 0, 1, 1, 1, 2], told);
+    }
+
+    /// <summary>Returns the session of the test's own node.</summary>
+    private AgentSession WelcomeMany(int sessions)
+    {
+        for (int i = 1; i < sessions; i++)
+            _sessions.Open(_scene.AddNode(), default, new RecordedStream(), _scene.State, hasLeader: true, ControlScene.Start, _now);
+        Tick();
+        return Welcome();
+    }
+
+    /// <summary>Commits that the test's own node gets so many tasks.</summary>
+    private void Place(int tasks)
+    {
+        ServiceId service = _scene.AddService($"s{_scene.State.Version}", 1);
+        _scene.Settle();
+        TaskRecord task = _scene.TasksOf(service)[0] with { NodeId = _node };
+        _sessions.Committed(_scene.State, [.. Enumerable.Repeat(new Change(Table.Tasks, null, task), tasks)]);
+        _sessions.Published(_scene.State);
+    }
+
     private void Commit(Action<WorkingTransaction> command)
     {
         IReadOnlyList<Change> changes = [];

@@ -86,8 +86,7 @@ public sealed partial class ManagerRole
         ControlService control = new(
             _control, _raft, authorizer, signer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider),
-            options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids,
-                options.TimeProvider) { Reports = _reports };
+            options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider) { Reports = _reports };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
         LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider);
         ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
@@ -172,9 +171,11 @@ public sealed partial class ManagerRole
             _load.Committed(state, changes);
             lockTeller.Follow(state, changes);
             failed.Committed(changes);
+            _serviceCounts.Committed(state, changes);
         };
         core.Applied += applied =>
         {
+            _serviceCounts.Published(applied.State);
             sessions.Published(applied.State);
             _snapshots.Applied(applied);
         };
@@ -189,6 +190,7 @@ public sealed partial class ManagerRole
             sessions.Restored(state);
             _load.Follow(state);
             lockTeller.Follow(state);
+            _serviceCounts.Restored(state);
         }
     }
 

@@ -42,6 +42,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly CsiCallRunner _csi;
     private readonly NodeReports _reports;
     private readonly SessionReporter _sessions;
+    private readonly Control.Api.ServiceCountCache _serviceCounts = new();
     private readonly StatusRelay _statuses;
     private readonly LoadRelay _load;
     private readonly SnapshotSaver _snapshots;

@@ -169,9 +169,9 @@ internal sealed partial class ControlService
         return new RemoveServiceResponse();
     });
 
-    private static V1.ServiceCounts Count(StoreSnapshot view, ServiceRecord service)
+    private V1.ServiceCounts Count(StoreSnapshot view, ServiceRecord service)
     {
-        Control.Api.ServiceCounts counts = Control.Api.ServiceCounts.Of(view, service);
+        Control.Api.ServiceCounts counts = serviceCounts.Of(view, service);
         return new V1.ServiceCounts { Desired = counts.Desired, Running = counts.Running, Completed = counts.Completed };
     }
 

@@ -22,7 +22,7 @@ namespace Cluster.Manager.Api;
 internal sealed partial class ControlService(
     ManagerEventLoop control, RaftHost raft, Authorizer authorizer, CertificateSigner signer, RenewalProblems problems, ImageResolver resolver,
     Func<Registry, CancellationToken, Task<ClusterError?>> checkRegistry, NodeId self, string advertiseAddress, IIdSource ids,
-    TimeProvider timeProvider)
+    ServiceCountCache serviceCounts, TimeProvider timeProvider)
     : V1.Control.ControlBase
 {
     private const int MaxListedTasks = 10_000;

@@ -24,6 +24,9 @@ public sealed record ControlLoopOptions
     /// <summary>The number of tasks that a resync enqueues in one pass.</summary>
     public int FullPassTasks { get; init; } = 20_000;
 
+    /// <summary>The number of records that a new leader reads into its caches in one pass.</summary>
+    public int RebuildRows { get; init; } = 10_000;
+
     /// <summary>The minimum interval between updates of the message that explains why tasks are pending.</summary>
     public TimeSpan ExplanationPeriod { get; init; } = TimeSpan.FromSeconds(10);
 

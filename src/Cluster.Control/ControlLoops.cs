@@ -26,6 +26,7 @@ public sealed class ControlLoops
     private readonly ControlLoopCaches _caches = new();
     private readonly ClusterLoad _load = new();
     private readonly ScalingLoop _scaling = new();
+    private readonly ChangeBacklog _backlog = new();
     private readonly LoopState[] _loops;
     private bool _built;
     private ulong _version;
@@ -65,12 +66,12 @@ public sealed class ControlLoops
     }
 
     /// <summary>Whether <see cref="Run"/> has work to do before the wake-up time that the last pass returned.</summary>
-    public bool HasWork => !_built || _fullPassWanted || _sweepAfter is not null || _loops.Any(static l => !l.Queue.IsEmpty);
+    public bool HasWork => !IsBuilt || _fullPassWanted || _sweepAfter is not null || _loops.Any(static l => !l.Queue.IsEmpty);
 
     /// <summary>
-    /// Whether the caches describe the state at <see cref="Version"/>. If not, the next pass rebuilds them.
+    /// Whether the caches describe the state at <see cref="Version"/>. If not, the next passes rebuild them.
     /// </summary>
-    public bool IsBuilt => _built;
+    public bool IsBuilt => _built && _backlog.IsEmpty;
 
     /// <summary>The version of the state that the caches describe.</summary>
     public ulong Version => _version;
@@ -80,9 +81,27 @@ public sealed class ControlLoops
     /// </summary>
     public int Rebuilds { get; private set; }
 
-    /// <summary>Discards all cached state and rereads the store, treating every record as changed.</summary>
+    /// <summary>
+    /// Discards all cached state and rereads the store, treating every record as changed. A large store is read in the
+    /// following passes, which decide nothing until then, so that a new leader can answer commands meanwhile.
+    /// </summary>
+    /// <param name="view">Must not change afterwards.</param>
     public void Rebuild(StoreView view)
     {
+        Clear();
+
+        // Table order puts templates before tasks, which take their reservations from them.
+        _backlog.Add(from table in StoreView.Tables from row in view.RowsOf(table) select new Change(table, null, row));
+        _backlog.Take(_options.RebuildRows, Written);
+        (_built, _version, _fullPassWanted, _sweepAfter, _nextWake, _nextFullPass) = (true, view.Version, false, null, null, ClusterTime.Zero);
+        Rebuilds++;
+    }
+
+    /// <summary>Frees the caches of a manager that no longer leads.</summary>
+    public void Clear()
+    {
+        _built = false;
+        _backlog.Clear();
         _caches.Clear();
         _load.Clear();
         foreach (LoopState loop in _loops)
@@ -90,12 +109,6 @@ public sealed class ControlLoops
             loop.Queue.Clear();
             loop.Loop.Reset();
         }
-
-        // Table order puts templates before tasks, which take their reservations from them.
-        foreach (Table table in StoreView.Tables)
-            foreach (object row in view.RowsOf(table)) Written(new Change(table, null, row));
-        (_built, _version, _fullPassWanted, _sweepAfter, _nextWake, _nextFullPass) = (true, view.Version, false, null, null, ClusterTime.Zero);
-        Rebuilds++;
     }
 
     /// <summary>
@@ -112,15 +125,19 @@ public sealed class ControlLoops
         }
 
         // A task's reservations come from its template, so templates are added before tasks and deleted after them.
-        Written(changes, static change => change.Table == Table.Templates && change.After is not null);
-        Written(changes, static change => change.Table != Table.Templates);
-        Written(changes, static change => change.Table == Table.Templates && change.After is null);
+        _backlog.Add(changes.Where(static change => change.Table == Table.Templates && change.After is not null));
+        _backlog.Add(changes.Where(static change => change.Table != Table.Templates));
+        _backlog.Add(changes.Where(static change => change.Table == Table.Templates && change.After is null));
+
+        // It takes more than it has added, so that no flood of changes keeps a rebuild from ending.
+        _backlog.Take(changes.Count + 1, Written);
         _version = version;
     }
 
     /// <summary>Takes a node's report on load. <paramref name="view"/> is the newest state.</summary>
     public void TakeLoad(StoreView view, NodeId node, Model.Scaling.LoadReport report, ClusterTime now)
     {
+        if (!_backlog.IsEmpty) return;
         foreach (ServiceId service in _load.Take(view, node, report, now))
             foreach (LoopState loop in _loops) loop.Loop.OnLoad(service, loop.Queue);
     }
@@ -136,6 +153,8 @@ public sealed class ControlLoops
     public ReconcileResult Run(WorkingTransaction transaction, IIdSource ids, Random random)
     {
         if (!_built || transaction.Version != _version) Rebuild(transaction);
+        else _backlog.Take(_options.RebuildRows, Written);
+        if (!IsBuilt) return new(true, null, []);
         ClusterTime now = transaction.Now;
         if (_nextFullPass.IsNone) _nextFullPass = now + _options.FullPassPeriod;
         bool fullPassDue = _fullPassWanted || now >= _nextFullPass;
@@ -199,14 +218,6 @@ public sealed class ControlLoops
         }
 
         _sweepAfter = null;
-    }
-
-    private void Written(IReadOnlyList<Change> changes, Func<Change, bool> concerns)
-    {
-        for (int i = 0; i < changes.Count; i++)
-        {
-            if (concerns(changes[i])) Written(changes[i]);
-        }
     }
 
     private void Written(Change change)

@@ -321,7 +321,13 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         if (now != _leadership) _host.Publish(_leadership = now);
         if (leads == led) return;
         if (leads) BeginLeadership();
-        else LeadershipChanged?.Invoke(false);
+        else EndLeadership();
+    }
+
+    private void EndLeadership()
+    {
+        Loops.Clear();
+        LeadershipChanged?.Invoke(false);
     }
 
     private void BeginLeadership()

@@ -19,7 +19,7 @@ internal sealed class ControlLoopChecks(SimulationWorld world)
     {
         if (machine.Process?.Control is not { IsLeading: true } control) return;
         StoreSnapshot head = control.Core.Sequencer.Head;
-        if (control.Core.Loops.Version != head.Version) return;
+        if (!control.Core.Loops.IsBuilt || control.Core.Loops.Version != head.Version) return;
 
         // The same state, and nothing more to ask of it than last time.
         if (_seen.Control == control && _seen.Head == head && (_seen.WasIdle || !control.Core.LoopsAreIdle)) return;

@@ -25,8 +25,8 @@ public sealed class ControlLoopsRandomTests
     public void Keeps_its_invariants_and_converges(int seed)
     {
         Random random = new(seed);
-        ControlScene scene = new(
-            seed, random.Next(2) == 0 ? null : new ControlLoopOptions { MaxRows = 30, FullPassTasks = 7, FullPassPeriod = TimeSpan.FromSeconds(20) });
+        ControlLoopOptions small = new() { MaxRows = 30, FullPassTasks = 7, RebuildRows = 9, FullPassPeriod = TimeSpan.FromSeconds(20) };
+        ControlScene scene = new(seed, random.Next(2) == 0 ? null : small);
         int names = 0;
         for (int i = 0; i < 4; i++) scene.AddNode($"w{i}");
         GenericResource[] gpus = [new("gpu", 3), new("gpu", 0, ["a", "b", "c"])];
@@ -62,7 +62,24 @@ public sealed class ControlLoopsRandomTests
 
         Assert.False(scene.Pass());
         scene.Loops.Rebuild(scene.State);
+        do Assert.False(scene.Pass());
+        while (!scene.Loops.IsBuilt);
+    }
+
+    [Fact]
+    public void Decides_nothing_until_it_has_read_the_store_and_the_changes_since()
+    {
+        ControlScene scene = new(options: new ControlLoopOptions { RebuildRows = 10 });
+        scene.AddNode();
+        ServiceId web = scene.AddService("web", 50);
+        scene.Settle();
+        scene.Loops.Rebuild(scene.State);
+        scene.Scale(web, 51);
         Assert.False(scene.Pass());
+        Assert.True(scene.LastDecision.MoreWork);
+        scene.Settle();
+        Assert.Equal(51, scene.TasksOf(web).Count);
+        ControlInvariants.CheckCaches(scene.Loops, scene.State);
     }
 
     /// <summary>All nodes are ready and active now.</summary>

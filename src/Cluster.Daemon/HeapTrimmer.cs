@@ -1,3 +1,5 @@
+using Cluster.Agent.Hosting;
+
 namespace Cluster.Daemon;
 
 /// <summary>
@@ -43,10 +45,10 @@ internal sealed class HeapTrimmer(TimeProvider time)
 
     public async Task RunAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(Period, time);
         (int due, int forgetting, long before, long collectAt) = (0, 0, 0, 0);
-        while (await timer.WaitForNextTickAsync(ct))
+        while (true)
         {
+            await Housekeeping.WaitAsync(Period, time, ct);
             if (_mustForget) (_mustForget, forgetting) = (false, CollectionsToForget);
             if (forgetting > 0)
             {
@@ -73,6 +75,7 @@ internal sealed class HeapTrimmer(TimeProvider time)
         if (GC.GetTotalMemory(forceFullCollection: false) > MostBytesToMove) GC.Collect(0);
         else Compact();
         NativeHeap.Trim();
+        ProgramPages.Trim();
         return GC.GetTotalMemory(forceFullCollection: false);
     }
 

@@ -1,3 +1,4 @@
+using Cluster.Agent.Hosting;
 using Cluster.Agent.Networking;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Mesh;
@@ -33,9 +34,9 @@ public sealed partial class NetworkDriver
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(LookPeriod, _options.TimeProvider);
-        for (int look = 1; await timer.WaitForNextTickAsync(ct); look++)
+        for (int look = 1; ; look++)
         {
+            await Housekeeping.WaitAsync(LookPeriod, _options.TimeProvider, ct);
             try
             {
                 if (look % LooksPerRound == 0) await MaintainAsync(ct);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Mounts;
 using Microsoft.Extensions.Logging;
 
@@ -57,7 +58,7 @@ internal sealed partial class VolumeSnapshots(
     {
         for (long since = time.GetTimestamp(); ;)
         {
-            await Task.Delay(pool.HasImage ? WatchPeriod : 4 * WatchPeriod, time, ct);
+            await Housekeeping.WaitAsync(pool.HasImage ? WatchPeriod : 4 * WatchPeriod, time, ct);
             bool isDue = time.GetElapsedTime(since) > IdleTime;
             if (isDue) since = time.GetTimestamp();
             if (!Directory.Exists(pool.Root)) continue;

@@ -38,6 +38,12 @@ internal static class StackSection
             new EnvironmentSection(sources, problems), new ServiceMounts(volumes, sources, names), new PrivilegeSection(sources), files, names);
         Field services = map["services"];
         (string Name, Field Value)[] wanted = new ActiveProfiles(input, variables).Of(services);
+        if (StackSpecValidator.Count(stack, wanted.Length, "services") is { } tooMany)
+        {
+            root.Error(tooMany.Message);
+            return null;
+        }
+
         HashSet<string> wantedNames = wanted.Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         ServiceAliases others = new(names, wantedNames);
         BuildSection images = new(sources, files, names, input.FileName);

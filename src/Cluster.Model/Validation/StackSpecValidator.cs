@@ -17,11 +17,15 @@ public static class StackSpecValidator
         : ClusterError.Invalid(
             $"stack name '{name}' is not allowed: 1 to {SpecLimits.MaxName} letters, digits, '-' and '_', the first and the last a letter or digit");
 
+    /// <summary>Checks the number of members of one kind, which a reader knows before it has read them.</summary>
+    public static ClusterError? Count(string stack, int count, string members) => count <= SpecLimits.MaxItems
+        ? null
+        : ClusterError.Invalid($"stack {stack} has {count} {members} (at most {SpecLimits.MaxItems}): split it");
+
     private static ClusterError? Members<T>(
         string noun, string stack, ValueList<T> members, Func<T, (string Name, Labels Labels)> read, string? plural = null)
     {
-        if (members.Count > SpecLimits.MaxItems)
-            return ClusterError.Invalid($"stack {stack} has {members.Count} {plural ?? noun + "s"} (at most {SpecLimits.MaxItems}): split it");
+        if (Count(stack, members.Count, plural ?? noun + "s") is { } tooMany) return tooMany;
         HashSet<string> names = new(StringComparer.Ordinal);
         foreach (T member in members)
         {

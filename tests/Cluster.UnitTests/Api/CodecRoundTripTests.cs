@@ -8,8 +8,6 @@ using Cluster.Model.Routes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.UnitTests.Model;
-using FsCheck;
-using FsCheck.Fluent;
 using Google.Protobuf;
 using Xunit;
 
@@ -108,7 +106,7 @@ public sealed class CodecRoundTripTests
     });
 
     private static void ForAll(Action<RandomModel> check) =>
-        Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed => check(new RandomModel(seed))).QuickCheckThrowOnFailure();
+        Assert.All(Enumerable.Range(1, 100), seed => check(new RandomModel(seed)));
 
     private static IEnumerable<object> Rows(RandomModel random) =>
     [

@@ -68,14 +68,16 @@ public static class ServiceChange
         {
             Service service = (await daemon.GetServiceAsync(name, ct)).Service;
             if (seen?.Scaling is not null) seen.Replicas = service.Spec.Replicas; // the scaler may have changed it
-            if (seen is not null && !seen.Equals(service.Spec))
-                throw ClusterError.FailedPrecondition(
-                    $"service {name} was changed by somebody else at the same time: check it first, then roll back again if you still want to")
-                    .ToRpcException();
+            if (seen is not null && !seen.Equals(service.Spec)) throw ChangedMeanwhile(name, service.Update).ToRpcException();
             seen = service.Spec;
             RollbackServiceRequest request = new() { ServiceId = service.Id, Version = service.Meta.Version, Revision = revision };
             return (await daemon.ChangeAsync(
                 id => daemon.Control.RollbackServiceAsync(new RollbackServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct)).Service;
         });
     }
+
+    private static ClusterError ChangedMeanwhile(string name, V1.UpdateStatus? update) => ClusterError.FailedPrecondition(
+        update is { State: V1.UpdateState.RollbackStarted }
+            ? $"service {name} has just begun to roll back ({update.Message}): 'cluster service history {name}' shows to which revision"
+            : $"service {name} was changed by somebody else at the same time: check it first, then roll back again if you still want to");
 }

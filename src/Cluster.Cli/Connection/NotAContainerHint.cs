@@ -29,7 +29,7 @@ internal static class NotAContainerHint
         return await daemon.FindTaskAsync(name, daemon.Briefly(ct)) is { } task
             && await daemon.FindServiceAsync(task.ServiceId, daemon.Briefly(ct)) is { } owner
             ? $"{name} is a task: {OfTask(verb, name, owner.Spec.Name)}"
-            : await daemon.DescribeStackAsync(name, ct) ?? error;
+            : await daemon.SuggestServicesAsync(name, ct) ?? error;
     }
 
     private static string OfService(string verb, string name) => verb switch

@@ -82,7 +82,7 @@ internal sealed class ExplainCommand : CliCommand
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
-            throw new CliException(await daemon.DescribeStackAsync(name, ct) ?? $"no such service or task: {name}");
+            throw new CliException(await daemon.SuggestServicesAsync(name, ct) ?? $"no such service or task: {name}");
         }
     }
 

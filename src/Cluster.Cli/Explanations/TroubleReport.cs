@@ -9,6 +9,9 @@ namespace Cluster.Cli.Explanations;
 /// </summary>
 internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
 {
+    /// <summary>More would push the list itself off the screen.</summary>
+    private const int MostBelowAList = 10;
+
     private readonly HashSet<string> _advice = [];
 
     /// <param name="trouble">The problem to report.</param>
@@ -33,13 +36,20 @@ internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
         await context.Output.FlushAsync(ct);
         TroubleReport report = new(daemon, context.Time);
         ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
-        IEnumerable<TaskTrouble> troubles = tasks.GroupBy(static row => row.Service.Id).SelectMany(service =>
-            TaskTrouble.Of(service.First().Service, service.Select(static row => row.Task), now)
-                .Where(static trouble => trouble.HasReason).DistinctBy(static trouble => trouble.Reason));
-        foreach (TaskTrouble trouble in troubles)
+        TaskTrouble[] troubles =
+        [
+            .. tasks.GroupBy(static row => row.Service.Id)
+                .SelectMany(service => TaskTrouble.Of(service.First().Service, service.Select(static row => row.Task), now)
+                    .Where(static trouble => trouble.HasReason).DistinctBy(static trouble => trouble.Reason))
+                .OrderBy(static trouble => trouble.Service.Spec.Name, StringComparer.Ordinal),
+        ];
+        foreach (TaskTrouble trouble in troubles.Take(MostBelowAList))
         {
             foreach (string line in await report.TellAsync(trouble, withOutput: true, ct)) await context.Error.WriteLineAsync(line);
             if (trouble.WaitsForNode) await context.Error.WriteLineAsync($"  'cluster explain {trouble.Service.Spec.Name}' says what would help");
         }
+
+        if (troubles.Length > MostBelowAList)
+            await context.Error.WriteLineAsync($"and {troubles.Length - MostBelowAList} more: 'cluster explain SERVICE' shows those of one service");
     }
 }

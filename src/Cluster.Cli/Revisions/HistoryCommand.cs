@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Cluster.Cli.Stacks;
 using Cluster.DockerFormat.Events;
 using Cluster.Model.Scaling;
@@ -9,7 +10,7 @@ namespace Cluster.Cli.Revisions;
 /// <summary>
 /// <c>service history</c> and <c>stack history</c>: list the revisions, with their authors and changes.
 /// </summary>
-internal sealed class HistoryCommand : CliCommand
+internal sealed partial class HistoryCommand : CliCommand
 {
     private const int ShownChanges = 80;
 
@@ -67,11 +68,17 @@ internal sealed class HistoryCommand : CliCommand
                 ["Revision"] = number,
                 ["CreatedAt"] = HumanText.Ago(at, Context.Time),
                 ["By"] = isTable ? ActorText.Of(by, id => hosts.GetValueOrDefault(id, id)) : NameOf(by, hosts),
-                ["Changes"] = isWhole || changes.Length <= ShownChanges
-                    ? changes + outcome
-                    : $"{changes[..(ShownChanges - 1)]}…{outcome}",
+                ["Changes"] = (isWhole ? changes : Cut(isTable ? Shorten(changes) : changes)) + outcome,
             });
     }
+
+    /// <summary>Paths and digests would take the room of the new values.</summary>
+    private static string Shorten(string changes) => changes.Length <= ShownChanges ? changes : LongParts().Replace(changes, "");
+
+    private static string Cut(string changes) => changes.Length <= ShownChanges ? changes : $"{changes[..(ShownChanges - 1)]}…";
+
+    [GeneratedRegex(@"(?<=^|; )TaskTemplate\.(?:ContainerSpec\.)?|(?<=@sha256:[0-9a-f]{8})[0-9a-f]{56}", RegexOptions.None, 1000)]
+    private static partial Regex LongParts();
 
     /// <summary>
     /// Formats an actor for scripts. A node or its root user is shown as <c>node:NAME</c> or <c>local:NAME</c>, with

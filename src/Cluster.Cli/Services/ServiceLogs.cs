@@ -71,7 +71,7 @@ internal sealed class ServiceLogs(CliContext context, DaemonConnection daemon, L
         catch (RpcException e) when (e.StatusCode is StatusCode.NotFound)
         {
             throw new CliException(
-                await daemon.DescribeStackAsync(target, ct) ?? $"no service or task has the name, id or id prefix '{target}'");
+                await daemon.SuggestServicesAsync(target, ct) ?? $"no service or task has the name, id or id prefix '{target}'");
         }
     }
 }

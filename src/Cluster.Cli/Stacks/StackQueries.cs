@@ -15,23 +15,34 @@ internal static class StackQueries
     /// <summary>Returns the services that have the stack's label.</summary>
     public static async Task<IReadOnlyList<(Service Service, ServiceCounts Counts)>> ListStackServicesAsync(
         this DaemonConnection daemon, Stack stack, CancellationToken ct) =>
-        [.. (await daemon.ListServicesAsync(ct)).Where(row => row.Service.Spec.Labels.GetValueOrDefault(StackRecord.Label) == stack.Name)];
+        [.. (await daemon.ListServicesAsync(ct)).Where(row => StackOf(row.Service.Spec) == stack.Name)];
 
-    /// <summary>The error for a stack's name where a service is expected; null if no such stack is known.</summary>
-    public static async Task<string?> DescribeStackAsync(this DaemonConnection daemon, string name, CancellationToken ct)
+    /// <summary>
+    /// The error for a name that is no service's, but a stack's, or one that a service has in its Compose file. Null if
+    /// it is neither.
+    /// </summary>
+    public static async Task<string?> SuggestServicesAsync(this DaemonConnection daemon, string name, CancellationToken ct)
     {
         try
         {
-            CallOptions shortly = daemon.Briefly(ct);
-            Stack stack = (await daemon.Control.GetStackAsync(new GetStackRequest { Stack = name }, shortly)).Stack.Stack;
-            if (stack.Name != name) return null;
-            string services = string.Join(", ", (await daemon.ListStackServicesAsync(stack, ct))
-                .Select(static row => row.Service.Spec.Name).Order(StringComparer.Ordinal));
-            return $"{name} is a stack{(services.Length > 0 ? $": name one of its services: {services}" : " without services")}";
+            IEnumerable<Stack> stacks = (await daemon.Control.ListStacksAsync(new(), daemon.Briefly(ct))).Stacks.Select(static row => row.Stack);
+            ServiceSpec[] services = [.. (await daemon.ListServicesAsync(ct)).Select(static row => row.Service.Spec)];
+            if (stacks.Any(stack => stack.Name == name))
+                return Names(spec => StackOf(spec) == name) is { Length: > 0 } members
+                    ? $"{name} is a stack: name one of its services: {members}"
+                    : $"{name} is a stack without services";
+            return Names(spec => spec.Name == $"{StackOf(spec)}_{name}") is { Length: > 0 } meant
+                ? $"no such service: {name}; services of a stack begin with its name: {meant}"
+                : null;
+
+            string Names(Func<ServiceSpec, bool> fits) =>
+                string.Join(", ", services.Where(fits).Select(static spec => spec.Name).Order(StringComparer.Ordinal));
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
             return null;
         }
     }
+
+    private static string? StackOf(ServiceSpec spec) => spec.Labels.GetValueOrDefault(StackRecord.Label);
 }

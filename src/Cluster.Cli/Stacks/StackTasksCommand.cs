@@ -20,7 +20,11 @@ internal sealed class StackTasksCommand : TaskListCommand
         Stack stack = await daemon.GetStackAsync(flags.GetRequiredValue(_stack), ct);
         List<(ServiceRecord, TaskRecord)> tasks = [];
         foreach ((Service service, _) in await daemon.ListStackServicesAsync(stack, ct))
-            tasks.AddRange((await daemon.ListTasksAsync(service.Id, "", ct)).Select(task => (service.ToModel(), task)));
+        {
+            ServiceRecord record = service.ToModel();
+            tasks.AddRange((await daemon.ListTasksAsync(service.Id, "", ct)).Select(task => (record, task)));
+        }
+
         await new TaskTable(daemon, Context.Time).WriteAsync(Output, tasks, table, ct);
         if (table.IsForPeople) await TroubleReport.WriteAsync(daemon, Context, tasks, ct);
     }

@@ -24,11 +24,10 @@ internal static class FilterReasons
     public static IEnumerable<FilterReason> OfResources(NodeInfo load, Resources wanted)
     {
         Resources has = load.Node!.Description.Resources, free = has - load.Reserved;
-        const string Remedy = "reserve less for this service or for others on that node";
         if (wanted.NanoCpus > 0 && free.NanoCpus < wanted.NanoCpus)
-            yield return new("CPUs", Lack(wanted.NanoCpus, free.NanoCpus, has.NanoCpus, CpuCount.Format), $"{Remedy} (--reserve-cpu)");
+            yield return Lacking("CPUs", wanted.NanoCpus, free.NanoCpus, has.NanoCpus, CpuCount.Format, "--reserve-cpu");
         if (wanted.MemoryBytes > 0 && free.MemoryBytes < wanted.MemoryBytes)
-            yield return new("memory", Lack(wanted.MemoryBytes, free.MemoryBytes, has.MemoryBytes, ByteSize.Format), $"{Remedy} (--reserve-memory)");
+            yield return Lacking("memory", wanted.MemoryBytes, free.MemoryBytes, has.MemoryBytes, ByteSize.Format, "--reserve-memory");
     }
 
     public static IEnumerable<FilterReason> OfGeneric(NodeInfo load, ValueList<GenericResource> wanted)
@@ -39,9 +38,7 @@ internal static class FilterReasons
             if (free >= one.Amount) continue;
             yield return has == 0
                 ? new(one.Kind, "its clusterd declares none", $"start clusterd there with --generic-resource {one.Kind}=NUMBER, if it has any")
-                : new(
-                    one.Kind, Lack(one.Amount, free, has, static count => count.ToString(CultureInfo.InvariantCulture)),
-                    "reserve less for this service or for others on that node (--generic-resource)");
+                : Lacking(one.Kind, one.Amount, free, has, static count => count.ToString(CultureInfo.InvariantCulture), "--generic-resource");
         }
     }
 
@@ -113,8 +110,11 @@ internal static class FilterReasons
         "tasks per node", string.Create(CultureInfo.InvariantCulture, $"it has {most}, which is the most"),
         "raise --replicas-max-per-node, or add nodes");
 
-    private static string Lack(long wanted, long free, long has, Func<long, string> format) =>
-        $"each task needs {format(wanted)}, but only {format(Math.Max(0, free))} of {format(has)} are free";
+    private static FilterReason Lacking(string what, long wanted, long free, long has, Func<long, string> format, string flag) => new(
+        what, $"each task needs {format(wanted)}, but only {format(Math.Max(0, free))} of {format(has)} are free",
+        wanted > has
+            ? $"reserve at most {format(has)} for this service ({flag}), or add a larger node"
+            : $"reserve less for this service or for others on that node ({flag})");
 }
 
 /// <summary>Explains to the user why a node can take no more tasks of a service.</summary>

@@ -245,6 +245,29 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("explain", "db")]
+    [InlineData("logs", "db")]
+    [InlineData("service", "logs", "db")]
+    public async Task Names_a_service_by_its_name_in_the_file(params string[] command)
+    {
+        ServiceSpec spec = _daemon.Control.Services[0].Spec;
+        (spec.Name, spec.Labels["com.docker.stack.namespace"]) = ("shop_db", "shop");
+        _daemon.Control.Counts.Add(new ServiceCounts());
+        Assert.Equal("cluster: no such service: db; services of a stack begin with its name: shop_db\n", await _daemon.FailAsync(command));
+    }
+
+    [Fact]
+    public async Task Names_only_the_first_problems_below_a_list()
+    {
+        _daemon.Control.Tasks.Clear();
+        _daemon.Control.Tasks.AddRange(Enumerable.Range(1, 13).Select(slot => Records.Task(slot, slot, TaskState.Pending, error: $"reason {slot}")));
+        string error = (await _daemon.RunAsync("service", "ps", "web")).Error;
+        Assert.Contains("reason 10", error, StringComparison.Ordinal);
+        Assert.DoesNotContain("reason 11", error, StringComparison.Ordinal);
+        Assert.EndsWith("and 3 more: 'cluster explain SERVICE' shows those of one service\n", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("web=healthy", null, "note: web sets no health check")]
     [InlineData("web=healthy", "NONE", "note: the health check of web is turned off")]
     [InlineData("web=healthy", "CMD", "")]

@@ -155,6 +155,18 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Does_not_undo_a_rollback_that_has_just_begun()
+    {
+        int reads = 0;
+        _daemon.Control.FailNext(StatusCode.Aborted);
+        _daemon.Control.OnService = service => (service.Spec, service.Update) =
+            (Records.Web(9 + reads++).Spec, new UpdateStatus { State = UpdateState.RollbackStarted, Message = "a task failed" });
+        Assert.Equal(
+            "cluster: service web has just begun to roll back (a task failed): 'cluster service history web' shows to which revision\n",
+            await _daemon.FailAsync("service", "rollback", "-d", "web"));
+    }
+
+    [Fact]
     public async Task Waits_until_the_update_is_complete()
     {
         _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Running));
@@ -249,6 +261,10 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
                 + $"{path}.Env: - A=1; {path}.Env: + C=1; {path}.User: (not set) -> web\n"
                 + "1 local:m1 created\n",
             await _daemon.OkAsync("service", "history", "--no-trunc", "--format", "{{.Revision}} {{.By}} {{.Changes}}", "web"));
+        (web.PreviousSpec.Container.Image, web.Spec.Container.Image) = ($"web:1@sha256:{new string('a', 64)}", $"web:2@sha256:{new string('b', 64)}");
+        Assert.Contains(
+            " Image: web:1@sha256:aaaaaaaa -> web:2@sha256:bbbbbbbb; Env: - A=1; Env: + C=1; …\n",
+            await _daemon.OkAsync("service", "history", "web"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -53,6 +53,7 @@ public sealed class PlacementReportTests
         Assert.Empty(fits[0].Reasons);
         Assert.Equal(["active nodes", "CPUs", "constraint node.labels.disk==ssd"], fits[1].Reasons.Select(reason => reason.Filter));
         Assert.Equal("each task needs 2, but only 1 of 1 are free", fits[1].Reasons[1].Detail);
+        Assert.Equal("reserve at most 1 for this service (--reserve-cpu), or add a larger node", fits[1].Reasons[1].Remedy);
         Assert.Equal("cluster node update --label-add disk=ssd small", fits[1].Reasons[2].Remedy);
     }
 

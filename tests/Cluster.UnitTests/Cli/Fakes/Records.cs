@@ -62,7 +62,7 @@ internal static class Records
 
     public static Cluster.Api.V1.Task Task(int number, int slot, TaskState state, TaskState desired = TaskState.Running, string error = "") => new()
     {
-        Id = $"00000000000000000000000a{number}",
+        Id = $"a{number}".PadLeft(25, '0'),
         Meta = new Meta { CreatedVersion = (ulong)number, Version = (ulong)number },
         ServiceId = ServiceId,
         Slot = slot,

@@ -4,6 +4,7 @@ using Cluster.Benchmarks.Docker;
 using Cluster.Benchmarks.Fleet;
 using Cluster.Benchmarks.Kills;
 using Cluster.Benchmarks.Labs;
+using Cluster.Benchmarks.Limits;
 using Cluster.Benchmarks.Memory;
 using Cluster.Benchmarks.Networks;
 using Cluster.Benchmarks.Quorum;
@@ -41,6 +42,7 @@ internal static class Program
         ("answers", AnswerBenchmark.RunAsync),
         ("services", ServicesBenchmark.RunAsync),
         ("stack", StackBenchmark.RunAsync),
+        ("limits", LimitsBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
     ];
 

@@ -28,6 +28,8 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
         await using BenchmarkLab lab = await BenchmarkLab.StartAsync(Managers.Length, ct);
+        string heartbeat = Invariant($"{LabBenchmark.Number("FLEET_HEARTBEAT", 20)}s");
+        await lab.RunAsync(["exec", Managers[0], "cluster", "node", "update", "--dispatcher-heartbeat", heartbeat], ct);
         using Process inner = Process.Start(new ProcessStartInfo("nsenter", [$"--net={BenchmarkLab.LanFile}", Environment.ProcessPath!, Verb])
         {
             // Frequent collections among ten thousand connections would take the processors from the managers.
@@ -39,7 +41,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 
     public static async Task<int> MeasureAsync()
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(LabBenchmark.Number("FLEET_MINUTES", 10)), Time);
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(LabBenchmark.Number("FLEET_MINUTES", 20)), Time);
         FleetBenchmark fleet = new(
             LabBenchmark.Number("FLEET_NODES", 10_000), LabBenchmark.Number("FLEET_LARGEST", 100_000),
             LabBenchmark.Number("FLEET_SERVICES", 1000), LabBenchmark.Number("FLEET_REPLICAS", 1000));

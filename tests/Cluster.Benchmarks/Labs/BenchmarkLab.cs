@@ -78,8 +78,12 @@ internal sealed class BenchmarkLab : IAsyncDisposable
         throw new InvalidOperationException($"deploy/lab is in no directory above {AppContext.BaseDirectory}: run the benchmark from a clone");
     }
 
-    /// <summary>Runs the script with the lab's name.</summary>
-    public async Task RunAsync(string[] arguments, CancellationToken ct)
+    /// <summary>Runs a script of this project on m1, with variables such as NAME=VALUE, and returns its output.</summary>
+    public Task<string> RunScriptAsync(string script, string[] variables, CancellationToken ct) =>
+        RunAsync(["exec", "m1", "env", .. variables, Path.Combine(Top, "tests", "Cluster.Benchmarks", script)], ct);
+
+    /// <summary>Runs deploy/lab with the lab's name, and returns its output.</summary>
+    public async Task<string> RunAsync(string[] arguments, CancellationToken ct)
     {
         var start = new ProcessStartInfo(Path.Combine(Top, "deploy", "lab"), ["--name", Name, .. arguments])
         {
@@ -90,7 +94,7 @@ internal sealed class BenchmarkLab : IAsyncDisposable
         Task<string> output = process.StandardOutput.ReadToEndAsync(ct);
         Task<string> errors = process.StandardError.ReadToEndAsync(ct);
         await process.WaitForExitAsync(ct);
-        await output;
         if (process.ExitCode != 0) throw new InvalidOperationException($"deploy/lab {string.Join(' ', arguments)} failed:\n{await errors}");
+        return await output;
     }
 }

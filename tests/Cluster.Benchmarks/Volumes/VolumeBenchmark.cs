@@ -12,17 +12,7 @@ public static class VolumeBenchmark
     {
         await using BenchmarkLab lab = await BenchmarkLab.StartAsync(managers: 1, workers: 1, ct);
         await lab.RunAsync(["images"], ct);
-        string script = Path.Combine(BenchmarkLab.FindTop(), "tests", "Cluster.Benchmarks", "Volumes", "pgbench-rounds");
-        string results = Path.GetTempFileName();
-        try
-        {
-            string scale = $"SCALE={Environment.GetEnvironmentVariable("VOLUME_SCALE")}";
-            await lab.RunAsync(["exec", "m1", "env", scale, "bash", "-ec", $"'{script}' >'{results}'"], ct);
-            await output.WriteAsync(await File.ReadAllTextAsync(results, ct));
-        }
-        finally
-        {
-            File.Delete(results);
-        }
+        string scale = $"SCALE={Environment.GetEnvironmentVariable("VOLUME_SCALE")}";
+        await output.WriteAsync(await lab.RunScriptAsync("Volumes/pgbench-rounds", [scale], ct));
     }
 }

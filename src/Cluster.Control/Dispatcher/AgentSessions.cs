@@ -22,11 +22,15 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     /// </summary>
     private static readonly TimeSpan TimeoutWithoutLeader = TimeSpan.FromSeconds(3);
 
+    /// <summary>Without a leader, so many sessions end at once, and the others in the course of a heartbeat period.</summary>
+    private const int EndedAtOnce = 100;
+
     private readonly SortedDictionary<NodeId, AgentSession> _sessions = [];
     private readonly SortedSet<(TimeSpan At, NodeId Node)> _deadlines = [];
     private readonly Dictionary<NodeId, Queue<TimeSpan>> _openings = [];
     private TimeSpan _heartbeatPeriod;
     private TimeSpan _leaderSeenAt;
+    private int _endedWithoutLeader;
 
     public int Count => _sessions.Count;
 
@@ -114,8 +118,9 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         if (_burst.Tick(Count, now)) WakeConcerned();
         int silent = 0;
         for (; _deadlines.Count > 0 && _deadlines.Min.At <= now; silent++) End(_sessions[_deadlines.Min.Node]);
-        if (hasLeader) _leaderSeenAt = now;
-        return (silent, now - _leaderSeenAt < TimeoutWithoutLeader ? 0 : EndAll());
+        if (hasLeader) (_leaderSeenAt, _endedWithoutLeader) = (now, 0);
+        TimeSpan overdue = now - _leaderSeenAt - TimeoutWithoutLeader;
+        return (silent, overdue < TimeSpan.Zero || Count == 0 ? 0 : EndSome(overdue / _heartbeatPeriod));
     }
 
     /// <summary>
@@ -127,11 +132,15 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
 
     private bool IsPresent(AgentSession session) => _sessions.GetValueOrDefault(session.NodeId) == session;
 
-    private int EndAll()
+    /// <summary>A slow election on busy managers must not cost them the handshakes of all their agents.</summary>
+    /// <param name="share">The part of the sessions that should be over by now.</param>
+    private int EndSome(double share)
     {
-        AgentSession[] all = [.. _sessions.Values];
-        foreach (AgentSession session in all) End(session);
-        return all.Length;
+        int due = EndedAtOnce + (int)(Math.Min(share, 1) * (Count + _endedWithoutLeader));
+        AgentSession[] ending = [.. _sessions.Values.Take(due - _endedWithoutLeader)];
+        foreach (AgentSession session in ending) End(session);
+        _endedWithoutLeader += ending.Length;
+        return ending.Length;
     }
 
     /// <summary>

@@ -15,6 +15,12 @@ internal sealed class StatusRelay(Func<IEnumerable<UpdateTaskStatusesRequest>, C
 {
     public const int CallsAtOnce = 4;
 
+    /// <summary>
+    /// Each attempt waits a while for a leader. A failure ends the sessions of all reports in the call, and thousands of
+    /// new handshakes are the last thing that busy managers need.
+    /// </summary>
+    public const int AttemptsWithoutLeader = 4;
+
     private const int BatchBytes = 256 << 10, SingleCallsAtOnce = 16;
 
     // A session has at most one report here.
@@ -38,11 +44,11 @@ internal sealed class StatusRelay(Func<IEnumerable<UpdateTaskStatusesRequest>, C
             List<Report> batch = [await _waiting.Reader.ReadAsync(ct)];
             for (int bytes = batch[0].Bytes; bytes < BatchBytes && _waiting.Reader.TryRead(out Report? report); bytes += report.Bytes)
                 batch.Add(report);
-            await StoreAsync([.. batch], ct);
+            await StoreAsync([.. batch], attempt: 1, ct);
         }
     }
 
-    private async Task StoreAsync(Report[] batch, CancellationToken ct)
+    private async Task StoreAsync(Report[] batch, int attempt, CancellationToken ct)
     {
         try
         {
@@ -50,10 +56,14 @@ internal sealed class StatusRelay(Func<IEnumerable<UpdateTaskStatusesRequest>, C
             await storeAsync(from report in batch where !report.SessionEnded.IsCancellationRequested select report.Statuses, ct);
             foreach (Report report in batch) report.Stored.SetResult();
         }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && batch.Length > 1 && attempt < AttemptsWithoutLeader)
+        {
+            await StoreAsync(batch, attempt + 1, ct);
+        }
         catch (Exception e) when (batch.Length > 1 && e is not (RpcException { StatusCode: StatusCode.Unavailable } or OperationCanceledException))
         {
             // One bad report must not fail the others, and a leader of the last release takes only one in a call.
-            foreach (Report[] some in batch.Chunk(SingleCallsAtOnce)) await Task.WhenAll(some.Select(report => StoreAsync([report], ct)));
+            foreach (Report[] some in batch.Chunk(SingleCallsAtOnce)) await Task.WhenAll(some.Select(report => StoreAsync([report], attempt, ct)));
         }
         catch (Exception e) // the edge: it ends the sessions, and not the manager
         {

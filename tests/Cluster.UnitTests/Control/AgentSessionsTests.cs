@@ -114,6 +114,19 @@ public sealed class AgentSessionsTests
     }
 
     [Fact]
+    public void Without_a_leader_many_sessions_end_in_the_course_of_a_period()
+    {
+        WelcomeMany(400);
+        _now += TimeSpan.FromSeconds(3);
+        Assert.Equal((0, 100), Tick(hasLeader: false));
+        _now += Period / 4;
+        Assert.Equal((0, 100), Tick(hasLeader: false));
+        Assert.Equal((0, 0), Tick());
+        _now += TimeSpan.FromSeconds(3) + Period;
+        Assert.Equal((0, 200), Tick(hasLeader: false));
+    }
+
+    [Fact]
     public void Agent_is_welcome_when_its_manager_knows_what_the_leader_knows()
     {
         AgentSession session = Open();

@@ -61,10 +61,22 @@ public sealed class StatusRelayTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_leader_all_of_a_call_fail_and_later_reports_go_on()
+    public async Task Reports_of_many_sessions_wait_for_the_next_leader()
     {
         Task[] reports = [PassAsync("a"), PassAsync("b")];
         (await AfterAnAnswerAsync()).Refuse(StatusCode.Unavailable);
+        Call again = await NextCallAsync();
+        Assert.Equal("a b", again.Nodes);
+        again.Answer.SetResult();
+        await Task.WhenAll(reports);
+    }
+
+    [Fact]
+    public async Task Without_a_leader_all_of_a_call_fail_at_last_and_later_reports_go_on()
+    {
+        Task[] reports = [PassAsync("a"), PassAsync("b")];
+        (await AfterAnAnswerAsync()).Refuse(StatusCode.Unavailable);
+        for (int i = 1; i < StatusRelay.AttemptsWithoutLeader; i++) (await NextCallAsync()).Refuse(StatusCode.Unavailable);
         foreach (Task report in reports) await Assert.ThrowsAsync<RpcException>(() => report);
         _ = PassAsync("c");
         Assert.Equal("c", (await NextCallAsync()).Nodes);

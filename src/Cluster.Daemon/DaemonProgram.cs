@@ -25,6 +25,12 @@ internal static partial class DaemonProgram
     private const string LogName = "Cluster.Daemon";
 
     /// <summary>
+    /// A manager's event loop and its snapshot each keep a thread of the pool for seconds. On a small machine none would
+    /// be left for Raft's messages, and the pool takes seconds to add one while the processors are busy.
+    /// </summary>
+    private const int BusyThreads = 2;
+
+    /// <summary>
     /// A component that has not stopped by then is hung or blocked, and ends with the process. At machine shutdown, the
     /// agent must have stopped before the containers are stopped.
     /// </summary>
@@ -33,6 +39,7 @@ internal static partial class DaemonProgram
     public static async Task<int> RunAsync(DaemonOptions options, CancellationToken ct)
     {
         NativeHeap.Limit();
+        ThreadPool.SetMinThreads(Environment.ProcessorCount + BusyThreads, 1);
         await Task.Yield(); // whoever called listens for SIGTERM from then on: until it does, that kills
         using ILoggerFactory loggers = DaemonLogging.Create(options);
         ILogger logger = loggers.CreateLogger(LogName);

@@ -2,7 +2,7 @@
 # up, down and status: from nothing to a cluster with a stack, and back.
 
 lab_up() {
-    local managers="" workers="" allowed="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
+    local managers="" workers="" allowed="" election="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
     local -A tokens=()
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
@@ -24,6 +24,7 @@ lab_up() {
     printf '%s\n' "$programs" >"$lab_state/programs"
     [[ -z $notes ]] || printf '%s\n' "$notes" >"$lab_state/machines"
     [[ -z $allowed ]] || printf '%s\n' "$allowed" >"$lab_state/allowed"
+    [[ -z $election ]] || printf '%s\n' "$election" >"$lab_state/election"
     printf '%s\n' "$wanted" >"$lab_state/nodes"
 
     step "starting hosts: ${wanted//$'\n'/ }"

@@ -15,6 +15,7 @@ read_options() {
             --loss) loss=${2:-} given=$1; shift ;;
             --no-stack) stack= ;;
             --allow) allowed=${2:-}; shift ;;
+            --election-timeout) election=${2:-}; shift ;;
             --native) build=build_programs ;;
             --managed) build=build_managed_programs ;;
             *) bad_usage "'up' has no option '$1'" ;;

@@ -50,13 +50,16 @@ internal sealed class BenchmarkLab : IAsyncDisposable
 
     public static Task<BenchmarkLab> StartAsync(int managers, CancellationToken ct) => StartAsync(managers, workers: 0, ct);
 
-    public static async Task<BenchmarkLab> StartAsync(int managers, int workers, CancellationToken ct)
+    public static Task<BenchmarkLab> StartAsync(int managers, int workers, CancellationToken ct) => StartAsync(managers, workers, [], ct);
+
+    /// <param name="options">Further options of 'up'.</param>
+    public static async Task<BenchmarkLab> StartAsync(int managers, int workers, string[] options, CancellationToken ct)
     {
         var lab = new BenchmarkLab(FindTop());
         try
         {
             await lab.RunAsync(["down"], ct); // a run that was killed has left its lab
-            await lab.RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), "--no-stack", "--native"], ct);
+            await lab.RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), "--no-stack", "--native", .. options], ct);
             return lab;
         }
         catch

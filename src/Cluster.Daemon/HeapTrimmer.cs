@@ -1,5 +1,3 @@
-using Cluster.Agent.Hosting;
-
 namespace Cluster.Daemon;
 
 /// <summary>
@@ -45,10 +43,10 @@ internal sealed class HeapTrimmer(TimeProvider time)
 
     public async Task RunAsync(CancellationToken ct)
     {
+        using PeriodicTimer timer = new(Period, time);
         (int due, int forgetting, long before, long collectAt) = (0, 0, 0, 0);
-        while (true)
+        while (await timer.WaitForNextTickAsync(ct))
         {
-            await Housekeeping.WaitAsync(Period, time, ct);
             if (_mustForget) (_mustForget, forgetting) = (false, CollectionsToForget);
             if (forgetting > 0)
             {

@@ -1,4 +1,3 @@
-using Cluster.Agent.Hosting;
 using Cluster.Agent.Networking;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Mesh;
@@ -34,9 +33,9 @@ public sealed partial class NetworkDriver
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
-        for (int look = 1; ; look++)
+        using PeriodicTimer timer = new(LookPeriod, _options.TimeProvider);
+        for (int look = 1; await timer.WaitForNextTickAsync(ct); look++)
         {
-            await Housekeeping.WaitAsync(LookPeriod, _options.TimeProvider, ct);
             try
             {
                 if (look % LooksPerRound == 0) await MaintainAsync(ct);

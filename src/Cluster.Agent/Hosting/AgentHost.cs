@@ -279,8 +279,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Ceiling((at - clock.Now()).TotalMilliseconds));
         if (delay <= TimeSpan.Zero) return;
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        TimeSpan longest = Housekeeping.UntilNext(RetryPeriod, options.TimeProvider);
-        Task timer = Task.Delay(delay < longest ? delay : longest, options.TimeProvider, either.Token);
+        Task timer = Task.Delay(delay < RetryPeriod ? delay : RetryPeriod, options.TimeProvider, either.Token);
         await Task.WhenAny(_inputs.Reader.WaitToReadAsync(either.Token).AsTask(), timer);
         await either.CancelAsync();
         ct.ThrowIfCancellationRequested();

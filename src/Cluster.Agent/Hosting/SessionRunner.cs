@@ -178,7 +178,7 @@ internal sealed partial class SessionRunner(
                 Send(live.Number, news);
             }
 
-            await Task.WhenAny(asked, Housekeeping.WaitAsync(options.DescribePeriod, options.TimeProvider, ct));
+            await Task.WhenAny(asked, Task.Delay(options.DescribePeriod, options.TimeProvider, ct));
             if (asked.IsCompletedSuccessfully) asked = _describing.WaitAsync(ct);
         }
     }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Cluster.Agent.Hosting;
 using Cluster.Containers.Mounts;
 using Microsoft.Extensions.Logging;
 
@@ -58,7 +57,7 @@ internal sealed partial class VolumeSnapshots(
     {
         for (long since = time.GetTimestamp(); ;)
         {
-            await Housekeeping.WaitAsync(pool.HasImage ? WatchPeriod : 4 * WatchPeriod, time, ct);
+            await Task.Delay(pool.HasImage ? WatchPeriod : 4 * WatchPeriod, time, ct);
             bool isDue = time.GetElapsedTime(since) > IdleTime;
             if (isDue) since = time.GetTimestamp();
             if (!Directory.Exists(pool.Root)) continue;

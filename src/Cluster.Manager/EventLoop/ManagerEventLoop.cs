@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Cluster.Control;
 using Cluster.Control.Api;
 using Cluster.Control.EventLoop;
@@ -15,10 +14,7 @@ namespace Cluster.Manager.EventLoop;
 /// </summary>
 internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposable
 {
-    private const int MaxQueued = 65_536;
-    private const int MaxBatch = 1_024;
-
-    private readonly Channel<Action> _work = Channel.CreateBounded<Action>(new BoundedChannelOptions(MaxQueued) { SingleReader = true });
+    private readonly EventLoopQueue _work = new();
     private readonly TimeProvider _timeProvider;
     private readonly ILogger _logger;
     private readonly long _startedAt;
@@ -32,7 +28,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
         ILogger<ManagerEventLoop> logger)
     {
         (_timeProvider, _logger, _startedAt) = (timeProvider, logger, timeProvider.GetTimestamp());
-        _wake = timeProvider.CreateTimer(_ => _work.Writer.TryWrite(static () => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _wake = timeProvider.CreateTimer(_ => _work.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Committed = new Observed<StoreSnapshot>(start);
         Core = new EventLoopCore(start, appliedIndex, sequencerOptions, new ControlLoopOptions(), ids, random, this);
         Core.LeadershipChanged += leads => LogLeadership(_logger, leads, Leadership.Current.Term);
@@ -64,9 +60,9 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
     public async Task RunAsync(RaftHost raft, CancellationToken ct)
     {
         _raft = raft;
-        while (await _work.Reader.WaitToReadAsync(ct))
+        while (await _work.WaitAsync(ct))
         {
-            TimeSpan? next = Core.Run(Waiting(), _timeProvider.GetElapsedTime(_startedAt), _timeProvider.GetUtcNow());
+            TimeSpan? next = Core.Run(_work.Take(), _timeProvider.GetElapsedTime(_startedAt), _timeProvider.GetUtcNow());
             _wake.Change(next ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
             // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
@@ -75,22 +71,19 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
     }
 
     /// <summary>Called on Raft's loop.</summary>
-    public void RaftProgressed(Ready ready, Stream? snapshot)
-    {
-        // Raft must not wait for this loop: the window bounds what can be outstanding.
-        if (!_work.Writer.TryWrite(() => Core.Take(ready, snapshot))) throw new InvariantException("the event loop is too far behind Raft");
-    }
+    public void RaftProgressed(Ready ready, Stream? snapshot) =>
+        _work.AddFromRaft(() => Core.Take(ready, snapshot), ready.Committed.Sum(static entry => (long)entry.Size));
 
     public async ValueTask DisposeAsync()
     {
-        _work.Writer.TryComplete();
+        _work.Complete();
         await _wake.DisposeAsync();
     }
 
     void IEventLoopHost.ReadIndex(ulong token) => _handedOver = _raft!.PostAsync(core => core.ReadIndex(token), CancellationToken.None).AsTask();
 
     void IEventLoopHost.Propose(ulong term, IReadOnlyList<ReadOnlyMemory<byte>> entries, Action dropped) =>
-        _handedOver = _raft!.ProposeAsync(term, entries, () => _work.Writer.TryWrite(dropped), CancellationToken.None).AsTask();
+        _handedOver = _raft!.ProposeAsync(term, entries, () => _work.AddFromRaft(dropped, 0), CancellationToken.None).AsTask();
 
     void IEventLoopHost.Publish(StoreSnapshot committed) => Committed.Publish(committed);
 
@@ -105,18 +98,13 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
     void IEventLoopHost.Fail(string actor, SubmitOutcome outcome) =>
         LogFailed(_logger, actor, outcome.Error?.Message ?? outcome.Fault?.Message, outcome.Fault);
 
-    private IEnumerable<Action> Waiting()
-    {
-        for (int i = 0; i < MaxBatch && _work.Reader.TryRead(out Action? action); i++) yield return action;
-    }
-
     // The entry points for other threads: running an action on the loop, reading, and submitting changes.
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReadRetryDelay = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Runs the action on the event loop. Waits if the loop is far behind.</summary>
-    public ValueTask PostAsync(Action action, CancellationToken ct) => _work.Writer.WriteAsync(action, ct);
+    public ValueTask PostAsync(Action action, CancellationToken ct) => _work.AddAsync(action, ct);
 
     /// <summary>
     /// Runs a function on the event loop and returns its result, which reflects the loop's current state, not the
@@ -130,7 +118,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
     }
 
     /// <summary>Posts a recurring action, which is dropped if the loop is far behind.</summary>
-    public void TryPost(Action action) => _work.Writer.TryWrite(action);
+    public void TryPost(Action action) => _work.TryAdd(action);
 
     /// <summary>
     /// Returns a committed state with everything that any manager acknowledged before this call. Throws if no leader

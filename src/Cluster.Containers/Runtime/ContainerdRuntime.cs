@@ -246,7 +246,8 @@ internal sealed partial class ContainerdRuntime(
         if (logs.Running(taskId) is not { } tail) return;
         try
         {
-            if (await tasks.GetAsync(taskId.ToString(), ct).WaitAsync(LastWordsTimeout, timeProvider, ct) is { Status: Status.Stopped })
+            // At the end of a run, containerd forgets the process before the log has its last, unterminated line.
+            if (await tasks.GetAsync(taskId.ToString(), ct).WaitAsync(LastWordsTimeout, timeProvider, ct) is null or { Status: Status.Stopped })
                 await tail.Ended.WaitAsync(LastWordsTimeout, timeProvider, ct);
         }
         catch (Exception e) when (e is TimeoutException || (e is RpcException && !ct.IsCancellationRequested))

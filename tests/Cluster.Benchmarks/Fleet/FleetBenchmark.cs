@@ -27,7 +27,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
     /// <summary>The agents need a process beside the hosts, on the lab's network.</summary>
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
-        string election = Invariant($"{LabBenchmark.Number("FLEET_ELECTION_MS", 5000)}ms");
+        string election = Invariant($"{LabBenchmark.Number("FLEET_ELECTION_MS", 1000)}ms");
         await using BenchmarkLab lab = await BenchmarkLab.StartAsync(Managers.Length, workers: 0, ["--election-timeout", election], ct);
         string heartbeat = Invariant($"{LabBenchmark.Number("FLEET_HEARTBEAT", 20)}s");
         await lab.RunAsync(["exec", Managers[0], "cluster", "node", "update", "--dispatcher-heartbeat", heartbeat], ct);

@@ -19,8 +19,8 @@ public sealed class RpcServerTls
     public RpcClientCertificateMode ClientCertificate { get; init; } = RpcClientCertificateMode.Required;
 
     /// <summary>
-    /// The roots to which a client's certificate must chain, or null for the system's roots. Nothing is downloaded or
-    /// looked up.
+    /// The roots to which a client's certificate must chain, or null for none. The system's roots never count, and
+    /// nothing is downloaded.
     /// </summary>
     public Func<X509Certificate2Collection>? TrustedRoots { get; init; }
 

@@ -9,8 +9,9 @@ namespace Cluster.Rpc;
 /// </summary>
 public static class HandshakeChainPolicy
 {
-    /// <param name="roots">The trusted roots, or null for the system's roots.</param>
-    public static X509ChainPolicy Create(X509Certificate2Collection? roots = null)
+    /// <param name="roots">The trusted roots, or null for the system's roots. Pass none where a callback decides alone:
+    /// OpenSSL sorts the system's roots anew for each chain, which costs more than the rest of the handshake.</param>
+    public static X509ChainPolicy Create(X509Certificate2Collection? roots)
     {
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
         if (roots is null) return policy;

@@ -66,8 +66,8 @@ public sealed class RpcClientTls
     public Func<SslStreamCertificateContext?>? Certificate { get; init; }
 
     /// <summary>
-    /// The roots to which the server's certificate must chain, or null for the system's roots. Nothing is downloaded or
-    /// looked up.
+    /// The roots to which the server's certificate must chain, or null for none. The system's roots never count, and
+    /// nothing is downloaded.
     /// </summary>
     public Func<X509Certificate2Collection>? TrustedRoots { get; init; }
 

@@ -19,7 +19,6 @@ internal sealed class TrustRefresher(ManagerEventLoop control, ClusterTrust trus
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private TrustedRoots? _followed;
-    private ClusterRecord? _followedOf;
 
     /// <summary>Re-authorizes whenever the outcome may have changed.</summary>
     public async Task RunAsync(Action judgeAgain, CancellationToken ct)
@@ -58,7 +57,9 @@ internal sealed class TrustRefresher(ManagerEventLoop control, ClusterTrust trus
     private void FollowRoots(StoreSnapshot state)
     {
         if (state.Cluster is not { } cluster) return;
-        if (_followed is null || !ReferenceEquals(_followedOf, cluster)) (_followed, _followedOf) = (TrustedRoots.Of(cluster), cluster);
+
+        // Another instance would have the chain of every open connection checked again, just when a leader changes.
+        if (_followed?.AreThoseOf(cluster) != true) _followed = TrustedRoots.Of(cluster);
         trust.Follow(_followed, control.IsLeading);
     }
 }

@@ -145,7 +145,7 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
     private SslClientAuthenticationOptions TlsTo(ExternalAuthority authority, ClusterRecord cluster) => new()
     {
         ClientCertificateContext = certificate(),
-        CertificateChainPolicy = HandshakeChainPolicy.Create(),
+        CertificateChainPolicy = HandshakeChainPolicy.Create(roots: null),
         RemoteCertificateValidationCallback = (_, server, chain, errors) =>
             errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors
                 && IsIssuedBy([authority.RootCertificateDer, .. RootChain.Trusted(cluster)], server, chain)),

@@ -118,7 +118,7 @@ internal sealed class PeerConnection : IAsyncDisposable
         ApplicationProtocols = [new SslApplicationProtocol(PeerStreams.Protocol)],
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         ClientCertificateContext = options.Certificate(),
-        CertificateChainPolicy = HandshakeChainPolicy.Create(),
+        CertificateChainPolicy = HandshakeChainPolicy.Create(roots: []),
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => options.Trust.IsManager(certificate, chain),
 
         // A resumed session would present the previous connection's certificate.

@@ -40,6 +40,10 @@ public sealed class TrustedRoots
     public static TrustedRoots Of(ClusterRecord cluster) =>
         new(RootChain.Trusted(cluster), cluster.FormerRoots.Select(root => root.CertificateDer), cluster.RootGeneration);
 
+    public bool AreThoseOf(ClusterRecord cluster) =>
+        Generation == cluster.RootGeneration && AreSame(Trusted, [.. RootChain.Trusted(cluster)])
+            && AreSame(Former, [.. cluster.FormerRoots.Select(static root => root.CertificateDer)]);
+
     /// <summary>SHA-256 over the digests of the roots, in their order.</summary>
     public static ImmutableArray<byte> DigestOf(IEnumerable<ImmutableArray<byte>> trustedDer)
     {
@@ -47,6 +51,9 @@ public sealed class TrustedRoots
         foreach (ImmutableArray<byte> root in trustedDer) hash.AppendData(SHA256.HashData(root.AsSpan()));
         return [.. hash.GetHashAndReset()];
     }
+
+    private static bool AreSame(ImmutableArray<X509Certificate2> roots, ImmutableArray<byte>[] der) =>
+        roots.Length == der.Length && roots.Zip(der).All(static pair => pair.First.RawDataMemory.Span.SequenceEqual(pair.Second.AsSpan()));
 
     private static X509Certificate2 Load(ImmutableArray<byte> der) => X509CertificateLoader.LoadCertificate(der.AsSpan());
 }

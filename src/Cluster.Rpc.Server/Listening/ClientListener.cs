@@ -69,7 +69,7 @@ public sealed class ClientListener<TClient>(
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             AllowTlsResume = false, // a resumed session would show no certificate
             ClientCertificateRequired = true, // asks for it
-            CertificateChainPolicy = HandshakeChainPolicy.Create(),
+            CertificateChainPolicy = HandshakeChainPolicy.Create(roots: []),
             RemoteCertificateValidationCallback = static (_, _, _, _) => true,
         };
     }

@@ -31,7 +31,7 @@ internal static class TlsHandshake
         if (tls.ClientCertificate == RpcClientCertificateMode.None) return options;
 
         options.ClientCertificateRequired = true; // asks for it; whether it may be missing is decided below
-        options.CertificateChainPolicy = HandshakeChainPolicy.Create(tls.TrustedRoots?.Invoke());
+        options.CertificateChainPolicy = HandshakeChainPolicy.Create(tls.TrustedRoots?.Invoke() ?? []);
         options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
         {
             if (certificate is null) return tls.ClientCertificate == RpcClientCertificateMode.Optional;

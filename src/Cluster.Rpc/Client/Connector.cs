@@ -55,7 +55,7 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
         ApplicationProtocols = [SslApplicationProtocol.Http2],
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         ClientCertificateContext = source.Certificate?.Invoke(),
-        CertificateChainPolicy = HandshakeChainPolicy.Create(source.TrustedRoots?.Invoke()),
+        CertificateChainPolicy = HandshakeChainPolicy.Create(source.TrustedRoots?.Invoke() ?? []),
         RemoteCertificateValidationCallback = source.ValidateServer,
         // A resumed session would present the previous connection's certificate.
         AllowTlsResume = false,

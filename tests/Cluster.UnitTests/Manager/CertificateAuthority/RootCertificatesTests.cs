@@ -7,6 +7,7 @@ using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
+using Cluster.Testing.Control;
 using Xunit;
 
 namespace Cluster.UnitTests.Manager.CertificateAuthority;
@@ -48,6 +49,17 @@ public sealed class RootCertificatesTests
     {
         Assert.Equal(CertificateValidation.Indirect, Judge(Leaf(_roots[1]), [Cross(0, 1)], [0, 2]));
         Assert.Equal(CertificateValidation.Former, Judge(Leaf(_roots[1]), [Cross(0, 1)], [2], former: [0]));
+    }
+
+    [Fact]
+    public void Roots_stay_the_same_when_another_setting_of_the_cluster_changes()
+    {
+        ClusterRecord cluster = new ControlScene().State.Cluster! with { Root = _roots[0] };
+        TrustedRoots roots = TrustedRoots.Of(cluster);
+        Assert.True(roots.AreThoseOf(cluster with { Spec = cluster.Spec with { HeartbeatPeriod = TimeSpan.FromSeconds(20) } }));
+        Assert.False(roots.AreThoseOf(cluster with { Root = _roots[1] }));
+        Assert.False(roots.AreThoseOf(cluster with { RootGeneration = cluster.RootGeneration + 1 }));
+        Assert.False(new TrustedRoots(roots.TrustedDer, [_roots[1].CertificateDer], roots.Generation).AreThoseOf(cluster));
     }
 
     [Fact]

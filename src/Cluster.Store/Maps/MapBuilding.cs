@@ -4,7 +4,7 @@ namespace Cluster.Store.Maps;
 internal static class MapBuilding
 {
     /// <summary>The number of slots filled per node. The rest absorbs a few writes without a split.</summary>
-    private const int Fill = 28;
+    private const int Fill = MapNode<int, int>.Capacity * 7 / 8;
 
     public static MapNode<TKey, TValue>? Build<TKey, TValue>(ReadOnlySpan<TKey> keys, ReadOnlySpan<TValue> values)
         where TKey : struct, IComparable<TKey>

@@ -8,28 +8,35 @@ namespace Cluster.Store.Maps;
 /// </summary>
 internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKey>
 {
-    public const int Capacity = 32;
+    /// <summary>
+    /// Ids are random, so nearly every write to a large map copies a leaf, and the collector later moves that copy.
+    /// </summary>
+    public const int Capacity = 16;
 
     /// <summary>A node with fewer entries is merged with a neighbour.</summary>
-    public const int Minimum = 10;
+    public const int Minimum = 5;
 
     /// <summary>The number of slots by which a full array grows.</summary>
     private const int Step = 4;
 
     private readonly MapOwner? _owner;
 
+    /// <summary>Most writes change no key, so a copy shares them with its original until one does.</summary>
+    private TKey[] _keys;
+    private bool _sharesKeys;
+
     private MapNode(MapOwner? owner, int count, TKey[] keys, TValue[]? values, MapNode<TKey, TValue>[]? children)
     {
         _owner = owner;
         Count = count;
-        Keys = keys;
+        _keys = keys;
         Values = values;
         Children = children;
     }
 
     public int Count { get; private set; }
 
-    public TKey[] Keys { get; private set; }
+    public ReadOnlySpan<TKey> Keys => _keys;
 
     /// <summary>Null in inner nodes.</summary>
     public TValue[]? Values { get; private set; }
@@ -50,7 +57,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     /// <summary>Returns the key's index, or the bitwise complement of its insertion point if it is absent.</summary>
     public int Search(in TKey key)
     {
-        TKey[] keys = Keys;
+        TKey[] keys = _keys;
         int low = 0, high = Count - 1;
         while (low <= high)
         {
@@ -67,7 +74,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     /// <summary>Returns the index of the child that would contain the key. The first bound is ignored.</summary>
     public int ChildIndex(in TKey key)
     {
-        TKey[] keys = Keys;
+        TKey[] keys = _keys;
         int low = 1, high = Count - 1;
         while (low <= high)
         {
@@ -80,7 +87,9 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     }
 
     /// <summary>Returns this node if the writer owns it, and otherwise a copy that the writer owns.</summary>
-    public MapNode<TKey, TValue> OwnedBy(MapOwner owner) => ReferenceEquals(_owner, owner) ? this : Slice(owner, 0, Count);
+    public MapNode<TKey, TValue> OwnedBy(MapOwner owner) => ReferenceEquals(_owner, owner)
+        ? this
+        : new(owner, Count, _keys, Values?.AsSpan().ToArray(), Children?.AsSpan().ToArray()) { _sharesKeys = true };
 
     /// <summary>
     /// Returns an owned node that is about to get one more entry. A copy has room for it, so it is not copied again.
@@ -90,14 +99,14 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
         if (ReferenceEquals(_owner, owner)) return this;
         int length = Math.Min(Capacity, Count + Step);
         return IsLeaf
-            ? new(owner, Count, Longer(Keys, length), Longer(Values!, length), null)
-            : new(owner, Count, Longer(Keys, length), null, Longer(Children!, length));
+            ? new(owner, Count, Longer(_keys, length), Longer(Values!, length), null)
+            : new(owner, Count, Longer(_keys, length), null, Longer(Children!, length));
     }
 
     /// <summary>Creates a node from <paramref name="count"/> of the slots.</summary>
     public MapNode<TKey, TValue> Slice(MapOwner owner, int start, int count)
     {
-        ReadOnlySpan<TKey> keys = Keys.AsSpan(start, count);
+        ReadOnlySpan<TKey> keys = _keys.AsSpan(start, count);
         return Children is null ? Leaf(owner, keys, Values.AsSpan(start, count)) : Inner(owner, keys, Children.AsSpan(start, count));
     }
 
@@ -115,9 +124,11 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
         InsertKey(at, key);
     }
 
+    public void SetBound(int at, in TKey key) => OwnKeys()[at] = key;
+
     public void RemoveAt(int at)
     {
-        Close(Keys, at);
+        Close(OwnKeys(), at);
         if (Values is not null) Close(Values, at);
         if (Children is not null) Close(Children, at);
         Count--;
@@ -125,16 +136,22 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
 
     public void Truncate(int count)
     {
-        Array.Clear(Keys, count, Count - count);
+        Array.Clear(OwnKeys(), count, Count - count);
         if (Values is not null) Array.Clear(Values, count, Count - count);
         if (Children is not null) Array.Clear(Children, count, Count - count);
         Count = count;
     }
 
+    private TKey[] OwnKeys()
+    {
+        if (_sharesKeys) (_keys, _sharesKeys) = (_keys.AsSpan().ToArray(), false);
+        return _keys;
+    }
+
     private void InsertKey(int at, in TKey key)
     {
-        Keys = Opened(Keys, at);
-        Keys[at] = key;
+        _keys = Opened(OwnKeys(), at);
+        _keys[at] = key;
         Count++;
     }
 

@@ -113,7 +113,7 @@ internal static class MapWriting
     {
         MapNode<TKey, TValue> left = parent.Children![at].OwnedBy(owner), right = parent.Children[at + 1].OwnedBy(owner);
         // The first bound of an inner node may be out of date; the parent's is the true one.
-        if (!right.IsLeaf) right.Keys[0] = parent.Keys[at + 1];
+        if (!right.IsLeaf) right.SetBound(0, parent.Keys[at + 1]);
         if (left.Count + right.Count <= MapNode<TKey, TValue>.Capacity)
         {
             Move(right, 0, right.Count, left, left.Count);
@@ -127,7 +127,7 @@ internal static class MapWriting
         else Move(left, half, left.Count - half, right, 0);
         parent.Children[at] = left;
         parent.Children[at + 1] = right;
-        parent.Keys[at + 1] = right.Keys[0];
+        parent.SetBound(at + 1, right.Keys[0]);
     }
 
     private static void Move<TKey, TValue>(MapNode<TKey, TValue> from, int start, int count, MapNode<TKey, TValue> to, int at)

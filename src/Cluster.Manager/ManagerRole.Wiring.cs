@@ -79,7 +79,7 @@ public sealed partial class ManagerRole
         FailedTasks failed = new();
         _metrics = new ManagerMetrics(
             _raft, _control, sessions, assignments, new ControlLoopMeter(_control.Core, options.TimeProvider), failed,
-            options.LogDirectory, limits.MaxRequests);
+            _serviceCounts, options.LogDirectory, limits.MaxRequests);
         Subscribe(_control.Core, peers, sessions, new AutolockNotifier(options.LockChanged), failed);
 
         LogBroker broker = new(_control, sessions, ids);

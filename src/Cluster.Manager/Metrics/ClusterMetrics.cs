@@ -14,15 +14,15 @@ namespace Cluster.Manager.Metrics;
 /// </summary>
 internal static class ClusterMetrics
 {
-    public static void Write(MetricsText text, StoreSnapshot committed, FailedTasks failed)
+    public static void Write(MetricsText text, StoreSnapshot committed, ServiceCountCache counts, FailedTasks failed)
     {
         WriteNodes(text, committed);
-        WriteServices(text, committed, failed);
-        ILookup<TaskState, TaskRecord> tasks = committed.Tasks.ToLookup(static task => task.Status.State);
+        WriteServices(text, committed, counts, failed);
+        Dictionary<TaskState, int> tasks = committed.Tasks.CountBy(static task => task.Status.State).ToDictionary();
         text.Gauge(
             "cluster_tasks", "Tasks by state, including task history.",
             Enum.GetValues<TaskState>().Where(static state => state != TaskState.Remove) // which is only ever desired
-                .Select(state => new Sample(tasks[state].Count(), ("state", Lower(state)))));
+                .Select(state => new Sample(tasks.GetValueOrDefault(state), ("state", Lower(state)))));
     }
 
     private static void WriteNodes(MetricsText text, StoreSnapshot committed)
@@ -41,12 +41,12 @@ internal static class ClusterMetrics
             nodes.Select(static node => new Sample(node.Status.ClockSkew.TotalSeconds, ("node", node.Spec.Name))));
     }
 
-    private static void WriteServices(MetricsText text, StoreSnapshot committed, FailedTasks failed)
+    private static void WriteServices(MetricsText text, StoreSnapshot committed, ServiceCountCache counts, FailedTasks failed)
     {
         // A service that is being removed has given up its name.
         IReadOnlyList<ServiceRecord> services = [.. committed.Services.Where(static service => !service.Removing)];
         IReadOnlyList<(ServiceRecord Service, ServiceCounts Counts)> counted =
-            [.. services.Select(service => (service, ServiceCounts.Of(committed, service)))];
+            [.. services.Select(service => (service, counts.Of(committed, service)))];
         text.Gauge("cluster_services", "Services.", services.Count);
         text.Gauge(
             "cluster_service_tasks_wanted", "Desired number of tasks of a service; for a job, the number that run at the same time.",

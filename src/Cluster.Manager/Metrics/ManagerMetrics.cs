@@ -14,7 +14,7 @@ namespace Cluster.Manager.Metrics;
 /// </summary>
 internal sealed class ManagerMetrics(
     RaftHost raft, ManagerEventLoop control, AgentSessions sessions, AssignmentMessages assignments, ControlLoopMeter loops, FailedTasks failed,
-    string logDirectory, int maxRequests)
+    Control.Api.ServiceCountCache counts, string logDirectory, int maxRequests)
 {
     public async Task WriteAsync(MetricsText text, CancellationToken ct)
     {
@@ -38,6 +38,6 @@ internal sealed class ManagerMetrics(
         text.Gauge("cluster_agent_sessions", "Nodes that this manager serves.", now.Served);
         text.Counter("cluster_assignments_sent_total", "Assignments that this manager has sent to nodes.", assignments.Sent.Items);
         text.Counter("cluster_assignment_bytes_sent_total", "Bytes of the messages that carried them.", assignments.Sent.Bytes);
-        ClusterMetrics.Write(text, committed, failed);
+        ClusterMetrics.Write(text, committed, counts, failed);
     }
 }

@@ -83,9 +83,15 @@ public sealed partial class AgentSessions
     /// <summary>Called after all committed batches have been delivered.</summary>
     public void Published(StoreView view)
     {
-        if (_changes.Count > 0) _assignments = _assignments.After(view, _changes, _concerned);
-        _changes.Clear();
-        if (!_burst.Holds) WakeConcerned();
+        if (_changes.Count > 0)
+        {
+            _assignments = _assignments.After(view, _changes, _concerned);
+            _changes.Clear();
+
+            // Each manager has its own rounds, so a task could be stopped while the nodes of another still send to it.
+            if (!_burst.Holds || _assignments.TakesTrafficAway) WakeConcerned();
+        }
+
         WelcomeAwaited(view);
     }
 

@@ -9,14 +9,20 @@ internal sealed class PlacementBurst
     /// <summary>With fewer sessions, a message to each for every commit is cheap.</summary>
     private const int LeastSessions = 200;
 
-    /// <summary>So many tasks between two ticks begin a burst. It lasts while each tick sees a quarter of that.</summary>
+    /// <summary>So many tasks between two ticks begin a burst. A quarter of that keeps it going.</summary>
     private const int TasksToBegin = 2_000, TasksToGoOn = TasksToBegin / 4;
+
+    /// <summary>
+    /// A burst ends after this time with fewer tasks. One quiet tick says nothing: ticks come in bunches on a busy manager,
+    /// and the reports that answer an early round slow the leader down, which causes the next one.
+    /// </summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1.5);
 
     /// <summary>The wait is a few times as long as it takes to serve all sessions once.</summary>
     private static readonly TimeSpan WaitForEachSession = TimeSpan.FromMilliseconds(3), LongestWait = TimeSpan.FromSeconds(10);
 
     private int _tasks;
-    private TimeSpan _releasedAt;
+    private TimeSpan _releasedAt, _busyAt;
 
     /// <summary>Whether agents are not told of changed assignments at the moment.</summary>
     public bool Holds { get; private set; }
@@ -24,7 +30,7 @@ internal sealed class PlacementBurst
     public void Committed(IReadOnlyList<Change> changes, int sessions)
     {
         if (sessions < LeastSessions) return;
-        _tasks += changes.Count(IsOrder);
+        _tasks += changes.Count(PlacesOrStops);
         Holds |= _tasks >= TasksToBegin;
     }
 
@@ -32,7 +38,8 @@ internal sealed class PlacementBurst
     public bool Tick(int sessions, TimeSpan now)
     {
         bool held = Holds;
-        Holds &= _tasks >= TasksToGoOn;
+        if (_tasks >= TasksToGoOn) _busyAt = now;
+        Holds &= now - _busyAt < Quiet;
         _tasks = 0;
         TimeSpan waited = now - _releasedAt;
         if (Holds && waited < WaitForEachSession * sessions && waited < LongestWait) return false;
@@ -41,6 +48,6 @@ internal sealed class PlacementBurst
     }
 
     /// <summary>Whether the change gives a node something to do. The reports of agents do not.</summary>
-    private static bool IsOrder(Change change) => change.After is TaskRecord { NodeId.IsNone: false } after
+    private static bool PlacesOrStops(Change change) => change.After is TaskRecord { NodeId.IsNone: false } after
         && (change.Before is not TaskRecord before || before.NodeId != after.NodeId || before.DesiredState != after.DesiredState);
 }

@@ -175,7 +175,11 @@ public sealed class AgentSessionsTests
         Place(2000);
         Tick();
         Place(499);
+        _now += TimeSpan.FromSeconds(0.5);
+        Tick();
+        Tick(); // they come in bunches on a busy manager
         Assert.Equal(["welcome"], SaidTo(session));
+        _now += TimeSpan.FromSeconds(1);
         Tick();
         Assert.Equal(["welcome", "assignments"], SaidTo(session));
         Place(1);
@@ -196,6 +200,26 @@ public sealed class AgentSessionsTests
         }
 
         Assert.Equal([0, 0, 1, 1, 1, 2], told);
+    }
+
+    [Theory]
+    [InlineData(TaskState.Shutdown, TaskState.Running)]
+    [InlineData(TaskState.Running, TaskState.Failed)]
+    public void Burst_does_not_delay_the_news_that_a_task_takes_no_more_traffic(TaskState desired, TaskState state)
+    {
+        ServiceId web = _scene.AddService("web", 1, static s => s with { Ports = [new(PortProtocol.Tcp, 80, 80, PublishMode.Ingress)] });
+        _scene.Settle();
+        _scene.AgentsObey();
+        _sessions.Restored(_scene.State);
+        AgentSession session = WelcomeMany(200);
+        Place(2000);
+        Assert.Equal(["welcome"], SaidTo(session));
+
+        TaskRecord task = _scene.TasksOf(web)[0];
+        Commit(t => t.Put(task with { DesiredState = desired, Status = task.Status with { State = state } }));
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
+        Place(2000);
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
     }
 
     /// <summary>Returns the session of the test's own node.</summary>

@@ -23,6 +23,9 @@ public sealed class ClusterAssignments
     private ClusterAssignments(StoreView view, EndpointDirectory endpoints, ImmutableDictionary<NodeId, ulong> changedAt, ulong beganAt) =>
         (_view, _endpoints, _changedAt, _beganAt) = (view, endpoints, changedAt, beganAt);
 
+    /// <summary>Whether the changes that led to this instance took traffic away from a task.</summary>
+    public bool TakesTrafficAway { get; private init; }
+
     /// <summary>Builds the assignments from scratch, as after a start or a snapshot restore.</summary>
     public static ClusterAssignments Of(StoreView view)
     {
@@ -49,14 +52,14 @@ public sealed class ClusterAssignments
         concerned.UnionWith(nodes);
         if (affected.IsEverybody) concerned.UnionWith(view.Nodes.Select(static node => node.Id));
         else if (affected.Networks.Count > 0) concerned.UnionWith(endpoints.NodesOn(affected.Networks));
-        return new(view, endpoints, changedAt, _beganAt);
+        return new(view, endpoints, changedAt, _beganAt) { TakesTrafficAway = affected.TakesTrafficAway };
     }
 
     /// <param name="held">An earlier set of the node, whose unchanged parts are reused.</param>
     public AssignmentSet Of(NodeId node, AssignmentSet? held = null)
     {
         ulong changedAt = Math.Max(_beganAt, _changedAt.GetValueOrDefault(node));
-        NodeItems own = held is not null && held.Own.Version >= changedAt ? held.Own : NodeItems.Build(_view, node);
+        NodeItems own = held is not null && held.Own.Version >= changedAt ? held.Own : NodeItems.Build(_view, node, held?.Own.Items);
         return new(new(_view.Incarnation, _view.Version), own, _endpoints.Of(own.Networks));
     }
 }
@@ -65,6 +68,8 @@ public sealed class ClusterAssignments
 internal sealed class AffectedNodes
 {
     public bool IsEverybody { get; set; }
+
+    public bool TakesTrafficAway { get; set; }
 
     /// <summary>Every node on one of these networks is affected.</summary>
     public SortedSet<NetworkId> Networks { get; } = [];

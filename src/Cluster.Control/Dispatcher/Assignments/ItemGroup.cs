@@ -5,13 +5,15 @@ namespace Cluster.Control.Dispatcher.Assignments;
 /// <summary>
 /// Items that change together, sorted by key. The group is immutable, so many nodes can share one instance.
 /// </summary>
-internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items)
+internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items, UInt128? digest = null)
 {
     public static readonly ItemGroup Empty = new([]);
 
     public ImmutableArray<AssignmentItem> Items => items;
 
-    public UInt128 Digest { get; } = Sum(items);
+    public UInt128 Digest { get; } = digest ?? Sum(items);
+
+    public AssignmentItem? Get(AssignmentKey key) => Find(key, 0) is var at && at < items.Length && items[at].Key == key ? items[at] : null;
 
     /// <summary>
     /// Returns the group with these items stored, or removed where null. Returns the same instance if nothing changes.
@@ -21,6 +23,7 @@ internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items)
         ImmutableArray<AssignmentItem>.Builder next = ImmutableArray.CreateBuilder<AssignmentItem>(items.Length + changes.Count);
         int from = 0;
         bool isOther = false;
+        UInt128 sum = Digest;
         foreach ((AssignmentKey key, AssignmentItem? item) in changes)
         {
             int at = Find(key, from);
@@ -29,12 +32,13 @@ internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items)
             from = before is null ? at : at + 1;
             bool isSame = before?.Digest == item?.Digest;
             isOther |= !isSame;
+            sum = unchecked(sum - (before?.Digest ?? 0) + (item?.Digest ?? 0));
             if ((isSame ? before : item) is { } present) next.Add(present);
         }
 
         if (!isOther) return this;
         next.AddRange(items.AsSpan(from, items.Length - from));
-        return new(next.DrainToImmutable());
+        return new(next.DrainToImmutable(), sum);
     }
 
     /// <summary>Returns the index of the key, or its insertion point.</summary>

@@ -12,7 +12,8 @@ namespace Cluster.Control.Dispatcher.Assignments;
 internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks, ulong Version)
 {
     /// <param name="view">Committed state.</param>
-    public static NodeItems Build(StoreView view, NodeId id)
+    /// <param name="held">Earlier items of the node. Those of unchanged tasks are used again, which saves their digests.</param>
+    public static NodeItems Build(StoreView view, NodeId id, ItemGroup? held)
     {
         SortedDictionary<TemplateId, AssignmentItem> templates = [];
         List<AssignmentItem> tasks = [];
@@ -21,7 +22,8 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
         foreach (TaskRecord task in view.TasksOfNode(id))
         {
             if (Assign(view, task) is not { } assignment) continue;
-            tasks.Add(AssignmentItem.Of(assignment));
+            AssignmentItem? known = held?.Get(AssignmentKey.Of(task.Id));
+            tasks.Add(known is { } same && assignment.Equals(same.Content) ? same : AssignmentItem.Of(assignment));
             if (!templates.ContainsKey(task.Template)) templates.Add(task.Template, AssignmentItem.Of(assignment.Template));
             if (!task.IsLive()) continue;
             networks.UnionWith(

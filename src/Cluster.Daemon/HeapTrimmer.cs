@@ -23,7 +23,7 @@ internal sealed class HeapTrimmer(TimeProvider time)
     /// An idle daemon makes garbage too, and the runtime would let tens of megabytes of it pile up. A larger heap may
     /// have a quarter of its size, since its collections take longer.
     /// </summary>
-    private const long MostGarbageAtRest = 2 << 20;
+    private const long MostGarbageAtRest = 4 << 20;
 
     /// <summary>Some of them are full ones, because the log and the pools of buffers let go only a while after the work.</summary>
     private const int CollectionsAfterWork = 32, FullCollectionEvery = 10;

@@ -23,6 +23,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
 
+    /// <summary>A deadline is noticed this late at most when the wall clock jumps forward.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+
     private readonly Channel<LoopInput> _inputs = Channel.CreateBounded<LoopInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
     private volatile SessionRunner? _sessions;
     private volatile bool _isMovingVolumes;
@@ -279,7 +282,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Ceiling((at - clock.Now()).TotalMilliseconds));
         if (delay <= TimeSpan.Zero) return;
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        Task timer = Task.Delay(delay < RetryPeriod ? delay : RetryPeriod, options.TimeProvider, either.Token);
+        Task timer = Task.Delay(delay < LongestWait ? delay : LongestWait, options.TimeProvider, either.Token);
         await Task.WhenAny(_inputs.Reader.WaitToReadAsync(either.Token).AsTask(), timer);
         await either.CancelAsync();
         ct.ThrowIfCancellationRequested();

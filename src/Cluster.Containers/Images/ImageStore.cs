@@ -56,8 +56,7 @@ internal sealed partial class ImageStore(
         ImageReference image = Parse(reference);
         try
         {
-            string digest = await _pulls.JoinAsync(image, report, ct);
-            LogPulled(image.Familiar, digest);
+            string digest = await JoinPullAsync(image, report, ct);
             return (await ListAsync(ct)).First(listed => listed.Digest == digest && listed.Reference == image.Familiar);
         }
         catch (Exception e) when (e is ImageFormatException or RegistryException)
@@ -229,7 +228,7 @@ internal sealed partial class ImageStore(
 
         try
         {
-            LogPulled(image.Familiar, await _pulls.JoinAsync(image, static _ => { }, ct));
+            await JoinPullAsync(image, static _ => { }, ct);
         }
         catch (Exception e) when (e is ImageFormatException or RegistryException)
         {
@@ -266,6 +265,14 @@ internal sealed partial class ImageStore(
     }, ct);
 
     public void Dispose() => _loading.Dispose();
+
+    private async Task<string> JoinPullAsync(ImageReference image, Action<PullProgress> report, CancellationToken ct)
+    {
+        string digest = await _pulls.JoinAsync(image, report, ct);
+        LogPulled(image.Familiar, digest);
+        Changed?.Invoke();
+        return digest;
+    }
 
     private async Task<T> UnderLoadLeaseAsync<T>(Func<Task<T>> work, CancellationToken ct)
     {

@@ -49,21 +49,20 @@ internal sealed partial class OutputRescue(
     /// <summary>Checks all containers once.</summary>
     internal async Task SweepAsync(CancellationToken ct)
     {
-        ILookup<TaskId, int> pids = shims.List().ToLookup(static shim => shim.TaskId, static shim => shim.Pid);
         List<(TaskId TaskId, string Pipe, string Log)> abandoned = [];
-        foreach (ContainerProcess process in await tasks.ListAsync(ct))
+        foreach ((TaskId taskId, int shim) in shims.List())
         {
-            if (process.Status != Status.Running || !TaskId.TryParse(process.Id, out TaskId taskId) || logs.Running(taskId) is null) continue;
+            if (logs.Running(taskId) is null) continue;
             if (streams.IsOpen(taskId)) continue; // these go to a pipe, which is never full for good
             LogDirectory files = logs.Files(taskId);
-            foreach (int shim in pids[taskId])
-            {
-                foreach ((int output, string log) in new[] { (1, files.Stdout), (2, files.Stderr) })
-                    if (FindAbandoned(taskId, shim, output, log) is { } pipe) abandoned.Add((taskId, pipe, log));
-            }
+            foreach ((int output, string log) in new[] { (1, files.Stdout), (2, files.Stderr) })
+                if (FindAbandoned(taskId, shim, output, log) is { } pipe) abandoned.Add((taskId, pipe, log));
         }
 
+        // containerd asks every shim for this list, so an idle node spares it.
         if (abandoned.Count == 0) return;
+        HashSet<string> alive = [.. from process in await tasks.ListAsync(ct) where process.Status == Status.Running select process.Id];
+        abandoned.RemoveAll(output => !alive.Contains(output.TaskId.ToString()));
         foreach ((TaskId taskId, string pipe, _) in abandoned)
             _taken.AddOrUpdate(taskId, [pipe], (_, pipes) => pipes.Add(pipe));
         HashSet<string> running = FindTaken(abandoned.Select(static output => output.Pipe));

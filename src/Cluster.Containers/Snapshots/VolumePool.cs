@@ -25,6 +25,7 @@ internal sealed class VolumePool(string volumes, bool usesImage)
 
     private readonly Lock _lock = new(), _growing = new();
     private readonly string _image = Path.Combine(volumes, Name + ".img");
+    private readonly TaskCompletionSource _firstUse = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _failure;
     private bool? _canShare;
     private bool _isOpen;
@@ -39,6 +40,9 @@ internal sealed class VolumePool(string volumes, bool usesImage)
 
     /// <summary>The trees of snapshots that containers have mounted.</summary>
     public string Views => Path.Combine(Root, "views");
+
+    /// <summary>Completes when this process first works in the pool.</summary>
+    public Task FirstUse => _firstUse.Task;
 
     public bool HasImage => File.Exists(_image);
 
@@ -81,6 +85,7 @@ internal sealed class VolumePool(string volumes, bool usesImage)
     /// </summary>
     public WorkDirectory Begin()
     {
+        _firstUse.TrySetResult();
         lock (_lock)
         {
             Attach();

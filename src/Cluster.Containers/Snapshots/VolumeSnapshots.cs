@@ -55,6 +55,7 @@ internal sealed partial class VolumeSnapshots(
     /// <summary>Lets the pool grow before it is full, and removes it when it has been empty for a while.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
+        if (!pool.HasImage && !Directory.Exists(pool.Root)) await pool.FirstUse.WaitAsync(ct);
         for (long since = time.GetTimestamp(); ;)
         {
             await Task.Delay(pool.HasImage ? WatchPeriod : 4 * WatchPeriod, time, ct);

@@ -36,6 +36,7 @@ internal sealed class RunningAgent : IAgentRole
     private readonly StandaloneContainers _containers;
     private readonly AgentHost _host;
     private readonly CsiNode _csi;
+    private readonly KnownImages _images;
     private readonly DispatcherClient _dispatcher;
     private readonly CancellationTokenSource _stopping = new();
 
@@ -64,7 +65,7 @@ internal sealed class RunningAgent : IAgentRole
             Random = new Random(settings.NodeId.Value.GetHashCode()),
             Logger = loggers.CreateLogger<DispatcherClient>(),
         });
-        KnownImages images = new(engine.Images);
+        _images = new KnownImages(engine.Images, timeProvider);
         _dispatcher = dispatcher;
         _csi = new CsiNode(Path.Combine(options.RunDirectory, "csi"), new CsiMounts(), timeProvider, loggers.CreateLogger<CsiNode>());
         _host = new AgentHost(new AgentHostOptions
@@ -101,7 +102,7 @@ internal sealed class RunningAgent : IAgentRole
                     SnapshotLack = engine.Snapshots.Lack ?? "",
                     AllowedPrivileges = options.Allowed.ToValueList(),
                     Generic = options.Generic,
-                    Images = await images.ListAsync(ct),
+                    Images = await _images.ListAsync(ct),
                     TcpPorts = tcp.Union(containers.PortsOf(PortProtocol.Tcp)).Order().ToValueList(),
                     UdpPorts = udp.Union(containers.PortsOf(PortProtocol.Udp)).Order().ToValueList(),
                     TunnelKeys = network.TunnelKeysOf(settings.NodeId),
@@ -118,7 +119,7 @@ internal sealed class RunningAgent : IAgentRole
             TimeProvider = timeProvider,
             Logger = loggers.CreateLogger<AgentHost>(),
         });
-        engine.Images.Changed += _host.DescribeNow;
+        engine.Images.Changed += DescribeImages;
         _csi.Changed += _host.DescribeNow;
         engine.VolumesChanged += _host.DescribeNow;
         containers.TellManagers = _host.DescribeNow;
@@ -182,6 +183,12 @@ internal sealed class RunningAgent : IAgentRole
         : proxy.HasNoRoutes ? new()
         : await proxy.ReadCountersAsync(ct);
 
+    private void DescribeImages()
+    {
+        _images.Forget();
+        _host.DescribeNow();
+    }
+
     private async Task RunAsync(int dataPathPort, CancellationToken ct)
     {
         await _network.UseTunnelPortAsync(dataPathPort, ct);
@@ -192,7 +199,7 @@ internal sealed class RunningAgent : IAgentRole
     private async Task StopAsync()
     {
         await _stopping.CancelAsync();
-        _engine.Images.Changed -= _host.DescribeNow;
+        _engine.Images.Changed -= DescribeImages;
         _engine.VolumesChanged -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;

@@ -39,6 +39,7 @@ internal sealed class RaftHost
     // Owned by the running iteration.
     private readonly List<(ulong Batch, TaskCompletionSource Synced)> _awaited = [];
     private int _turnIsTaken = 1;
+    private Ticker? _ticker;
     private volatile bool _isStopping;
     private ulong _leader;
     private int _ticksDue;
@@ -93,7 +94,7 @@ internal sealed class RaftHost
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
-        await using IAsyncDisposable ticker = Ticker.Start(_timeProvider, TickLength, Tick);
+        await using Ticker ticker = _ticker = new(_timeProvider, TickLength, Tick);
         _transport.Follow(_membership);
 
         // Use a dedicated thread: it spends its time in the kernel, and the pool has few threads on a small machine.
@@ -316,6 +317,9 @@ internal sealed class RaftHost
         if (ready.Batch is { } batch) _batches.Add(batch);
         Volatile.Write(ref _leader, ready.Leader.Value);
         FollowMembership();
+
+        // A leader without other members has no heartbeats to send, and cannot lose its office.
+        _ticker!.IsPaused = _core.Role == RaftRole.Leader && _membership.Members.Length == 1 && _committedMembership.Members.Length == 1;
         if (ready.Messages.Count > 0) _transport.Send(ready.Messages);
         if (ready.HasNews) _progressed(ready, snapshot);
     }

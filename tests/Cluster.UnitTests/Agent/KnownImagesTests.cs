@@ -1,5 +1,7 @@
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
+using Cluster.Testing.Agent;
+using Cluster.UnitTests.Testing;
 using Xunit;
 
 namespace Cluster.UnitTests.Agent;
@@ -30,6 +32,23 @@ public sealed class KnownImagesTests
                 Image("nginx", "b") with { Origin = ImageOrigin.Registry }, Image("lab/web:1", "a"),
                 Image("lab/web:2", "c") with { Origin = ImageOrigin.Node },
             ]));
+
+    [Fact]
+    public async Task Asks_the_store_again_when_told_of_a_change_or_after_a_minute()
+    {
+        (InMemoryImageStore store, ManualTime time) = (new("a:1", "b:1", "c:1"), new());
+        KnownImages images = new(store, time);
+        Assert.Contains("docker.io/library/a:1", await images.ListAsync(default));
+
+        await store.RemoveAsync("a:1", force: false, default);
+        Assert.Contains("docker.io/library/a:1", await images.ListAsync(default));
+        images.Forget();
+        Assert.DoesNotContain("docker.io/library/a:1", await images.ListAsync(default));
+
+        await store.RemoveAsync("b:1", force: false, default);
+        time.Advance(TimeSpan.FromMinutes(1));
+        Assert.DoesNotContain("docker.io/library/b:1", await images.ListAsync(default));
+    }
 
     private static ImageInfo Image(string name, string digest, int age = 0) =>
         new(name, "sha256:" + digest, 1, DateTimeOffset.UnixEpoch.AddDays(age), ImageOrigin.Archive);

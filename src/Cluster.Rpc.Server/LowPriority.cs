@@ -7,12 +7,15 @@ namespace Cluster.Rpc.Server;
 /// </summary>
 public static class LowPriority
 {
-    private const int ItemsInARow = 4;
-
-    private static readonly TaskScheduler Queue =
-        new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, Environment.ProcessorCount, ItemsInARow).ConcurrentScheduler;
+    private static readonly SemaphoreSlim Places = new(2 * Environment.ProcessorCount);
 
     /// <summary>Completes when the work that was queued earlier has begun. The caller goes on in the pool.</summary>
-    public static Task WaitAsync(CancellationToken ct) =>
-        Task.Factory.StartNew(static () => { }, ct, TaskCreationOptions.RunContinuationsAsynchronously, Queue);
+    public static async Task WaitAsync(CancellationToken ct)
+    {
+        await Places.WaitAsync(ct);
+
+        // This leads to the end of the pool's common queue. A new task would go to the thread's own, and run at once.
+        await Task.Yield();
+        Places.Release();
+    }
 }

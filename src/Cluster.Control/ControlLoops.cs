@@ -27,6 +27,7 @@ public sealed class ControlLoops
     private readonly ClusterLoad _load = new();
     private readonly ScalingLoop _scaling = new();
     private readonly ChangeBacklog _backlog = new();
+    private readonly TaskIds _taskIds = new();
     private readonly LoopState[] _loops;
     private bool _built;
     private ulong _version;
@@ -164,7 +165,7 @@ public sealed class ControlLoops
         if (fullPassDue) BeginFullPass(transaction, now);
         if (_sweepAfter is { } after) Sweep(transaction, after);
 
-        ReconcileContext context = new(transaction, ids, random, _options, Written) { Load = _load };
+        ReconcileContext context = new(transaction, ids, random, _options, Written) { Load = _load, TaskIds = _taskIds };
         ImmutableArray<Report>.Builder reports = ImmutableArray.CreateBuilder<Report>();
         _nextWake = null;
         for (int round = 0; round < MaxRounds; round++)

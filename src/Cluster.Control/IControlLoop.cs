@@ -115,7 +115,9 @@ internal sealed class ReconcileContext : IRowWriter
     /// <summary>The load that the nodes have reported to this leader.</summary>
     public Scaling.ClusterLoad Load { get; init; } = new();
 
-    public TaskId NewTaskId() => new(_ids.Next());
+    public TaskIds TaskIds { get; init; } = new();
+
+    public TaskId NewTaskId(int replicas) => TaskIds.Next(_ids, replicas);
 
     public StackId NewStackId() => new(_ids.Next());
 

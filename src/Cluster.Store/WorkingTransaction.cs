@@ -159,7 +159,7 @@ public sealed class WorkingTransaction : StoreView
         if (kind.Meta is not { } meta) return before is not null && before.Equals(row) ? before : row;
         if (before is null) return meta.With(row, new(NextVersion, NextVersion, Now, Now));
         ObjectMeta last = meta.Of(before);
-        if (before.Equals(meta.With(row, last))) return before;
+        if (before.Equals(meta.Of(row) == last ? row : meta.With(row, last))) return before;
         return meta.With(row, last with { Version = NextVersion, UpdatedAt = Now });
     }
 }

@@ -5,7 +5,21 @@ namespace Cluster.Api.Codec;
 /// <summary>Encodes tasks, their status and their host ports.</summary>
 public static class TaskCodec
 {
-    public static V1.Task ToProto(this TaskRecord model) => new()
+    private const int LongestShared = 100;
+
+    /// <summary>Recent messages by their hash. A million tasks have a handful between them. A race only costs a copy.</summary>
+    private static readonly string?[] Messages = new string?[64];
+
+    public static V1.Task ToProto(this TaskRecord model)
+    {
+        V1.Task proto = WithoutLists(model);
+        foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
+        foreach (AttachedAddress address in model.Addresses) proto.Addresses.Add(address.ToProto());
+        foreach (GenericResource resource in model.Generic) proto.Generic.Add(resource.ToProto());
+        return proto;
+    }
+
+    private static V1.Task WithoutLists(TaskRecord model) => new()
     {
         Id = model.Id.ToString(),
         Meta = model.Meta.ToProto(),
@@ -21,9 +35,6 @@ public static class TaskCodec
         EndedBefore = model.EndedBefore,
         FirstEndedAtTicks = model.FirstEndedAt.Ticks,
         WaitsForOthers = model.WaitsForOthers,
-        HostPorts = { model.HostPorts.Select(ToProto) },
-        Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
-        Generic = { model.Generic.Select(PolicyCodec.ToProto) },
     };
 
     public static TaskRecord ToModel(this V1.Task proto) => new()
@@ -66,7 +77,7 @@ public static class TaskCodec
     {
         State = proto.State.ToModel("state"),
         Since = FieldReader.Time(proto.SinceTicks, "since_ticks"),
-        Message = proto.Message,
+        Message = Shared(proto.Message),
         Error = proto.Error,
         ExitCode = proto.HasExitCode ? proto.ExitCode : null,
         Pid = proto.Pid,
@@ -81,4 +92,11 @@ public static class TaskCodec
     };
 
     public static HostPort ToModel(this V1.HostPort proto) => new(proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort);
+
+    private static string Shared(string message)
+    {
+        if (message.Length > LongestShared) return message;
+        ref string? place = ref Messages[(uint)StringComparer.Ordinal.GetHashCode(message) % Messages.Length];
+        return place is { } known && known == message ? known : place = message;
+    }
 }

@@ -15,7 +15,7 @@ internal static class CsiAssignments
     ];
 
     /// <summary>Adds the nodes whose tasks learn something from the change of a volume.</summary>
-    public static void AddConcerned(Change change, SortedSet<NodeId> nodes)
+    public static void AddConcerned(Change change, HashSet<NodeId> nodes)
     {
         var (before, after) = ((CsiVolume?)change.Before, (CsiVolume?)change.After);
         HashSet<CsiUser> changed = [.. before?.Users ?? []];

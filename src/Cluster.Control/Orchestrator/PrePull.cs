@@ -27,7 +27,7 @@ internal static class PrePull
         if (view.GetTemplate(template.Id) is null) context.Put(template);
         context.Put(null, new TaskRecord
         {
-            Id = context.NewTaskId(),
+            Id = context.NewTaskId(replicas: 1),
             ServiceId = next.ServiceId,
             Slot = next.Slot,
             SlotNode = next.SlotNode,

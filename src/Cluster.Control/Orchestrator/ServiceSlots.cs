@@ -85,7 +85,7 @@ internal static class SlotChanges
     public static void Take(
         ServiceRecord service, int slot, NodeId slotNode, bool isFurther, bool waits, ReconcileContext context) => context.Put(null, new TaskRecord
     {
-        Id = context.NewTaskId(),
+        Id = context.NewTaskId(service.Spec.Replicas),
         ServiceId = service.Id,
         Slot = slot,
         SlotNode = slotNode,

@@ -127,7 +127,7 @@ internal static class TaskReplacement
         bool waits = waitsForOthers ?? old.WaitsForOthers;
         context.Put(null, new TaskRecord
         {
-            Id = context.NewTaskId(),
+            Id = context.NewTaskId(service.Spec.Replicas),
             ServiceId = service.Id,
             Slot = old.Slot,
             SlotNode = old.SlotNode,

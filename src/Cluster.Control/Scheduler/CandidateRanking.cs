@@ -22,21 +22,21 @@ internal sealed class CandidateRanking(NodeSet load, ServiceId service, ClusterT
     private readonly ClusterTime _failuresSince = now.Ticks > FailureWindow.Ticks ? new(now.Ticks - FailureWindow.Ticks) : ClusterTime.Zero;
 
     /// <summary>The nodes that have a share of the service, unordered.</summary>
-    public IEnumerable<NodeId> NodesWithShare => load.SharesOf(service)?.Keys ?? Enumerable.Empty<NodeId>();
+    public Dictionary<NodeId, ServiceShare> Shares => load.SharesOf(service) ?? [];
 
     /// <summary>Whether a task of the service has failed recently on any node.</summary>
     public bool HasFailures => load.SharesOf(service)?.Values.Any(share => share.FailuresSince(_failuresSince) > 0) == true;
 
     public bool HasShare(NodeId node) => ShareOn(node) is not null;
 
-    public int ActiveOn(NodeId node) => Math.Max(0, (ShareOn(node)?.Active ?? 0) - Leaving.GetValueOrDefault(node));
+    public int ActiveOn(NodeId node) => ActiveOn(node, ShareOn(node));
 
-    public Candidate Rank(NodeInfo node)
-    {
-        ServiceShare? share = ShareOn(node.Id);
-        bool isPenalised = share is not null && share.FailuresSince(_failuresSince) >= _manyFailures;
-        return new(isPenalised, ActiveOn(node.Id), node.Active, node.Id);
-    }
+    public Candidate Rank(NodeInfo node) => Rank(node, ShareOn(node.Id));
+
+    public Candidate Rank(NodeInfo node, ServiceShare? share) =>
+        new(share?.FailuresSince(_failuresSince) >= _manyFailures, ActiveOn(node.Id, share), node.Active, node.Id);
+
+    private int ActiveOn(NodeId node, ServiceShare? share) => Math.Max(0, (share?.Active ?? 0) - Leaving.GetValueOrDefault(node));
 
     private ServiceShare? ShareOn(NodeId node) => (_shares ??= load.SharesOf(service))?.GetValueOrDefault(node);
 }

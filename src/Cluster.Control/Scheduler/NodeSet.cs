@@ -255,7 +255,7 @@ internal sealed class NodeInfo(NodeId id)
     public NodeRecord? Node
     {
         get => _node;
-        set => (_node, _meets) = (value, null);
+        set => (_node, _meets, IsAvailable) = (value, null, value?.IsAvailable() == true);
     }
 
     /// <summary>The resources reserved by non-terminal tasks, including those that are stopping.</summary>
@@ -270,7 +270,7 @@ internal sealed class NodeInfo(NodeId id)
     /// <summary>The number of non-terminal tasks that should run. Spreading balances this number.</summary>
     public int Active { get; set; }
 
-    public bool IsAvailable => Node?.IsAvailable() == true;
+    public bool IsAvailable { get; private set; }
 
     /// <summary>
     /// Whether the node record meets the constraints. The last result is cached, because services tend to share

@@ -148,7 +148,7 @@ public static class RebalancePlan
             ? (best, Compare(from, old.Active + 1, to, next.Active, "all services"))
             : null;
 
-        int CountIn(LabelBranch branch, int level) => ranking.NodesWithShare.Sum(id =>
+        int CountIn(LabelBranch branch, int level) => ranking.Shares.Keys.Sum(id =>
             branches.Find(id) is { } other && other.Values.Take(level).SequenceEqual(branch.Values.Take(level), StringComparer.Ordinal)
                 ? ranking.ActiveOn(id)
                 : 0);

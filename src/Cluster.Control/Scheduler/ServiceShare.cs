@@ -5,29 +5,29 @@ namespace Cluster.Control.Scheduler;
 /// </summary>
 internal sealed class ServiceShare
 {
-    // Sorted. The list is short, because the reaper keeps few terminated tasks per slot.
-    private readonly List<ClusterTime> _failures = [];
+    // Sorted. The list is short, because the reaper keeps few terminated tasks per slot. Most shares never need one.
+    private List<ClusterTime>? _failures;
 
     public int Active { get; set; }
 
-    public IReadOnlyList<ClusterTime> Failures => _failures;
+    public IReadOnlyList<ClusterTime> Failures => _failures ?? [];
 
-    public bool IsEmpty => Active == 0 && _failures.Count == 0;
+    public bool IsEmpty => Active == 0 && _failures is not { Count: > 0 };
 
     public void AddFailure(ClusterTime at)
     {
-        int index = _failures.BinarySearch(at);
+        int index = (_failures ??= []).BinarySearch(at);
         _failures.Insert(index < 0 ? ~index : index, at);
     }
 
     public void RemoveFailure(ClusterTime at)
     {
-        int index = _failures.BinarySearch(at);
-        if (index >= 0) _failures.RemoveAt(index);
+        if (_failures?.BinarySearch(at) is >= 0 and int index) _failures.RemoveAt(index);
     }
 
     public int FailuresSince(ClusterTime time)
     {
+        if (_failures is null) return 0;
         int count = 0;
         for (int i = _failures.Count - 1; i >= 0 && _failures[i] >= time; i--) count++;
         return count;

@@ -22,12 +22,14 @@ internal sealed class SpreadByPreference : ICandidateSource
     {
         _leaf = _root;
         foreach (LabelBranch branch in branches.All) LeafOf(branch).Nodes = new NodeQueue(near is null ? branch.Nodes : null, ranking, fits);
-        foreach (NodeId id in ranking.NodesWithShare)
+        foreach ((NodeId id, ServiceShare share) in ranking.Shares)
         {
             if (branches.Find(id) is not { } branch) continue;
             Branch leaf = LeafOf(branch);
-            leaf.Count(ranking.ActiveOn(id));
-            leaf.Nodes!.Add(load.Find(id)!);
+            NodeInfo node = load.Find(id)!;
+            Candidate rank = ranking.Rank(node, share);
+            leaf.Count(rank.ActiveOfService);
+            leaf.Nodes!.AddWithShare(node, rank);
         }
 
         if (near is null) return;
@@ -61,7 +63,8 @@ internal sealed class SpreadByPreference : ICandidateSource
         _leaf.Nodes!.Add(node);
     }
 
-    private Branch LeafOf(LabelBranch branch) => branch.Values.Aggregate(_root, static (parent, value) => parent.Child(value));
+    private Branch LeafOf(LabelBranch branch) =>
+        branch.Values.Count == 0 ? _root : branch.Values.Aggregate(_root, static (parent, value) => parent.Child(value));
 
     private sealed class Branch(Branch? parent)
     {
@@ -140,6 +143,8 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
         _queue.Enqueue(node, ranking.Rank(node));
         if (!ranking.HasShare(node.Id)) _fresh++;
     }
+
+    public void AddWithShare(NodeInfo node, Candidate rank) => _queue.Enqueue(node, rank);
 
     private void Look()
     {

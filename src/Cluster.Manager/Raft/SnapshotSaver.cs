@@ -26,10 +26,10 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
     private const long MostBytesAtRest = 256 << 10;
 
     /// <summary>
-    /// About what a task takes in a snapshot. The log may grow as large as that, or else a state that grows would spend
-    /// ever more of its time on snapshots.
+    /// About what a task takes in a snapshot. A busy manager's log may grow to a multiple of that. Each new task
+    /// writes more than twice its size, so a state that grows would otherwise be saved again and again.
     /// </summary>
-    private const long BytesOfTask = 160;
+    private const long BytesOfTask = 160, LogPerSnapshot = 3;
 
     public static readonly TimeSpan Rest = TimeSpan.FromSeconds(30);
 
@@ -47,7 +47,7 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
 
     /// <summary>Whether so much log since the last snapshot calls for the next one.</summary>
     public static bool IsDue(ulong entries, long bytes, int tasks) =>
-        (entries >= EntriesBetween || bytes >= BytesBetween) && bytes >= tasks * BytesOfTask;
+        (entries >= EntriesBetween || bytes >= BytesBetween) && bytes >= tasks * BytesOfTask * LogPerSnapshot;
 
     /// <summary>Whether a member that answers still needs the log up to the index.</summary>
     public static bool IsCatchingUp(MemberStatus member, ulong index) =>

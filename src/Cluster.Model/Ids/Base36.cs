@@ -23,13 +23,28 @@ public static class Base36
 
     private static readonly UInt128 ChunkSquared = (UInt128)Chunk * Chunk;
 
-    public static string Format(UInt128 value) => string.Create(Digits128, value, static (span, v) =>
+    /// <summary>The value of each ASCII character, or -1. Comparisons would be mispredicted for every third digit of a random id.</summary>
+    private static readonly sbyte[] Values = [.. Enumerable.Range(0, 128).Select(static c => (sbyte)Alphabet.IndexOf((char)c))];
+
+    /// <summary>Divides in words of 32 bits, which is several times as fast as the division of <see cref="UInt128"/>.</summary>
+    public static string Format(UInt128 value) => string.Create(Digits128, value, static (digits, v) =>
     {
-        (UInt128 upper, UInt128 low) = UInt128.DivRem(v, Chunk);
-        (UInt128 high, UInt128 middle) = UInt128.DivRem(upper, Chunk);
-        span[0] = Alphabet[(int)high];
-        FormatChunk((ulong)middle, span.Slice(1, ChunkDigits));
-        FormatChunk((ulong)low, span.Slice(1 + ChunkDigits, ChunkDigits));
+        const int groupDigits = 6;
+        const ulong group = 2_176_782_336; // 36^6
+        Span<uint> words = [(uint)(v >> 96), (uint)(v >> 64), (uint)(v >> 32), (uint)v];
+        for (int end = Digits128; end > 1; end -= groupDigits)
+        {
+            ulong rest = 0;
+            foreach (ref uint word in words)
+            {
+                (ulong quotient, rest) = Math.DivRem(rest << 32 | word, group);
+                word = (uint)quotient;
+            }
+
+            FormatChunk(rest, digits[(end - groupDigits)..end]);
+        }
+
+        digits[0] = Alphabet[(int)words[^1]];
     });
 
     /// <summary>Parses exactly 25 digits. Rejects upper case, other lengths and values of 2^128 or more.</summary>
@@ -63,7 +78,7 @@ public static class Base36
         value = 0;
         foreach (char c in digits)
         {
-            int digit = c switch { >= '0' and <= '9' => c - '0', >= 'a' and <= 'z' => c - 'a' + 10, _ => -1 };
+            int digit = c < Values.Length ? Values[c] : -1;
             if (digit < 0) return false;
             value = value * 36 + (ulong)digit;
         }

@@ -242,7 +242,7 @@ public sealed class CsiRandomTests
                     .Where(static change => !ReferenceEquals(change.Before, change.After)));
             }
 
-            ClusterAssignments next = _assignments.After(State, changes, []), fresh = ClusterAssignments.Of(State);
+            ClusterAssignments next = _assignments.After(State, changes, new HashSet<NodeId>()), fresh = ClusterAssignments.Of(State);
             foreach (NodeRecord node in State.Nodes)
                 Holds(next.Of(node.Id, _assignments.Of(node.Id)).Digest == fresh.Of(node.Id).Digest, $"{node.Name} has missed a change");
             (_assignments, _assigned) = (next, State);

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.Concurrent;
 
 namespace Cluster.Control.Dispatcher.Assignments;
 
@@ -14,13 +14,13 @@ public sealed class ClusterAssignments
 
     /// <summary>
     /// The version at which each node's own items last changed. A node is absent if they have not changed since
-    /// <see cref="_beganAt"/>.
+    /// <see cref="_beganAt"/>. Later instances write to it too, which at worst makes this one build items again.
     /// </summary>
-    private readonly ImmutableDictionary<NodeId, ulong> _changedAt;
+    private readonly ConcurrentDictionary<NodeId, Versions> _changedAt;
 
     private readonly ulong _beganAt;
 
-    private ClusterAssignments(StoreView view, EndpointDirectory endpoints, ImmutableDictionary<NodeId, ulong> changedAt, ulong beganAt) =>
+    private ClusterAssignments(StoreView view, EndpointDirectory endpoints, ConcurrentDictionary<NodeId, Versions> changedAt, ulong beganAt) =>
         (_view, _endpoints, _changedAt, _beganAt) = (view, endpoints, changedAt, beganAt);
 
     /// <summary>Whether the changes that led to this instance took traffic away from a task.</summary>
@@ -33,35 +33,47 @@ public sealed class ClusterAssignments
             .Concat(view.Networks.Select(static row => Change.Of(null, row)))
             .Concat(view.Services.Select(static row => Change.Of(null, row)));
         if (view.Networks.Any()) rows = rows.Concat(view.Tasks.Select(static row => Change.Of(null, row))); // else no task has an address
-        return new(view, EndpointDirectory.Empty.After(view, rows, new AffectedNodes()), ImmutableDictionary<NodeId, ulong>.Empty, view.Version);
+        return new(view, EndpointDirectory.Empty.After(view, rows, new AffectedNodes()), [], view.Version);
     }
 
     /// <param name="view">The state that includes the changes. It may be newer, if the additional changes are also
     /// applied before the result is read.</param>
     /// <param name="changes">The changes committed since this instance was created.</param>
     /// <param name="concerned">Receives the nodes whose set may have changed.</param>
-    public ClusterAssignments After(StoreView view, IReadOnlyList<Change> changes, SortedSet<NodeId> concerned)
+    public ClusterAssignments After(StoreView view, IReadOnlyList<Change> changes, ISet<NodeId> concerned)
     {
         AffectedNodes affected = new();
         EndpointDirectory endpoints = _endpoints.After(view, changes, affected);
-        SortedSet<NodeId> nodes = [];
-        foreach (Change change in changes) NodeItems.AddConcerned(view, change, nodes);
-        ImmutableDictionary<NodeId, ulong> changedAt = _changedAt.SetItems(nodes.Select(node => KeyValuePair.Create(node, view.Version)))
-            .RemoveRange(changes.Where(static change => change is { IsDeletion: true, Before: NodeRecord })
-                .Select(static change => ((NodeRecord)change.Before!).Id));
+        HashSet<NodeId> nodes = [], grown = [];
+        foreach (Change change in changes)
+        {
+            if (NodeItems.FindNewTask(change) is { } task) grown.Add(task.NodeId);
+            else NodeItems.AddConcerned(view, change, nodes);
+        }
+
+        foreach (NodeId node in nodes) _changedAt[node] = new(view.Version, view.Version);
+        foreach (NodeId node in grown) _changedAt[node] = _changedAt.GetValueOrDefault(node) with { Any = view.Version };
+        concerned.UnionWith(grown);
+        foreach (Change change in changes)
+            if (change is { IsDeletion: true, Before: NodeRecord removed }) _changedAt.TryRemove(removed.Id, out _);
         concerned.UnionWith(nodes);
         if (affected.IsEverybody) concerned.UnionWith(view.Nodes.Select(static node => node.Id));
         else if (affected.Networks.Count > 0) concerned.UnionWith(endpoints.NodesOn(affected.Networks));
-        return new(view, endpoints, changedAt, _beganAt) { TakesTrafficAway = affected.TakesTrafficAway };
+        return new(view, endpoints, _changedAt, _beganAt) { TakesTrafficAway = affected.TakesTrafficAway };
     }
 
     /// <param name="held">An earlier set of the node, whose unchanged parts are reused.</param>
     public AssignmentSet Of(NodeId node, AssignmentSet? held = null)
     {
-        ulong changedAt = Math.Max(_beganAt, _changedAt.GetValueOrDefault(node));
-        NodeItems own = held is not null && held.Own.Version >= changedAt ? held.Own : NodeItems.Build(_view, node, held?.Own.Items);
+        Versions changedAt = _changedAt.GetValueOrDefault(node);
+        NodeItems own =
+            held is null || held.Own.Version < Math.Max(_beganAt, changedAt.BeyondNewTasks) ? NodeItems.Build(_view, node, held?.Own.Items)
+            : held.Own.Version < changedAt.Any ? held.Own.WithNewTasks(_view, node)
+            : held.Own;
         return new(new(_view.Incarnation, _view.Version), own, _endpoints.Of(own.Networks));
     }
+
+    private readonly record struct Versions(ulong Any, ulong BeyondNewTasks);
 }
 
 /// <summary>The set of nodes that a batch of changes affects.</summary>

@@ -13,21 +13,35 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
 {
     /// <param name="view">Committed state.</param>
     /// <param name="held">Earlier items of the node. Those of unchanged tasks are used again, which saves their digests.</param>
-    public static NodeItems Build(StoreView view, NodeId id, ItemGroup? held)
+    public static NodeItems Build(StoreView view, NodeId id, ItemGroup? held) => Build(view, id, view.TasksOfNode(id), held);
+
+    /// <summary>Returns the task that the change adds to its node's items, if that is all it does to them.</summary>
+    public static TaskRecord? FindNewTask(Change change) =>
+        change is { Before: null or TaskRecord { NodeId.IsNone: true }, After: TaskRecord { NodeId.IsNone: false } task } ? task : null;
+
+    /// <summary>Builds only the items of further tasks. Nothing else may have changed for the node.</summary>
+    public NodeItems WithNewTasks(StoreView view, NodeId id)
+    {
+        NodeItems added = Build(view, id, view.TasksOfNode(id).Where(task => Items.Get(AssignmentKey.Of(task.Id)) is null), held: null);
+        SortedDictionary<AssignmentKey, AssignmentItem?> changes = [];
+        foreach (AssignmentItem item in added.Items.Items) changes.Add(item.Key, item);
+        return new(Items.With(changes), Networks.Union(added.Networks).Order().ToValueList(), view.Version);
+    }
+
+    private static NodeItems Build(StoreView view, NodeId id, IEnumerable<TaskRecord> ofNode, ItemGroup? held)
     {
         SortedDictionary<TemplateId, AssignmentItem> templates = [];
         List<AssignmentItem> tasks = [];
         SortedDictionary<SecretId, AssignmentItem> files = [];
         SortedSet<NetworkId> networks = [];
-        foreach (TaskRecord task in view.TasksOfNode(id))
+        foreach (TaskRecord task in ofNode)
         {
             if (Assign(view, task) is not { } assignment) continue;
-            AssignmentItem? known = held?.Get(AssignmentKey.Of(task.Id));
-            tasks.Add(known is { } same && assignment.Equals(same.Content) ? same : AssignmentItem.Of(assignment));
+            tasks.Add(ItemOf(assignment, held));
             if (!templates.ContainsKey(task.Template)) templates.Add(task.Template, AssignmentItem.Of(assignment.Template));
             if (!task.IsLive()) continue;
-            networks.UnionWith(
-                task.Addresses.Select(static address => address.NetworkId).Where(static network => network != NetworkRecord.IngressId));
+            foreach (AttachedAddress address in task.Addresses)
+                if (address.NetworkId != NetworkRecord.IngressId) networks.Add(address.NetworkId);
             foreach (SecretReference file in assignment.Template.Container.Secrets)
             {
                 if (!files.ContainsKey(file.Id) && view.GetSecret(file.Id) is { } row) files.Add(file.Id, AssignmentItem.Of(row));
@@ -49,7 +63,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     /// nodes of services whose stop periods or container-visible labels changed, and a node whose name or container
     /// attachments changed.
     /// </summary>
-    public static void AddConcerned(StoreView view, Change change, SortedSet<NodeId> nodes)
+    public static void AddConcerned(StoreView view, Change change, HashSet<NodeId> nodes)
     {
         switch (change)
         {
@@ -92,6 +106,13 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
                 break;
         }
     }
+
+    /// <summary>The observed state is no part of the digest, and only matters in an item that is sent.</summary>
+    private static AssignmentItem ItemOf(TaskAssignment task, ItemGroup? held) =>
+        held?.Get(AssignmentKey.Of(task.TaskId)) is { Content: TaskAssignment known } item
+            && known == task with { ObservedState = known.ObservedState }
+            ? item
+            : AssignmentItem.Of(task);
 
     private static ValueList<ContainerAttachment> AttachmentsOf(object? node) => (node as NodeRecord)?.Description.Attachments ?? [];
 

@@ -25,10 +25,10 @@ internal static partial class DaemonProgram
     private const string LogName = "Cluster.Daemon";
 
     /// <summary>
-    /// A manager's event loop and its snapshot each keep a thread of the pool for seconds. On a small machine none would
+    /// A manager's snapshot keeps a thread of the pool for seconds. On a small machine few would
     /// be left for Raft's messages, and the pool takes seconds to add one while the processors are busy.
     /// </summary>
-    private const int BusyThreads = 2;
+    private const int BusyThreads = 1;
 
     /// <summary>
     /// A component that has not stopped by then is hung or blocked, and ends with the process. At machine shutdown, the

@@ -27,7 +27,6 @@ namespace Cluster.Manager;
 /// </summary>
 public sealed partial class ManagerRole : IAsyncDisposable
 {
-    private static readonly TimeSpan SessionTick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ManagerRoleOptions _options;
@@ -123,7 +122,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
         _channels.Dispose();
         await _snapshots.DisposeAsync();
         _snapshotReceiver.Dispose();
-        await _control.DisposeAsync();
+        _control.Dispose();
         _trust.Stop();
         _addressed.Dispose();
         _external.Dispose();
@@ -152,10 +151,9 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private async Task RunAsync(CancellationToken ct)
     {
         using CancellationTokenSource together = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        await using ITimer ticker = _options.TimeProvider.CreateTimer(_ => _control.TryPost(TickSessions), null, SessionTick, SessionTick);
         Task[] parts =
         [
-            Task.Run(() => _control.RunAsync(_raft, together.Token), CancellationToken.None),
+            _control.RunAsync(_raft, TickSessions, together.Token),
             _raft.RunAsync(together.Token),
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
@@ -213,10 +211,10 @@ public sealed partial class ManagerRole : IAsyncDisposable
         }
     }
 
-    private void TickSessions()
+    private TimeSpan TickSessions()
     {
-        _sessions.Tick();
         _reports.Tick();
+        return _sessions.Tick();
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Method} failed unexpectedly")]

@@ -37,8 +37,8 @@ public sealed class AgentSession(NodeId nodeId, string id, ulong epoch, IAgentSt
     internal TimeSpan Deadline => Heard + Heartbeats.TimeoutFor(Timeout);
 
     /// <summary>
-    /// How far the agent's clock was ahead of this manager's at the last heartbeat. Null until the agent has reported
-    /// its time.
+    /// How far the agent's clock was ahead of this manager's at the last heartbeat. Null once the leader has been
+    /// told.
     /// </summary>
     internal TimeSpan? ClockSkew { get; set; }
 

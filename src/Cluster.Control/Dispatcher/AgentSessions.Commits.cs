@@ -8,7 +8,7 @@ namespace Cluster.Control.Dispatcher;
 /// <summary>Applies commits to the sessions. A commit wakes only the sessions of the nodes that it affects.</summary>
 public sealed partial class AgentSessions
 {
-    private readonly SortedSet<NodeId> _concerned = [];
+    private readonly HashSet<NodeId> _concerned = [];
     private readonly PlacementBurst _burst = new();
     private readonly List<AgentSession> _awaited = [];
     private volatile ClusterAssignments _assignments = ClusterAssignments.Of(StoreSnapshot.Empty);
@@ -97,7 +97,7 @@ public sealed partial class AgentSessions
 
     private void WakeConcerned()
     {
-        foreach (NodeId node in _concerned) Find(node)?.Stream.ChangeAssignments();
+        foreach (NodeId node in _concerned.Order()) Find(node)?.Stream.ChangeAssignments();
         _concerned.Clear();
     }
 
@@ -107,6 +107,7 @@ public sealed partial class AgentSessions
         foreach (AgentSession session in _awaited.Where(session => session.ReadyAt <= view.Version && IsPresent(session)))
         {
             session.IsWelcome = true;
+            _unreported.Add(session.NodeId);
             session.Stream.Welcome(session, ManagerAddresses.Of(view), IdentityOf(view.GetNode(session.NodeId)!, view));
         }
 

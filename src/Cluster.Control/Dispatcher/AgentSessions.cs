@@ -28,11 +28,16 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     private readonly SortedDictionary<NodeId, AgentSession> _sessions = [];
     private readonly SortedSet<(TimeSpan At, NodeId Node)> _deadlines = [];
     private readonly Dictionary<NodeId, Queue<TimeSpan>> _openings = [];
+    private readonly SortedSet<NodeId> _unreported = [];
+    private ulong _reportedTerm;
     private TimeSpan _heartbeatPeriod;
     private TimeSpan _leaderSeenAt;
     private int _endedWithoutLeader;
 
     public int Count => _sessions.Count;
+
+    /// <summary>How often <see cref="Tick"/> must be called. The end of a burst should be noticed soon.</summary>
+    public TimeSpan TickPeriod => TimeSpan.FromSeconds(_burst.Holds ? 0.25 : Math.Clamp(_heartbeatPeriod.TotalSeconds / 5, 0.1, 1));
 
     /// <summary>Returns the node's session if its agent has been welcomed.</summary>
     public AgentSession? Find(NodeId node) => _sessions.GetValueOrDefault(node) is { IsWelcome: true } session ? session : null;
@@ -108,7 +113,7 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     }
 
     /// <summary>
-    /// Must be called several times per shortest heartbeat period. Ends sessions that have timed out. Ends all sessions
+    /// Must be called once in each <see cref="TickPeriod"/>. Ends sessions that have timed out. Ends all sessions
     /// after some time without a leader, so that their agents move to better-informed managers. Returns the number
     /// ended for each reason.
     /// </summary>
@@ -124,11 +129,29 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     }
 
     /// <summary>
-    /// Returns the welcomed sessions for the leader, ordered by node id. The leader learns of the other sessions when
-    /// they begin.
+    /// Returns the welcomed sessions that were heard since the last report, ordered by node id. The leader learns of
+    /// the other sessions when they begin.
     /// </summary>
-    public IReadOnlyList<SessionReport> Report(TimeSpan now) =>
-        [.. _sessions.Values.Where(session => session.IsWelcome).Select(session => session.Report(now))];
+    /// <param name="now">The machine's monotonic time.</param>
+    /// <param name="term">Raft's term. A new leader is told of all sessions.</param>
+    public IReadOnlyList<SessionReport> TakeReport(TimeSpan now, ulong term)
+    {
+        if (term != _reportedTerm) ReportLost();
+        _reportedTerm = term;
+        List<SessionReport> reports = [];
+        foreach (NodeId node in _unreported)
+        {
+            if (Find(node) is not { } session) continue;
+            reports.Add(session.Report(now));
+            session.ClockSkew = null; // one late heartbeat must not count as several
+        }
+
+        _unreported.Clear();
+        return reports;
+    }
+
+    /// <summary>Makes the next report name all sessions.</summary>
+    public void ReportLost() => _unreported.UnionWith(_sessions.Keys);
 
     private bool IsPresent(AgentSession session) => _sessions.GetValueOrDefault(session.NodeId) == session;
 
@@ -166,6 +189,7 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         _deadlines.Remove((session.Deadline, session.NodeId));
         (session.Heard, session.Timeout) = (heard, timeout);
         _deadlines.Add((session.Deadline, session.NodeId));
+        _unreported.Add(session.NodeId);
     }
 
     private bool MayOpen(NodeId node, TimeSpan now)

@@ -6,7 +6,7 @@ namespace Cluster.Control.Dispatcher;
 /// </summary>
 public sealed class ClockSkews
 {
-    private const int MaxSamples = 30;
+    private const int MaxSamples = 10;
     private const int MinSamples = 5;
 
     /// <summary>A smaller difference is not worth updating the node record.</summary>

@@ -16,7 +16,7 @@ internal sealed class PlacementBurst
     /// A burst ends after this time with fewer tasks. One quiet tick says nothing: ticks come in bunches on a busy manager,
     /// and the reports that answer an early round slow the leader down, which causes the next one.
     /// </summary>
-    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1);
 
     /// <summary>The wait is a few times as long as it takes to serve all sessions once.</summary>
     private static readonly TimeSpan WaitForEachSession = TimeSpan.FromMilliseconds(3), LongestWait = TimeSpan.FromSeconds(10);

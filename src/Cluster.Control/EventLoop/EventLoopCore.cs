@@ -8,9 +8,9 @@ namespace Cluster.Control.EventLoop;
 
 /// <summary>
 /// The core of a manager's event loop, which owns the replica, sequencer, control loops and cluster clock. All access
-/// to the speculative state runs as work in an iteration. After the work, an iteration runs the control loops, proposes
-/// entries to Raft, publishes the committed state, and only then responds, so a caller always finds its effect in the
-/// published state. It runs on one thread, and time stands still during an iteration.
+/// to the speculative state runs as work in an iteration. After the work, an iteration proposes entries to Raft, publishes
+/// the committed state, and only then responds, so a caller always finds its effect in the published state. The control
+/// loops come last, since nobody waits for them. It runs on one thread, and time stands still during an iteration.
 /// </summary>
 public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
 {
@@ -125,8 +125,8 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         foreach (Action action in work) action();
         if (_reads.Begin() is { } read) _host.ReadIndex(read);
         Flush();
-        if (RunLoops()) Flush();
         Publish();
+        if (RunLoops()) Flush();
         if (Sequencer.State != LeadershipState.Leading) return null;
         if (Loops.HasWork && Sequencer.UnacknowledgedEntries == 0) return TimeSpan.Zero;
         return _loopsWake is not { } wake ? null : wake <= Now ? TimeSpan.Zero : wake - Now < LongestRest ? wake - Now : LongestRest;

@@ -12,13 +12,12 @@ namespace Cluster.Manager.EventLoop;
 /// <summary>
 /// Runs the iterations of an <see cref="EventLoopCore"/>, whenever work arrives or the core asks for one.
 /// </summary>
-internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposable
+internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
 {
-    private readonly EventLoopQueue _work = new();
+    private readonly EventLoopQueue _work;
     private readonly TimeProvider _timeProvider;
     private readonly ILogger _logger;
     private readonly long _startedAt;
-    private readonly ITimer _wake;
     private volatile bool _hasCaughtUp;
     private RaftHost? _raft;
     private Task _handedOver = Task.CompletedTask;
@@ -28,7 +27,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
         ILogger<ManagerEventLoop> logger)
     {
         (_timeProvider, _logger, _startedAt) = (timeProvider, logger, timeProvider.GetTimestamp());
-        _wake = timeProvider.CreateTimer(_ => _work.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _work = new(timeProvider);
         Committed = new Observed<StoreSnapshot>(start);
         Core = new EventLoopCore(start, appliedIndex, sequencerOptions, new ControlLoopOptions(), ids, random, this);
         Core.LeadershipChanged += leads => LogLeadership(_logger, leads, Leadership.Current.Term);
@@ -57,16 +56,36 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
     /// </summary>
     public bool IsCurrent => _hasCaughtUp && !Leadership.Current.Leader.IsNone;
 
-    public async Task RunAsync(RaftHost raft, CancellationToken ct)
+    /// <summary>
+    /// Runs on a thread of its own. It waits behind nobody in the thread pool, and a tick at rest wakes no other thread.
+    /// </summary>
+    /// <param name="raft">Takes the proposals.</param>
+    /// <param name="tick">Runs on the loop, and returns how often it must.</param>
+    /// <param name="ct">Ends the loop.</param>
+    public Task RunAsync(RaftHost raft, Func<TimeSpan> tick, CancellationToken ct)
     {
         _raft = raft;
-        while (await _work.WaitAsync(ct))
+        return Task.Factory.StartNew(() => Run(tick, ct), ct, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    }
+
+    private void Run(Func<TimeSpan> tick, CancellationToken ct)
+    {
+        (TimeSpan tickedAt, TimeSpan period) = (TimeSpan.Zero, TimeSpan.Zero);
+        while (true)
         {
-            TimeSpan? next = Core.Run(_work.Take(), _timeProvider.GetElapsedTime(_startedAt), _timeProvider.GetUtcNow());
-            _wake.Change(next ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            TimeSpan now = _timeProvider.GetElapsedTime(_startedAt);
+            if (now >= tickedAt + period)
+            {
+                tickedAt = now;
+                _work.TryAdd(() => period = tick()); // behind the heartbeats that have arrived
+            }
+
+            TimeSpan? next = Core.Run(_work.Take(), now, _timeProvider.GetUtcNow());
 
             // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
-            await _handedOver.WaitAsync(ct);
+            if (!_handedOver.IsCompleted) WaitHandle.WaitAny([((IAsyncResult)_handedOver).AsyncWaitHandle, ct.WaitHandle]);
+            TimeSpan untilTick = tickedAt + period - now;
+            _work.Wait(next < untilTick ? next.Value : untilTick, ct);
         }
     }
 
@@ -74,11 +93,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
     public void RaftProgressed(Ready ready, Stream? snapshot) =>
         _work.AddFromRaft(() => Core.Take(ready, snapshot), ready.Committed.Sum(static entry => (long)entry.Size));
 
-    public async ValueTask DisposeAsync()
-    {
-        _work.Complete();
-        await _wake.DisposeAsync();
-    }
+    public void Dispose() => _work.Complete();
 
     void IEventLoopHost.ReadIndex(ulong token) => _handedOver = _raft!.PostAsync(core => core.ReadIndex(token), CancellationToken.None).AsTask();
 
@@ -117,7 +132,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
         return await answer.Task.WaitAsync(ct);
     }
 
-    /// <summary>Posts a recurring action, which is dropped if the loop is far behind.</summary>
+    /// <summary>Posts an action that is dropped if the loop is far behind.</summary>
     public void TryPost(Action action) => _work.TryAdd(action);
 
     /// <summary>
@@ -133,12 +148,12 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IAsyncDisposabl
             while (true)
             {
                 Task moved = Leadership.Next;
-                TaskCompletionSource<bool> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-                await PostAsync(() => Core.Read(isConfirmed => answer.TrySetResult(isConfirmed)), giveUp.Token);
-                if (await answer.Task.WaitAsync(giveUp.Token))
+                TaskCompletionSource<StoreSnapshot?> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                await _work.AddReadAsync(() => Core.Read(isConfirmed => answer.TrySetResult(isConfirmed ? Committed.Current : null)), giveUp.Token);
+                if (await answer.Task.WaitAsync(giveUp.Token) is { } state)
                 {
                     _hasCaughtUp = true;
-                    return Committed.Current;
+                    return state;
                 }
 
                 await Task.WhenAny(moved, Task.Delay(ReadRetryDelay, _timeProvider, giveUp.Token));

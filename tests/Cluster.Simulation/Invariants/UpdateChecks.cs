@@ -94,11 +94,11 @@ internal sealed class UpdateChecks(SimulationWorld world)
                 + $"{open} others have not come to run, with a parallelism of {parallelism}");
     }
 
-    /// <summary>The first new task of its slot, as long as it may take; in a global service not where the node is away.</summary>
+    /// <summary>The first new task of its slot, as long as it may take; in a global service not on a node that is away or unsuited.</summary>
     private bool IsAwaited(StoreSnapshot before, StoreSnapshot state, ServiceRecord service, TaskRecord task)
     {
         var since = task.Meta.CreatedAt > service.Update!.StartedAt ? task.Meta.CreatedAt : service.Update.StartedAt;
-        bool isAway = !task.SlotNode.IsNone && !GlobalChecks.IsAvailable(state, task.SlotNode);
+        bool isAway = !task.SlotNode.IsNone && !(GlobalChecks.IsAvailable(state, task.SlotNode) && Suits(state.GetNode(task.SlotNode)!, service));
         return !isAway && task.StartAfter.IsNone && !task.Status.State.IsTerminal() && !HasCome(before, task)
             && state.Time < since + world.Plan.Loops.UpdateTimeout;
     }
@@ -108,8 +108,10 @@ internal sealed class UpdateChecks(SimulationWorld world)
         state.GetNode(task.NodeId) is { Spec.Availability: not NodeAvailability.Drain } node
         && !state.VolumeClaimsOfService(service.Spec.Name).Any(claim =>
             claim.Key.Slot == task.Slot && state.FindVolume(claim.NodeId, claim.Key.Volume) is { IsClosed: true })
-        && service.Spec.Placement.Constraints.All(
-            text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));
+        && Suits(node, service);
+
+    private static bool Suits(NodeRecord node, ServiceRecord service) => service.Spec.Placement.Constraints.All(
+        text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));
 
     private static bool HasNew(StoreSnapshot state, ServiceRecord service, int slot) =>
         state.TasksOfSlot(service.Id, slot).Any(task => task.DesiredState <= TaskState.Running && task.Template == service.Template);

@@ -129,7 +129,7 @@ internal sealed class ManagerProcess
 
     private void ReportSessions()
     {
-        IReadOnlyList<SessionReport> sessions = Sessions.Report(Control.Core.Elapsed);
+        IReadOnlyList<SessionReport> sessions = Sessions.TakeReport(Control.Core.Elapsed, Control.Leadership.Term);
         if (sessions.Count == 0) return;
         DateTimeOffset wall = Machine.Clock.Wall;
         Leader.Call(
@@ -141,7 +141,8 @@ internal sealed class ManagerProcess
             },
             answer =>
             {
-                if (answer is { Ended.Count: > 0 }) Control.Post(() => Sessions.End(sessions, answer.Ended));
+                if (answer is null) Control.Post(Sessions.ReportLost);
+                else if (answer is { Ended.Count: > 0 }) Control.Post(() => Sessions.End(sessions, answer.Ended));
             });
     }
 }

@@ -83,12 +83,27 @@ public sealed class AgentSessionsTests
     public void Late_answer_of_the_leader_ends_no_session_that_has_begun_since()
     {
         Welcome();
-        IReadOnlyList<SessionReport> told = _sessions.Report(_now);
+        IReadOnlyList<SessionReport> told = _sessions.TakeReport(_now, term: 1);
         AgentSession newer = Welcome();
         _sessions.End(told, [_node]);
         Assert.Equal(["welcome"], SaidTo(newer));
-        _sessions.End(_sessions.Report(_now), [_node]);
+        _sessions.End(_sessions.TakeReport(_now, term: 1), [_node]);
         Assert.Equal(["welcome", "end"], SaidTo(newer));
+    }
+
+    [Fact]
+    public void Leader_hears_of_a_heartbeat_once_unless_the_report_is_lost_or_the_leader_new()
+    {
+        AgentSession session = Welcome();
+        _sessions.Heard(session, TimeSpan.FromSeconds(-9), _now);
+        Assert.Equal(TimeSpan.FromSeconds(-9), Assert.Single(_sessions.TakeReport(_now, term: 1)).ClockSkew);
+        Assert.Empty(_sessions.TakeReport(_now, term: 1));
+
+        _sessions.ReportLost();
+        Assert.Null(Assert.Single(_sessions.TakeReport(_now, term: 1)).ClockSkew);
+        Assert.Equal(Period, Assert.Single(_sessions.TakeReport(_now + Period, term: 2)).HeartbeatAge);
+        _sessions.Heard(session, null, _now + Period);
+        Assert.Equal(TimeSpan.Zero, Assert.Single(_sessions.TakeReport(_now + Period, term: 2)).HeartbeatAge);
     }
 
     [Fact]
@@ -131,10 +146,10 @@ public sealed class AgentSessionsTests
     {
         AgentSession session = Open();
         _sessions.Begin(session, _scene.State.Version + 1, _scene.State);
-        Assert.Empty(_sessions.Report(_now));
+        Assert.Empty(_sessions.TakeReport(_now, term: 1));
         Commit(t => t.Put(t.GetNode(_node)! with { Status = new NodeStatus { State = NodeState.Ready } }));
         Assert.Equal(["welcome"], SaidTo(session));
-        Assert.Equal(_node, Assert.Single(_sessions.Report(_now)).NodeId);
+        Assert.Equal(_node, Assert.Single(_sessions.TakeReport(_now, term: 1)).NodeId);
     }
 
     [Fact]

@@ -115,8 +115,7 @@ public sealed record DispatcherClientOptions
 
     /// <summary>
     /// Opens a channel to a manager's address, with this node's certificate. The channel is disposed with its session.
-    /// It should detect a dead peer (keep-alive pings) and accept messages as large as a complete assignment set (about
-    /// 1 KiB per task).
+    /// It should accept messages as large as a complete assignment set (about 1 KiB per task).
     /// </summary>
     public required Func<string, ChannelBase> OpenChannel { get; init; }
 

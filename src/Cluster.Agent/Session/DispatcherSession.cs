@@ -23,6 +23,9 @@ internal sealed class DispatcherSession : IDispatcherSession
     private readonly Action<ValueList<string>> _followManagers;
     private readonly Action<DesiredIdentity> _followIdentity;
     private readonly TimeProvider _timeProvider;
+    private readonly HeartbeatWatch _watch;
+    private TimeSpan _heartbeatPeriod;
+    private volatile string? _givenUp;
 
     public DispatcherSession(
         string manager,
@@ -36,6 +39,7 @@ internal sealed class DispatcherSession : IDispatcherSession
         (Manager, _nodeId, _channel, _ending, _followManagers, _followIdentity, _timeProvider) =
             (manager, nodeId, channel, ending, followManagers, followIdentity, timeProvider);
         _call = new Api.V1.Dispatcher.DispatcherClient(channel).Session(cancellationToken: ending.Token);
+        _watch = new(() => (channel as Rpc.RpcChannel)?.BytesReceived, GiveUp, timeProvider);
     }
 
     public string Manager { get; }
@@ -65,6 +69,7 @@ internal sealed class DispatcherSession : IDispatcherSession
         }
 
         Welcome = SessionCodec.ToModel(_call.ResponseStream.Current.Welcome);
+        _heartbeatPeriod = Welcome.HeartbeatPeriod;
         _followManagers(Welcome.Managers);
         if (Welcome.Identity is { } identity) _followIdentity(identity);
     }
@@ -76,12 +81,14 @@ internal sealed class DispatcherSession : IDispatcherSession
             ManagerMessage? message = Decode(_call.ResponseStream.Current);
             if (message is ManagerMessage.ManagerList list) _followManagers(list.Addresses);
             if (message is ManagerMessage.RoleChange change) _followIdentity(change.Identity);
+            if (message is ManagerMessage.HeartbeatAcknowledgement { HeartbeatPeriod: { } period }) _heartbeatPeriod = period;
             if (message is not null) yield return message;
         }
     }
 
     public async Task SendAsync(AgentMessage message, CancellationToken ct)
     {
+        if (message is AgentMessage.Heartbeat) _watch.Expect(_heartbeatPeriod, _ending.Token);
         try
         {
             await _call.RequestStream.WriteAsync(SessionCodec.ToProto(message, _timeProvider.GetUtcNow()), ct);
@@ -144,6 +151,7 @@ internal sealed class DispatcherSession : IDispatcherSession
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
+        await _watch.Checking;
         _call.Dispose();
         (_channel as IDisposable)?.Dispose();
         _ending.Dispose();
@@ -175,8 +183,14 @@ internal sealed class DispatcherSession : IDispatcherSession
         }
     }
 
-    private static SessionLostException Lost(Exception cause) =>
-        new(cause is RpcException rpc ? $"{rpc.StatusCode}: {rpc.Status.Detail}" : cause.Message, cause);
+    private void GiveUp(string reason)
+    {
+        _givenUp = reason;
+        _ending.Cancel();
+    }
+
+    private SessionLostException Lost(Exception cause) =>
+        new(_givenUp ?? (cause is RpcException rpc ? $"{rpc.StatusCode}: {rpc.Status.Detail}" : cause.Message), cause);
 }
 
 /// <summary>Encodes log lines for sending to the manager.</summary>

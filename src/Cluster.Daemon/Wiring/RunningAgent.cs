@@ -25,8 +25,6 @@ internal sealed class RunningAgent : IAgentRole
     private const int MaxMessageBytes = 64 << 20;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
     // A connection keeps the certificate that it started with; only a new one presents the renewed certificate.
     private static readonly TimeSpan MaxConnectionAge = TimeSpan.FromHours(1);
@@ -173,8 +171,6 @@ internal sealed class RunningAgent : IAgentRole
         Tls = tls,
         MaxReceiveMessageBytes = MaxMessageBytes,
         ConnectTimeout = ConnectTimeout,
-        KeepAlivePingDelay = PingDelay,
-        KeepAlivePingTimeout = PingTimeout,
         MaxConnectionAge = MaxConnectionAge,
     });
 

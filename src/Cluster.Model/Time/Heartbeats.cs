@@ -8,4 +8,10 @@ public static class Heartbeats
     /// rule.
     /// </summary>
     public static TimeSpan TimeoutFor(TimeSpan period) => period * 3;
+
+    /// <summary>
+    /// An agent leaves a manager from which nothing arrives for this long after a heartbeat. It then has more than a
+    /// period to find another one, before the leader marks its node as down.
+    /// </summary>
+    public static TimeSpan AnswerTimeoutFor(TimeSpan period) => TimeSpan.FromSeconds(Math.Max(3, 0.6 * period.TotalSeconds));
 }

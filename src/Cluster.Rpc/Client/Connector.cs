@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -11,6 +12,14 @@ namespace Cluster.Rpc.Client;
 /// </summary>
 internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
 {
+    /// <summary>TCP_INFO, and the place of tcpi_bytes_received in it (linux/tcp.h).</summary>
+    private const int TcpInfo = 11, BytesReceivedAt = 128;
+
+    private ImmutableList<Socket> _sockets = [];
+
+    /// <inheritdoc cref="RpcChannel.BytesReceived"/>
+    public long? BytesReceived => address.UnixPath is null ? _sockets.Sum(BytesReceivedBy) : null;
+
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         Stream transport = await OpenAsync(cancellationToken);
@@ -40,12 +49,27 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
             EndPoint endPoint =
                 address.UnixPath is null ? new DnsEndPoint(address.Host, address.Port) : new UnixDomainSocketEndPoint(address.UnixPath);
             await socket.ConnectAsync(endPoint, cancellationToken);
+            ImmutableInterlocked.Update(ref _sockets, all => all.RemoveAll(static one => one.SafeHandle.IsClosed).Add(socket));
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    private static long BytesReceivedBy(Socket socket)
+    {
+        Span<byte> info = stackalloc byte[BytesReceivedAt + sizeof(long)];
+        try
+        {
+            socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, info);
+            return BitConverter.ToInt64(info[BytesReceivedAt..]);
+        }
+        catch (Exception e) when (e is ObjectDisposedException or SocketException)
+        {
+            return 0;
         }
     }
 

@@ -36,7 +36,7 @@ public sealed class DispatcherClientTests : IAsyncLifetime
     {
         _server = new RpcServer(new RpcServerOptions
         {
-            Endpoints = [RpcEndpoint.Unix(Path.Combine(_directory, "m.sock"))],
+            Endpoints = [RpcEndpoint.Unix(Path.Combine(_directory, "m.sock")), RpcEndpoint.PlainTcp(new(System.Net.IPAddress.Loopback, 0))],
             Services = [Dispatcher.BindService(_manager), LogRelay.BindService(_manager.Logs)],
         });
         await _server.StartAsync(Ct);
@@ -84,6 +84,33 @@ public sealed class DispatcherClientTests : IAsyncLifetime
 
         Assert.Equal(["unix:///other"], client.Managers);
         Assert.Single(lists);
+    }
+
+    [Fact]
+    public async Task Stays_while_heartbeats_are_answered_and_leaves_a_manager_that_falls_silent()
+    {
+        _manager.Play = async (requests, responses, ct) =>
+        {
+            await requests.MoveNext(ct);
+            await responses.WriteAsync(Welcome("s1"), ct);
+            for (int beats = 0; await requests.MoveNext(ct); beats++)
+                if (beats < 3) await responses.WriteAsync(new ManagerMessage { HeartbeatAck = new() }, ct);
+        };
+        HeldTime time = new(TimeSpan.FromSeconds(3));
+        await using IDispatcherSession session = await Client([_server!.Addresses[1].ToString()], time: time).OpenAsync(Presented, Ct);
+        await using var answers = session.ReadAsync(Ct).GetAsyncEnumerator(Ct);
+        int answered = 0;
+        SessionLostException lost = await Assert.ThrowsAsync<SessionLostException>(async () =>
+        {
+            while (true)
+            {
+                await session.SendAsync(Cluster.Agent.Session.AgentMessage.Heartbeat.Instance, Ct);
+                if (answered < 3 && await answers.MoveNextAsync()) answered++;
+                if (time.Held.TryRead(out Action? expire)) expire();
+                await Task.Yield();
+            }
+        });
+        Assert.Equal((3, "the manager did not answer within 3 s"), (answered, lost.Message));
     }
 
     [Fact]
@@ -194,8 +221,10 @@ public sealed class DispatcherClientTests : IAsyncLifetime
         await requests.MoveNext(ct);
     }
 
-    private static DispatcherClient Client(ValueList<string> managers, Action<ValueList<string>>? changed = null) => new(new DispatcherClientOptions
+    private static DispatcherClient Client(
+        ValueList<string> managers, Action<ValueList<string>>? changed = null, TimeProvider? time = null) => new(new DispatcherClientOptions
     {
+        TimeProvider = time ?? TimeProvider.System,
         NodeId = new NodeId(9),
         Managers = managers,
         OpenChannel = address => new RpcChannel(new RpcChannelOptions { Address = RpcAddress.Parse(address) }),

@@ -10,11 +10,9 @@ namespace Cluster.Network;
 /// </summary>
 public sealed partial class NetworkDriver
 {
-    private const int LooksPerRound = 10;
+    private static readonly TimeSpan MaintenancePeriod = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The period is short, because no published port works without the node's rules, and checking for them is cheap.
-    /// </summary>
+    /// <summary>Changed rules are checked this often. No published port works without them.</summary>
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
     /// <summary>The latest network request of each attached task.</summary>
@@ -33,17 +31,27 @@ public sealed partial class NetworkDriver
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(LookPeriod, _options.TimeProvider);
-        for (int look = 1; await timer.WaitForNextTickAsync(ct); look++)
+        TimeProvider time = _options.TimeProvider;
+        for (Task due = Task.Delay(MaintenancePeriod, time, ct); ;)
         {
             try
             {
-                if (look % LooksPerRound == 0) await MaintainAsync(ct);
-                else if (AreRulesChanged()) await RestoreRulesAsync(ct);
+                if (due.IsCompleted)
+                {
+                    await due;
+                    due = Task.Delay(MaintenancePeriod, time, ct);
+                    await MaintainAsync(ct);
+                }
+                else if (await RulesChangeBeforeAsync(due))
+                {
+                    await Task.Delay(LookPeriod, time, ct);
+                    await RestoreRulesAsync(ct);
+                }
             }
             catch (Exception e) when (!ct.IsCancellationRequested) // the edge: what managers told of one node must end no other
             {
                 LogFailed(e.Message);
+                await Task.Delay(LookPeriod, time, ct);
             }
         }
     }
@@ -61,15 +69,13 @@ public sealed partial class NetworkDriver
         return true;
     }, ct);
 
-    /// <summary>
-    /// Whether any program has changed the rules since the last check. Scanning all tasks' devices every second would
-    /// cost too much.
-    /// </summary>
-    private bool AreRulesChanged()
+    /// <summary>Whether any program has changed the rules since the last call, or does so before the task completes.</summary>
+    private async Task<bool> RulesChangeBeforeAsync(Task due)
     {
+        using RuleChanges changes = new();
         using NetfilterSocket rules = new();
         uint before = _lookedAtVersion;
-        return (_lookedAtVersion = rules.Version) != before;
+        return (_lookedAtVersion = rules.Version) != before || await Task.WhenAny(changes.Next, due) != due;
     }
 
     private Task RestoreRulesAsync(CancellationToken ct) => LockedAsync("restore firewall rules", async () =>

@@ -62,7 +62,7 @@ public sealed record AgentHostOptions
     public int ParallelStarts { get; init; } = 2 * Environment.ProcessorCount;
 
     /// <summary>How often <see cref="DescribeAsync"/> is polled. Changes are reported to the managers.</summary>
-    public TimeSpan DescribePeriod { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan DescribePeriod { get; init; } = TimeSpan.FromSeconds(10);
 
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 

@@ -17,7 +17,7 @@ internal sealed partial class StrayShims(
     private const int KillSignal = 9;
     private const int MaxKills = 100;
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(20), PeriodWithoutSuspects = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan KillPeriod = TimeSpan.FromMilliseconds(50);
 
     /// <summary>For containerd to remove the bundle of an interrupted creation, and then for a shim to exit by itself.</summary>
@@ -26,9 +26,9 @@ internal sealed partial class StrayShims(
     public async Task RunAsync(CancellationToken ct)
     {
         IReadOnlySet<TaskId> suspects = new HashSet<TaskId>();
-        while (true)
+        for (TimeSpan pause = Period; ; pause = suspects.Count > 0 ? Period : PeriodWithoutSuspects)
         {
-            await Task.Delay(Period, timeProvider, ct);
+            await Task.Delay(pause, timeProvider, ct);
             try
             {
                 suspects = await SweepAsync(suspects, ct);

@@ -15,6 +15,14 @@ internal static partial class Interop
         return result >= 0 ? new SafeFileHandle(result, ownsHandle: true) : throw Failure("open a netlink socket");
     }
 
+    public static void JoinNetlinkGroup(SafeFileHandle file, int group)
+    {
+        Span<byte> address = stackalloc byte[12]; // struct sockaddr_nl: family, padding, port, groups
+        MemoryMarshal.Write(address, (ushort)AddressFamilyNetlink);
+        MemoryMarshal.Write(address[8..], 1u << (group - 1));
+        if (bind(file, address, address.Length) < 0) throw Failure("listen to netlink");
+    }
+
     public static void Send(SafeFileHandle file, ReadOnlySpan<byte> bytes)
     {
         nint sent = send(file, bytes, (nuint)bytes.Length, 0);
@@ -34,6 +42,9 @@ internal static partial class Interop
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int socket(int family, int type, int protocol);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int bind(SafeFileHandle file, ReadOnlySpan<byte> address, int length);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial nint send(SafeFileHandle file, ReadOnlySpan<byte> bytes, nuint length, int flags);

@@ -18,6 +18,9 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
     /// </summary>
     private static readonly TimeSpan ManagersPeriod = TimeSpan.FromSeconds(3);
 
+    /// <summary>The page holds every task, and the server needs some kilobytes for each while it lists them.</summary>
+    private const int MaxTasks = 100_000;
+
     public async Task RunAsync(CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
@@ -31,8 +34,12 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
         // The first batch confirms that the watch has started. Lists from here on are at least as new, and changes made
         // meanwhile arrive again through the watch.
         if (!await watch.ResponseStream.MoveNext(ct)) return;
+        List<(Service Service, ServiceCounts Counts)> services = await daemon.ListServicesAsync(ct);
+        if (services.Sum(static row => (long)row.Counts.Desired) is > MaxTasks and long tasks)
+            throw new PageError(
+                $"this cluster has {tasks} tasks, and the dashboard shows at most {MaxTasks}: use 'cluster service ls' or the metrics");
         EventReader reader = await EventReader.OfAsync(daemon, ct);
-        await events.SendAsync("state", await ListAsync(ct), ct);
+        await events.SendAsync("state", await ListAsync(services.Select(static row => row.Service), ct), ct);
         while (await watch.ResponseStream.MoveNext(ct))
         {
             WatchBatch batch = watch.ResponseStream.Current;
@@ -45,7 +52,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
         }
     }
 
-    private async Task<JsonObject> ListAsync(CancellationToken ct) => new()
+    private async Task<JsonObject> ListAsync(IEnumerable<Service> services, CancellationToken ct) => new()
     {
         ["viewer"] = new JsonObject
         {
@@ -54,7 +61,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
             ["mayChange"] = viewer is not { Role: UserRole.Reader },
         },
         ["node"] = new JsonArray([.. (await daemon.ListNodesAsync(ct)).Select(node => ObjectJson.Of(node.ToModel()))]),
-        ["service"] = new JsonArray([.. (await daemon.ListServicesAsync(ct)).Select(row => ObjectJson.Of(row.Service.ToModel()))]),
+        ["service"] = new JsonArray([.. services.Select(service => ObjectJson.Of(service.ToModel()))]),
 
         // Similar tasks stand together, so that they compress well.
         ["task"] = Pack((await daemon.ListTasksAsync(serviceId: "", nodeId: "", ct))

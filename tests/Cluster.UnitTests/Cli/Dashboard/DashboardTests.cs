@@ -143,6 +143,15 @@ public sealed class DashboardTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Names_its_limit_instead_of_listing_a_million_tasks()
+    {
+        _daemon.Control.Counts[0].Desired = 1_000_000;
+        using StreamReader live = new(await _dashboard.Browser.GetStreamAsync(new Uri("live", UriKind.Relative)));
+        string? error = (string?)(await RunningDashboard.ReadEventAsync(live, "trouble"))["error"];
+        Assert.StartsWith("this cluster has 1000000 tasks, and the dashboard shows at most 100000", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Tells_who_leads_and_who_follows()
     {
         using StreamReader live = new(await _dashboard.Browser.GetStreamAsync(new Uri("live", UriKind.Relative)));

@@ -40,6 +40,7 @@ internal static class Program
         ("balancers", BalancerBenchmark.RunAsync),
         ("endpoints", EndpointBenchmark.RunAsync),
         ("answers", AnswerBenchmark.RunAsync),
+        ("rest", RestBenchmark.RunAsync),
         ("services", ServicesBenchmark.RunAsync),
         ("stack", StackBenchmark.RunAsync),
         ("limits", LimitsBenchmark.RunAsync),

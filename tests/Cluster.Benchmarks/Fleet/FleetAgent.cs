@@ -1,12 +1,15 @@
 using System.Net.Security;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Threading.Channels;
 using Cluster.Agent.Session;
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
+using Cluster.Model.Ids;
 using Cluster.Rpc;
 using Google.Protobuf;
-using Grpc.Core;
 using AgentMessage = Cluster.Api.V1.AgentMessage;
 using ManagerMessage = Cluster.Api.V1.ManagerMessage;
 using Task = System.Threading.Tasks.Task;
@@ -27,8 +30,8 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
     /// </summary>
     private static readonly SemaphoreSlim Connecting = new(64);
 
-    private readonly Dictionary<(AssignmentKind Kind, string Id), ByteString> _held = [];
-    private readonly HashSet<string> _unreported = [];
+    private readonly Dictionary<(AssignmentKind Kind, UInt128 Id), UInt128> _held = [];
+    private readonly List<string> _unreported = [];
     private readonly Hello _hello = new()
     {
         Description = new NodeDescription
@@ -39,12 +42,16 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
     };
 
     private SslStreamCertificateContext? _certificate;
+    private volatile SessionCall? _call;
+    private TimeSpan _period, _beatAt = TimeSpan.MaxValue, _giveUpAt = TimeSpan.MaxValue;
+
+    public static TimeSpan Now => TimeProvider.System.GetElapsedTime(0);
 
     /// <summary>The benchmark has made the managers itself, so it spares the processors the check of their chain.</summary>
-    public static RpcChannel Connect(string manager, SslStreamCertificateContext? certificate) => new(new()
+    public static RpcChannel Connect(string manager) => new(new()
     {
         Address = RpcAddress.Parse(manager),
-        Tls = new RpcClientTls { Certificate = () => certificate, ValidateServer = static (_, _, _, _) => true },
+        Tls = new RpcClientTls { ValidateServer = static (_, _, _, _) => true },
     });
 
     public async Task JoinAsync(RpcChannel manager, string token, CancellationToken ct)
@@ -56,9 +63,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
                 new() { CsrDer = ByteString.CopyFrom(csr), Token = token, Description = _hello.Description },
                 cancellationToken: ct),
             ct);
-        X509Certificate2[] chain =
-            [.. issued.CertificateChainDer.Concat(issued.RootCertificateDer).Select(static der => X509CertificateLoader.LoadCertificate(der.Span))];
-        _certificate = SslStreamCertificateContext.Create(chain[0].CopyWithPrivateKey(key), [.. chain[1..]], offline: true);
+        using X509Certificate2 own = X509CertificateLoader.LoadCertificate(issued.CertificateChainDer[0].Span);
+        _certificate = SslStreamCertificateContext.Create(
+            own.CopyWithPrivateKey(key), [], offline: true, SslCertificateTrust.CreateForX509Collection([]));
     }
 
     public async Task RunAsync(Model.Specs.ValueList<string> managers, CancellationToken ct)
@@ -71,101 +78,105 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
             {
                 await ServeAsync(remotes.Current, ct);
             }
-            catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException)
+            catch (Exception e) when (e is IOException or SocketException or AuthenticationException or ObjectDisposedException)
             {
-                counts.Failed(e is RpcException rpc ? rpc.Status.Detail : e.Message);
+                counts.Failed(Now >= _giveUpAt ? "no answer" : e.GetBaseException().Message);
             }
 
             await Task.Delay(remotes.Ended(TimeProvider.System.GetElapsedTime(began)), TimeProvider.System, ct);
         }
     }
 
+    /// <summary>Sends a heartbeat that is due, and leaves a silent manager. A timer for each agent would cost more than its messages.</summary>
+    public void Tick(TimeSpan now)
+    {
+        if (now >= _giveUpAt) _call?.Dispose();
+        if (now < _beatAt) return;
+        (_beatAt, _giveUpAt) = (now + _period, now + Model.Time.Heartbeats.AnswerTimeoutFor(_period));
+        _call?.Send(new AgentMessage { Heartbeat = new() { WallClockTicks = TimeProvider.System.GetUtcNow().UtcTicks } });
+    }
+
     private async Task ServeAsync(string manager, CancellationToken ct)
     {
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         await Connecting.WaitAsync(ct);
-        ending.CancelAfter(ManagerRemotes.WelcomeTimeout);
-        await using RpcChannel channel = Connect(manager, _certificate);
-        using AsyncDuplexStreamingCall<AgentMessage, ManagerMessage> call =
-            new Dispatcher.DispatcherClient(channel).Session(cancellationToken: ending.Token);
+        _giveUpAt = Now + ManagerRemotes.WelcomeTimeout;
+        using SessionCall call = _call = new();
         try
         {
-            await call.RequestStream.WriteAsync(new AgentMessage { Hello = _hello }, CancellationToken.None);
-            if (!await call.ResponseStream.MoveNext(CancellationToken.None)) return;
+            await call.OpenAsync(manager, _certificate!);
+            call.Send(new AgentMessage { Hello = _hello });
+            _period = TimeSpan.FromTicks((await call.ReceiveAsync()).Welcome.HeartbeatPeriodTicks);
         }
         finally
         {
             Connecting.Release();
         }
 
-        TimeSpan period = TimeSpan.FromTicks(call.ResponseStream.Current.Welcome.HeartbeatPeriodTicks);
-        Channel<AgentMessage> outgoing = Channel.CreateUnbounded<AgentMessage>();
-        using ITimer beats = TimeProvider.System.CreateTimer(
-            _ => outgoing.Writer.TryWrite(new AgentMessage { Heartbeat = new() }), null, period, period);
-        _ = WriteAsync(outgoing.Reader, call.RequestStream);
+        _beatAt = Now + _period;
         Interlocked.Increment(ref counts.Sessions);
         try
         {
-            (ulong sequence, string[] sent) = (0, []);
-            do
+            for ((ulong sequence, int sent) = (0, 0); ;)
             {
-                ending.CancelAfter(3 * period);
-                ManagerMessage message = call.ResponseStream.Current;
+                _giveUpAt = TimeSpan.MaxValue;
+                ManagerMessage message = await call.ReceiveAsync();
                 if (message.Assignments is { } assignments) Take(assignments);
-                if (message.InventoryRequest is not null) outgoing.Writer.TryWrite(Inventory());
+                if (message.InventoryRequest is not null) call.Send(Inventory());
                 if (message.StatusAck is not null)
                 {
-                    _unreported.ExceptWith(sent);
-                    Interlocked.Add(ref counts.Running, sent.Length);
-                    sent = [];
+                    _unreported.RemoveRange(0, sent);
+                    Interlocked.Add(ref counts.Running, sent);
+                    sent = 0;
                 }
 
-                if (sent.Length > 0 || _unreported.Count == 0) continue;
-                outgoing.Writer.TryWrite(Report(++sequence, sent = [.. _unreported.Take(MostUpdates)]));
+                if (sent > 0 || _unreported.Count == 0) continue;
+                sent = Math.Min(_unreported.Count, MostUpdates);
+                call.Send(Report(++sequence, _unreported[..sent]));
             }
-            while (await call.ResponseStream.MoveNext(CancellationToken.None));
         }
         finally
         {
+            _beatAt = TimeSpan.MaxValue;
             Interlocked.Decrement(ref counts.Sessions);
-            outgoing.Writer.Complete();
         }
-    }
-
-    /// <summary>A failed write ends the call, which the reader sees.</summary>
-    private static async Task WriteAsync(ChannelReader<AgentMessage> messages, IClientStreamWriter<AgentMessage> stream)
-    {
-        await foreach (AgentMessage message in messages.ReadAllAsync()) await stream.WriteAsync(message);
     }
 
     private void Take(Assignments change)
     {
         foreach (AssignmentItem item in change.Removed)
         {
-            if (_held.Remove((item.Kind, item.Id)) && item.Kind == AssignmentKind.Task)
-                Interlocked.Increment(ref counts.Moved);
+            if (_held.Remove(KeyOf(item)) && item.Kind == AssignmentKind.Task) Interlocked.Increment(ref counts.Moved);
         }
 
         foreach (AssignmentItem item in change.Put)
         {
-            if (item.Kind == AssignmentKind.Task && !_held.ContainsKey((item.Kind, item.Id)) && _unreported.Add(item.Id))
-                Interlocked.Increment(ref counts.Assigned);
-            _held[(item.Kind, item.Id)] = item.Digest;
+            CollectionsMarshal.GetValueRefOrAddDefault(_held, KeyOf(item), out bool isKnown) = AssignmentCodec.DigestToModel(item.Digest);
+            if (isKnown || item.Kind != AssignmentKind.Task) continue;
+            _unreported.Add(item.Id);
+            Interlocked.Increment(ref counts.Assigned);
         }
 
         if (!change.More)
             (_hello.Incarnation, _hello.Version, _hello.Digest) = (change.Incarnation, change.Version, change.Digest);
     }
 
+    private static (AssignmentKind, UInt128) KeyOf(AssignmentItem item) =>
+        (item.Kind, Base36.TryParse(item.Id, out UInt128 id) ? id : throw new IOException($"'{item.Id}' is no id"));
+
     private AgentMessage Inventory() => new()
     {
         Inventory = new()
         {
-            Items = { _held.Select(static item => new AssignmentItem { Kind = item.Key.Kind, Id = item.Key.Id, Digest = item.Value }) },
+            Items =
+            {
+                from item in _held
+                let digest = AssignmentCodec.DigestToProto(item.Value)
+                select new AssignmentItem { Kind = item.Key.Kind, Id = Base36.Format(item.Key.Id), Digest = digest },
+            },
         },
     };
 
-    private static AgentMessage Report(ulong sequence, string[] tasks)
+    private static AgentMessage Report(ulong sequence, List<string> tasks)
     {
         Api.V1.TaskStatus running = new() { State = TaskState.Running, Message = "started", Pid = 1000 };
         return new()

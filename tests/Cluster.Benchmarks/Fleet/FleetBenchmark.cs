@@ -17,6 +17,8 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 {
     public const string Verb = "measure-fleet";
 
+    private const string YoungHeap = "DOTNET_GCgen0size";
+
     private static readonly string[] Managers = ["m1", "m2", "m3"];
     private static readonly TimeProvider Time = TimeProvider.System;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50), Rest = TimeSpan.FromSeconds(15);
@@ -27,14 +29,17 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
     /// <summary>The agents need a process beside the hosts, on the lab's network.</summary>
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
-        string election = Invariant($"{LabBenchmark.Number("FLEET_ELECTION_MS", 1000)}ms");
+        string election = Invariant($"{LabBenchmark.Number("FLEET_ELECTION_MS", 2000)}ms");
+        string young = Invariant($"{LabBenchmark.Number("FLEET_GEN0_MB", 128) << 20:X}");
+        Environment.SetEnvironmentVariable(YoungHeap, young);
         await using BenchmarkLab lab = await BenchmarkLab.StartAsync(Managers.Length, workers: 0, ["--election-timeout", election], ct);
+        Environment.SetEnvironmentVariable(YoungHeap, null); // not for the next benchmark
         string heartbeat = Invariant($"{LabBenchmark.Number("FLEET_HEARTBEAT", 20)}s");
         await lab.RunAsync(["exec", Managers[0], "cluster", "node", "update", "--dispatcher-heartbeat", heartbeat], ct);
         using Process inner = Process.Start(new ProcessStartInfo("nsenter", [$"--net={BenchmarkLab.LanFile}", Environment.ProcessPath!, Verb])
         {
-            // Frequent collections among ten thousand connections would take the processors from the managers.
-            Environment = { ["DOTNET_GCgen0size"] = "20000000" },
+            // The manager that is started again inherits these.
+            Environment = { [YoungHeap] = young, ["DOTNET_TieredPGO"] = "0" },
         })!;
         await inner.WaitForExitAsync(ct);
         if (inner.ExitCode != 0) await output.WriteLineAsync("fleet: the run has not come to its end");
@@ -77,6 +82,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
     {
         await using RpcChannel local = BenchmarkLab.ChannelTo(Managers[0]);
         ControlClient control = new(local);
+        ulong term = await TermAsync(local, ct);
         Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | processor seconds: managers; agents "
             + "| MB of managers | sessions ended |\n|---|---|---|---|---|---|---|");
         await StepAsync(Invariant($"{nodes} nodes join"), nodes, control, () => JoinAsync(control, ct), ct);
@@ -86,33 +92,54 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 
         await using LeaderKill kill = new(BenchmarkLab.Running, Managers);
         TimeSpan missed = default;
-        await StepAsync("the leader is killed, and all agents are back", 0, control, async () =>
+        await StepAsync("the leader is killed amid a tenth more, until all agents are back and all run", 0, control, async () =>
         {
+            int all = _counts.Running + (services / 10 * replicas);
+            Task creating = CreateAsync(control, services / 10, replicas, ct);
             missed = await kill.RunAsync(ct);
-            await UntilAsync(() => _counts.Sessions == nodes, ct);
+            await creating;
+            await UntilAsync(() => _counts.Sessions == nodes && _counts.Running >= all, ct);
         }, ct);
         await StepAsync("rest", 0, control, () => Task.Delay(Rest, Time, ct), ct);
         ListServicesResponse listed = await ListAsync(control, ct);
         int lost = _created.Except(listed.Services.Select(static service => service.Id)).Count();
         Console.WriteLine(Invariant($"\nThe first write after the kill took {missed.TotalSeconds:0.0} s. {lost} services are lost."));
-        Console.WriteLine(Invariant($"{_counts.Assigned - largest - (services * replicas)} tasks were replaced, and {_counts.Moved} removed."));
+        int replaced = _counts.Assigned - largest - ((_created.Count - 1) * replicas);
+        Console.WriteLine(Invariant($"{replaced} tasks were replaced, and {_counts.Moved} removed."));
+        Console.WriteLine(Invariant($"There were {await TermAsync(local, ct) - term} elections."));
+        await Task.Delay(TimeSpan.FromSeconds(LabBenchmark.Number("FLEET_STAY", 0)), Time, ct);
     }
+
+    private static async Task<ulong> TermAsync(RpcChannel manager, CancellationToken ct) =>
+        (await new Api.V1.Managers.ManagersClient(manager).DescribeManagerAsync(new(), cancellationToken: ct)).Term;
 
     private async Task JoinAsync(ControlClient control, CancellationToken ct)
     {
         string token = (await control.GetJoinTokensAsync(new(), cancellationToken: ct)).Worker;
         Model.Specs.ValueList<string> addresses =
             [.. Managers.Select(static host => $"{BenchmarkLab.AddressOf(host)}:2377")];
-        await using RpcChannel manager = FleetAgent.Connect(addresses[0], null);
-        await Parallel.ForAsync(0, nodes, new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = ct },
+        await using RpcChannel manager = FleetAgent.Connect(addresses[0]);
+        FleetAgent[] agents = [.. Enumerable.Range(0, nodes).Select(number => new FleetAgent(number, _counts))];
+        _ = TickAsync(agents, ct);
+        await Parallel.ForAsync(0, nodes, new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = ct },
             async (number, joining) =>
             {
-                FleetAgent agent = new(number, _counts);
+                FleetAgent agent = agents[number];
                 await agent.JoinAsync(manager, token, joining);
                 await UntilAsync(() => _counts.Sessions > number - 100, joining);
                 _ = agent.RunAsync(addresses, ct);
             });
         await UntilAsync(() => _counts.Sessions == nodes, ct);
+    }
+
+    private static async Task TickAsync(FleetAgent[] agents, CancellationToken ct)
+    {
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(250), Time);
+        while (await timer.WaitForNextTickAsync(ct))
+        {
+            TimeSpan now = FleetAgent.Now;
+            foreach (FleetAgent agent in agents) agent.Tick(now);
+        }
     }
 
     /// <summary>A task counts as assigned when its agent has it.</summary>
@@ -121,12 +148,15 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         int tasks = count * each, all = _counts.Assigned + tasks;
         await StepAsync(Invariant($"{count} × {each} tasks are assigned"), tasks, control, async () =>
         {
-            await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = ct },
-                async (_, token) => await CreateAsync(control, each, token));
+            await CreateAsync(control, count, each, ct);
             await UntilAsync(() => _counts.Assigned >= all, ct);
         }, ct);
         await StepAsync("all are stored as running", 0, control, () => UntilAsync(() => _counts.Running >= all, ct), ct);
     }
+
+    private Task CreateAsync(ControlClient control, int count, int each, CancellationToken ct) => Parallel.ForAsync(
+        0, count, new ParallelOptions { MaxDegreeOfParallelism = 64, CancellationToken = ct },
+        async (_, token) => await CreateAsync(control, each, token));
 
     private async Task CreateAsync(ControlClient control, int count, CancellationToken ct)
     {

@@ -20,7 +20,9 @@ internal sealed class BenchmarkLab : IAsyncDisposable
 
     public static string Socket => SocketOf("m1");
 
-    public string ImageArchive => Directory.GetFiles(Path.Combine(Top, "out", "images"), "web.tar", SearchOption.AllDirectories).Single();
+    public string ImageArchive => Directory.GetFiles(Path.Combine(Out, "images"), "web.tar", SearchOption.AllDirectories).Single();
+
+    private string Out => Environment.GetEnvironmentVariable("CLUSTER_OUT") ?? Path.Combine(Top, "out");
 
     private string Top { get; }
 

@@ -18,7 +18,7 @@ public static class NetworkBenchmark
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
         await using TestLan lan = await TestLan.StartAsync();
-        await using TestHost one = await StartHostAsync(lan, 1), other = await StartHostAsync(lan, 2);
+        await using TestHost one = await StartHostAsync(lan, 1), other = await StartHostAsync(lan, 2), visitor = await StartHostAsync(lan, 3);
         await using TestCluster cluster = await TestCluster.StartAsync();
         ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true, spread: port => port with { TargetPort = Port });
         TestNode near = cluster.Nodes[0], far = cluster.Nodes[1];
@@ -44,6 +44,13 @@ public static class NetworkBenchmark
         await CompareAsync(output, "container to container: service's address / task's address", service, overlay);
         await CompareAsync(output, "from outside: published port, task on another node / program of a node", mesh, direct);
         await CompareAsync(output, "from outside: the same, through the task's node", ownNode, direct);
+
+        using PlainRoute route = await PlainRoute.StartAsync(visitor, one, other);
+        using ByteSink inRouted = await ByteSink.StartAsync(route.Server, Port), onPlain = await ByteSink.StartAsync(other.Thread.Namespace, Port);
+        Way routed = new(visitor.Thread.Namespace, new IPEndPoint(PlainRoute.ServerAddress, Port)),
+            plain = routed with { To = new IPEndPoint(other.Address, Port) };
+        await CompareAsync(output, "by hand: a bare route through one machine, answered directly / program of a node", routed, direct);
+        await CompareAsync(output, "the same / program of a machine without any rules", routed, plain);
     }
 
     private static async Task<TestHost> StartHostAsync(TestLan lan, byte number)

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using Cluster.LabTests.Network.Hosts;
 using Microsoft.Win32.SafeHandles;
@@ -36,19 +34,18 @@ internal sealed class PlainVxlan : IAsyncDisposable
         {
             NamespaceThread container = await TestHost.StartThreadAsync("plain container");
             plain._containers.Add(container);
-            string place = $"/proc/{Environment.ProcessId}/fd/{container.Namespace.DangerousGetHandle()}";
-            await here.Thread.RunAsync(() => RunAsync($"""
+            await here.Thread.RunScriptAsync($"""
                 ip link add bridge type bridge
                 ip link add tunnel type vxlan id 42 local {here.Address} remote {there.Address} dstport 4789
-                ip link add cable mtu {Mtu} type veth peer name eth0 mtu {Mtu} netns {place}
+                ip link add cable mtu {Mtu} type veth peer name eth0 mtu {Mtu} netns {container.Path()}
                 ip link set tunnel master bridge up
                 ip link set cable master bridge up
                 ip link set bridge up
-                """));
-            await container.RunAsync(() => RunAsync($"""
+                """);
+            await container.RunScriptAsync($"""
                 ip address add {AddressOf(number)}/24 dev eth0
                 ip link set eth0 up
-                """));
+                """);
         }
 
         return plain;
@@ -61,13 +58,4 @@ internal sealed class PlainVxlan : IAsyncDisposable
     }
 
     private static IPAddress AddressOf(byte number) => new([10, 9, 0, number]);
-
-    private static async Task RunAsync(string script)
-    {
-        using Process shell = Process.Start(new ProcessStartInfo("sh", ["-ec", script]) { RedirectStandardError = true })!;
-        string errors = await shell.StandardError.ReadToEndAsync();
-        await shell.WaitForExitAsync();
-        if (shell.ExitCode != 0)
-            throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"a plain VXLAN could not be made: {errors}"));
-    }
 }

@@ -1,0 +1,19 @@
+using System.Diagnostics;
+using Cluster.LabTests.Network.Hosts;
+
+namespace Cluster.Benchmarks.Networks;
+
+/// <summary>Sets networks up as people do by hand.</summary>
+internal static class NamespaceScripts
+{
+    /// <summary>Names the namespace for <c>ip</c>.</summary>
+    public static string Path(this NamespaceThread thread) => $"/proc/{Environment.ProcessId}/fd/{thread.Namespace.DangerousGetHandle()}";
+
+    public static Task RunScriptAsync(this NamespaceThread thread, string script) => thread.RunAsync(async () =>
+    {
+        using Process shell = Process.Start(new ProcessStartInfo("sh", ["-ec", script]) { RedirectStandardError = true })!;
+        string errors = await shell.StandardError.ReadToEndAsync();
+        await shell.WaitForExitAsync();
+        if (shell.ExitCode != 0) throw new InvalidOperationException($"a network could not be made by hand: {errors}");
+    });
+}

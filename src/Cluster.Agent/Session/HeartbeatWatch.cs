@@ -3,6 +3,7 @@ namespace Cluster.Agent.Session;
 /// <summary>
 /// Notices a manager that is dead, frozen or cut off: nothing arrives from it after a heartbeat. Pings would do that
 /// too, but would more than double the messages of an idle cluster, however long its heartbeat period is.
+/// <c>SessionTracker</c> ends a session on which bytes arrive, but no message for three periods.
 /// </summary>
 /// <param name="bytesReceived">Changes whenever anything arrives. Null if the connection cannot tell.</param>
 /// <param name="giveUp">Ends the session, for the given reason.</param>

@@ -30,7 +30,9 @@ internal static partial class NativeHeap
     public static void Trim()
     {
         _ = Trim(0);
-        if (Describe().ArenaBytes <= _trimmedTo + LeastMappedBytes) return;
+        nuint size = Describe().ArenaBytes;
+        _trimmedTo = Math.Min(_trimmedTo, size);
+        if (size <= _trimmedTo + LeastMappedBytes) return;
 
         // The other arenas shrink only when a large block is freed in them. New threads get the arenas in turn.
         _ = SetOption(TrimThreshold, 0);

@@ -24,7 +24,7 @@ internal sealed class RunningAgent : IAgentRole
     /// <summary>Large enough for a complete assignment set, at about 1 KiB per task.</summary>
     private const int MaxMessageBytes = 64 << 20;
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3), PingPeriod = TimeSpan.FromSeconds(3);
 
     // A connection keeps the certificate that it started with; only a new one presents the renewed certificate.
     private static readonly TimeSpan MaxConnectionAge = TimeSpan.FromHours(1);
@@ -55,7 +55,7 @@ internal sealed class RunningAgent : IAgentRole
         {
             NodeId = settings.NodeId,
             Managers = settings.Managers.ToValueList(),
-            OpenChannel = manager => OpenChannel(manager, settings.Tls),
+            OpenChannel = manager => OpenChannel(manager, settings.Tls, hasHeartbeats: true),
             ManagersChanged = managers => settings.ManagersChanged(managers.Items),
             IdentityWanted = settings.IdentityWanted,
             RenewalWanted = settings.RenewalWanted,
@@ -165,12 +165,15 @@ internal sealed class RunningAgent : IAgentRole
         _stopping.Dispose();
     }
 
-    private static RpcChannel OpenChannel(string manager, RpcClientTls tls) => new(new RpcChannelOptions
+    /// <summary>Pings find a silent manager, unless heartbeats do.</summary>
+    private static RpcChannel OpenChannel(string manager, RpcClientTls tls, bool hasHeartbeats = false) => new(new RpcChannelOptions
     {
         Address = RpcAddress.Parse(manager),
         Tls = tls,
         MaxReceiveMessageBytes = MaxMessageBytes,
         ConnectTimeout = ConnectTimeout,
+        KeepAlivePingDelay = hasHeartbeats ? Timeout.InfiniteTimeSpan : PingPeriod,
+        KeepAlivePingTimeout = PingPeriod,
         MaxConnectionAge = MaxConnectionAge,
     });
 

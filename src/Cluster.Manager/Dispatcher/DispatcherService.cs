@@ -90,15 +90,29 @@ internal sealed class DispatcherService(
 
         while (await stream.Outgoing.WaitToReadAsync(ct))
         {
+            await SendQueuedAsync();
+            bool haveChanged = stream.TakeAssignmentsChanged();
+            if (haveChanged) await WaitForTurnAsync();
+            if (stream.TakeInventory() is { } inventory) await SendAsync(feed.Answer(inventory, sessions.Assignments));
+            else if (haveChanged && feed.Next(sessions.Assignments) is { } next) await SendAsync(next);
+        }
+
+        // One change may wake every session. Heartbeats are answered meanwhile, or the last agents would leave.
+        async Task WaitForTurnAsync()
+        {
+            Task turn = LowPriority.WaitAsync(ct);
+            while (await Task.WhenAny(turn, stream.Outgoing.WaitToReadAsync(ct).AsTask()) != turn && !ct.IsCancellationRequested)
+                await SendQueuedAsync();
+            await turn;
+            stream.TakeAssignmentsChanged(); // what follows covers later changes, whose wake-up may be gone
+        }
+
+        async Task SendQueuedAsync()
+        {
             while (stream.Outgoing.TryRead(out ManagerMessage? message))
             {
                 if (!ReferenceEquals(message, AgentStream.Wake)) await responses.WriteAsync(message, ct);
             }
-
-            bool haveChanged = stream.TakeAssignmentsChanged();
-            if (haveChanged) await LowPriority.WaitAsync(ct); // one change may wake every session
-            if (stream.TakeInventory() is { } inventory) await SendAsync(feed.Answer(inventory, sessions.Assignments));
-            else if (haveChanged && feed.Next(sessions.Assignments) is { } next) await SendAsync(next);
         }
 
         async Task SendAsync(AssignmentDelta delta)

@@ -6,7 +6,8 @@ namespace Cluster.Manager.EventLoop;
 /// <summary>
 /// The work that waits for the event loop. What comes from Raft waits apart, and an iteration takes only so much of it.
 /// A follower can be a minute behind with its entries; if heartbeats waited behind them, all its nodes would count as
-/// down. Reads wait apart too, and come first. It has one reader, and any thread may write.
+/// down. Reads come first: people wait for them, and Raft's read index says what they must see, not their place
+/// here. It has one reader, and any thread may write.
 /// </summary>
 internal sealed class EventLoopQueue(TimeProvider time)
 {

@@ -84,7 +84,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
 
             // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
             if (!_handedOver.IsCompleted) WaitHandle.WaitAny([((IAsyncResult)_handedOver).AsyncWaitHandle, ct.WaitHandle]);
-            TimeSpan untilTick = tickedAt + period - now;
+            TimeSpan untilTick = tickedAt + period - _timeProvider.GetElapsedTime(_startedAt);
             _work.Wait(next < untilTick ? next.Value : untilTick, ct);
         }
     }

@@ -10,8 +10,8 @@ public static class Heartbeats
     public static TimeSpan TimeoutFor(TimeSpan period) => period * 3;
 
     /// <summary>
-    /// An agent leaves a manager from which nothing arrives for this long after a heartbeat. It then has more than a
-    /// period to find another one, before the leader marks its node as down.
+    /// An agent leaves a manager from which nothing arrives for this long after a heartbeat. It must find another one
+    /// before <see cref="TimeoutFor"/> ends on the leader, which may not have heard of the heartbeat before either.
     /// </summary>
     public static TimeSpan AnswerTimeoutFor(TimeSpan period) => TimeSpan.FromSeconds(Math.Max(3, 0.6 * period.TotalSeconds));
 }

@@ -45,7 +45,7 @@ public static class DockerBenchmark
         async Task ListAsync() => await control.ListTasksAsync(new ListTasksRequest(), cancellationToken: ct);
         await output.WriteLineAsync(
             $"docker: {ListedNode.Tasks} tasks of {ListedNode.Services} services; median time, and beside the node's own list of tasks");
-        foreach (string path in (string[])["/tasks", "/containers/json", "/services"])
+        foreach (string path in (string[])["/tasks", "/services"])
         {
             int bytes = 0;
             async Task AskAsync() => bytes = (await client.GetByteArrayAsync(path, ct)).Length;

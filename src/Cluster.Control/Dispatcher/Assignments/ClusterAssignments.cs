@@ -73,6 +73,7 @@ public sealed class ClusterAssignments
         return new(new(_view.Incarnation, _view.Version), own, _endpoints.Of(own.Networks));
     }
 
+    /// <summary>The last change of a node's items, and the last one that did more than add a task.</summary>
     private readonly record struct Versions(ulong Any, ulong BeyondNewTasks);
 }
 

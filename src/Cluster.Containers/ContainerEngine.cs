@@ -78,7 +78,8 @@ public sealed class ContainerEngine : IDisposable
             new ArchiveLoader(blobs, installer, options.ExternalSocket is null ? _paths.ContainerdRoot : null), _puller,
             new ImagePusher(new RegistryUpload(_registry), blobs, reader), new ImageSaver(_client, blobs, installer), remover,
             loggers.CreateLogger<ImageStore>());
-        Sweeper = new ImageGarbageCollector(_client, _images, remover, options, timeProvider, loggers.CreateLogger<ImageGarbageCollector>());
+        Sweeper = new ImageGarbageCollector(
+            _client, _images, remover, leases, options, timeProvider, loggers.CreateLogger<ImageGarbageCollector>());
         _volumes = new VolumeStore(_paths.Volumes);
         _volumes.KeepLeft();
         _logs = new LogCollector(_paths.TaskLogs, timeProvider, loggers.CreateLogger<LogCollector>());

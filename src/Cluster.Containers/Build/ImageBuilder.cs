@@ -91,7 +91,7 @@ internal sealed class ImageBuilder(
 
     private async Task<string> UnderLeaseAsync(string operation, Func<string, Task<string>> work, CancellationToken ct)
     {
-        string lease = "image-build-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
+        string lease = ImageLeases.Prefix + "build-" + RandomNumberGenerator.GetHexString(16, lowercase: true);
         bool isDone = false;
         try
         {

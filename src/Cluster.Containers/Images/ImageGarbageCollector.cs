@@ -12,8 +12,8 @@ namespace Cluster.Containers.Images;
 /// last use.
 /// </summary>
 internal sealed partial class ImageGarbageCollector(
-    ContainerdClient client, ImageStore images, ImageRemover remover, ContainerEngineOptions options, TimeProvider timeProvider,
-    ILogger<ImageGarbageCollector> logger)
+    ContainerdClient client, ImageStore images, ImageRemover remover, ImageLeases leases, ContainerEngineOptions options,
+    TimeProvider timeProvider, ILogger<ImageGarbageCollector> logger)
 {
     private const string UsedLabel = "cluster.used";
 
@@ -39,6 +39,7 @@ internal sealed partial class ImageGarbageCollector(
 
     internal async Task SweepAsync(DateTimeOffset now, Func<bool> isFull, CancellationToken ct)
     {
+        if (isFull()) await leases.ReleaseAbandonedAsync(ct);
         ILookup<bool, Image> byUse = await remover.ByUseAsync(ct);
         foreach (Image image in byUse[true].Where(CanBeHadAgain)) await MarkAsync(image, ct);
         foreach (Image image in byUse[false].Where(CanBeHadAgain).OrderBy(static image => image.UpdatedAt.ToDateTimeOffset()))

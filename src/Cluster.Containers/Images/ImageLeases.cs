@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Wire.Leases;
@@ -8,15 +9,27 @@ namespace Cluster.Containers.Images;
 
 /// <summary>
 /// Manages the leases that hold an image's content until the image is named. An abandoned lease expires after a day;
-/// until then its content is available to the next attempt.
+/// until then its content is available to the next attempt, unless the space is wanted. Thread-safe.
 /// </summary>
 internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blobs, TimeProvider timeProvider, ILogger<ImageLeases> logger)
+    : IDisposable
 {
+    /// <summary>The ids of all these leases begin with this.</summary>
+    public const string Prefix = "image-";
+
     private static readonly TimeSpan Duration = TimeSpan.FromDays(1);
 
-    /// <summary>Creates the lease, or reuses an existing one.</summary>
+    private readonly ConcurrentDictionary<string, bool> _inUse = new(StringComparer.Ordinal);
+
+    /// <summary>No attempt takes up an abandoned lease while that is being released.</summary>
+    private readonly SemaphoreSlim _turn = new(1, 1);
+
+    /// <summary>Creates the lease, or reuses an existing one. The caller must release or abandon it, even if this fails.</summary>
     public async Task CreateAsync(string id, CancellationToken ct)
     {
+        await _turn.WaitAsync(ct);
+        _inUse[id] = true;
+        _turn.Release();
         CreateRequest lease = new() { Id = id };
         lease.Labels["containerd.io/gc.expire"] =
             (timeProvider.GetUtcNow() + Duration).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
@@ -27,6 +40,24 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
             // An interrupted attempt left the lease.
+        }
+    }
+
+    /// <summary>Leaves the lease, if it still exists, to a later attempt.</summary>
+    public void Abandon(string id) => _inUse.TryRemove(id, out _);
+
+    /// <summary>Deletes what interrupted pulls, loads and builds have left, also those of an earlier daemon.</summary>
+    public async Task ReleaseAbandonedAsync(CancellationToken ct)
+    {
+        await _turn.WaitAsync(ct);
+        try
+        {
+            foreach (string id in await ListAsync(Prefix, ct))
+                if (!_inUse.ContainsKey(id)) await ReleaseAsync(id, collect: true);
+        }
+        finally
+        {
+            _turn.Release();
         }
     }
 
@@ -41,6 +72,7 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
     /// <param name="collect">The attempt failed: waits until everything it wrote has been deleted.</param>
     public async Task ReleaseAsync(string id, bool collect)
     {
+        Abandon(id);
         using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1), timeProvider);
         try
         {
@@ -60,9 +92,14 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
     /// <summary>Releases all leases with this prefix, and with them the content that only they hold.</summary>
     public async Task EndAsync(string prefix, CancellationToken ct)
     {
-        foreach (Lease lease in (await client.Leases.ListAsync(new ListRequest(), cancellationToken: ct)).Leases)
-            if (lease.Id.StartsWith(prefix, StringComparison.Ordinal)) await ReleaseAsync(lease.Id, collect: false);
+        foreach (string id in await ListAsync(prefix, ct)) await ReleaseAsync(id, collect: false);
     }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<IEnumerable<string>> ListAsync(string prefix, CancellationToken ct) =>
+        (await client.Leases.ListAsync(new ListRequest(), cancellationToken: ct)).Leases
+        .Select(static lease => lease.Id).Where(id => id.StartsWith(prefix, StringComparison.Ordinal));
 
     [LoggerMessage(LogLevel.Warning, "the containerd lease {Lease} could not be released; its data stays on the disk until it expires")]
     private partial void LogNotReleased(Exception exception, string lease);

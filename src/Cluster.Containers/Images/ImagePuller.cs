@@ -13,6 +13,8 @@ namespace Cluster.Containers.Images;
 /// </summary>
 internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downloader, ImageLeases leases, ImageInstaller installer)
 {
+    public const string LeasePrefix = ImageLeases.Prefix + "pull-";
+
     /// <summary>Null while this node is in no cluster.</summary>
     public IClusterImages? ClusterImages { get; set; }
 
@@ -62,10 +64,11 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
     private async Task<string> TakeAsync(
         ImageReference image, IImageSource source, DescriptorDocument target, byte[] content, PullMeter meter, CancellationToken ct)
     {
-        string lease = "image-pull-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(image.Canonical)))[..16];
-        await leases.CreateAsync(lease, ct);
+        string lease = LeasePrefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(image.Canonical)))[..16];
         try
         {
+            await leases.CreateAsync(lease, ct);
+
             // Use the digest from here on: every node that has a copy knows it.
             ImageReference exactly = image.Digest is null ? ImageReference.Parse($"{image.Canonical}@{target.Digest}").Value : image;
             await downloader.FetchAsync(source, exactly, target, content, lease, meter, ct);
@@ -78,6 +81,10 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
         {
             await leases.ReleaseAsync(lease, collect: true);
             throw;
+        }
+        finally
+        {
+            leases.Abandon(lease);
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed partial class ImageStore(
     ArchiveLoader loader, ImagePuller puller, ImagePusher pusher, ImageSaver saver, ImageRemover remover, ILogger<ImageStore> logger)
     : IImageStore, IDisposable
 {
-    private const string LoadLease = "image-load";
+    private const string LoadLease = ImageLeases.Prefix + "load";
 
     private readonly SemaphoreSlim _loading = new(1, 1);
     private readonly SharedPulls _pulls = new(puller.PullAsync);
@@ -201,10 +201,15 @@ internal sealed partial class ImageStore(
         return removed;
     }
 
-    /// <summary>Also clears the build cache, unless a filter is given.</summary>
+    /// <summary>Also clears the build cache and the parts of interrupted pulls, unless a filter is given.</summary>
     public async Task<IReadOnlyList<string>> PruneAsync(bool all, ImageFilter filter, CancellationToken ct)
     {
-        if (filter == ImageFilter.Any) await leases.EndAsync(Build.StepCache.Prefix, ct);
+        if (filter == ImageFilter.Any)
+        {
+            await leases.EndAsync(Build.StepCache.Prefix, ct);
+            await leases.ReleaseAbandonedAsync(ct);
+        }
+
         HashSet<string> meant = [.. (await FindAsync(filter, ct)).Select(static image => image.Reference)];
         IReadOnlyList<string> removed = await remover.PruneAsync(all, meant, ct);
         Changed?.Invoke();
@@ -264,7 +269,11 @@ internal sealed partial class ImageStore(
         return true;
     }, ct);
 
-    public void Dispose() => _loading.Dispose();
+    public void Dispose()
+    {
+        _loading.Dispose();
+        leases.Dispose();
+    }
 
     private async Task<string> JoinPullAsync(ImageReference image, Action<PullProgress> report, CancellationToken ct)
     {

@@ -1,6 +1,7 @@
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Images;
+using Cluster.LabTests.Labs;
 using Cluster.Model.Specs;
 using Xunit;
 
@@ -48,11 +49,52 @@ public sealed class ImagePullTests(EngineFixture fixture)
         await fixture.Engine.Images.RemoveAsync(image.Reference, force: false, Ct);
     }
 
+    [Theory]
+    [InlineData("prune")]
+    [InlineData("full-disk")]
+    [InlineData("next-pull")]
+    public async Task Keeps_the_parts_of_an_interrupted_pull_until(string end)
+    {
+        await using TestRegistry registry = new();
+        registry.Push("lab/left", "1", Image(end));
+        registry.BreakOff(times: 1);
+        string name = $"{registry.Address}/lab/left:1";
+        using CancellationTokenSource interruption = CancellationTokenSource.CreateLinkedTokenSource(Ct);
+        TaskCompletionSource interrupted = new();
+        registry.BeforeRest = async () =>
+        {
+            if (interruption.IsCancellationRequested) return;
+            await PruneAsync(); // spares a running pull
+            await interruption.CancelAsync();
+            await interrupted.Task.WaitAsync(Ct);
+        };
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => fixture.Engine.Images.PullAsync(name, _ => { }, interruption.Token));
+        await SweepAsync(isFull: false);
+        interrupted.SetResult();
+        Assert.True(await HasPullLeaseAsync());
+
+        if (end == "next-pull")
+        {
+            await fixture.Engine.Images.PullAsync(name, _ => { }, Ct);
+            Assert.False(await HasPullLeaseAsync());
+            await fixture.Engine.Images.RemoveAsync(name, force: false, Ct);
+        }
+
+        await Eventually.HoldsAsync("the parts are gone", Eventually.Patience, async _ =>
+        {
+            await (end == "prune" ? PruneAsync() : SweepAsync(isFull: true));
+            return await HasPullLeaseAsync() ? "the lease is there" : null;
+        }, Ct);
+
+        Task PruneAsync() => fixture.Engine.Images.PruneAsync(all: false, ImageFilter.Any, Ct);
+        Task SweepAsync(bool isFull) => fixture.Engine.Sweeper.SweepAsync(TimeProvider.System.GetUtcNow(), () => isFull, Ct);
+    }
+
     /// <summary>Registries refuse to send nothing.</summary>
     [Fact]
     public async Task Asks_for_no_more_when_all_had_come_before_something_failed()
     {
-        using ContainerdClient client = new(Path.Combine(fixture.Options.RunDirectory, "containerd", "containerd.sock"), fixture.Options.Namespace);
+        using ContainerdClient client = Connect();
         BlobStore blobs = new(client);
         byte[] content = new byte[512 * 1024]; // one part of a write
         string digest = BlobDigest.Of(content);
@@ -123,7 +165,8 @@ public sealed class ImagePullTests(EngineFixture fixture)
 
         async Task<string[]> SweepAsync(DateTimeOffset at, int full)
         {
-            await fixture.Engine.Sweeper.SweepAsync(at, () => full-- > 0, Ct);
+            int looks = full + 1; // the first one decides about interrupted pulls
+            await fixture.Engine.Sweeper.SweepAsync(at, () => looks-- > 0, Ct);
             IReadOnlyList<ImageInfo> left = await fixture.Engine.Images.ListAsync(Ct);
             return [.. names.Where(name => left.Any(image => image.Reference == name))];
         }
@@ -138,6 +181,15 @@ public sealed class ImagePullTests(EngineFixture fixture)
         RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => fixture.Engine.Images.PullAsync(name, _ => { }, Ct));
         Assert.Contains("sent content that does not match sha256:", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(await fixture.Engine.Images.ListAsync(Ct), image => image.Reference == name);
+    }
+
+    private ContainerdClient Connect() => new(Path.Combine(fixture.Options.RunDirectory, "containerd", "containerd.sock"), fixture.Options.Namespace);
+
+    private async Task<bool> HasPullLeaseAsync()
+    {
+        using ContainerdClient client = Connect();
+        return (await client.Leases.ListAsync(new(), cancellationToken: Ct)).Leases
+            .Any(lease => lease.Id.StartsWith(ImagePuller.LeasePrefix, StringComparison.Ordinal));
     }
 
     private static BusyboxImage Image(string text, bool isMultiPlatform = false) => new()

@@ -26,6 +26,9 @@ internal sealed class TestRegistry : IAsyncDisposable
     /// <summary>From where on blobs were asked for, other than from their beginning.</summary>
     public List<string> Ranges { get; } = [];
 
+    /// <summary>Runs before the rest of a blob is sent.</summary>
+    public Func<Task> BeforeRest { get; set; } = () => Task.CompletedTask;
+
     /// <summary>So many blobs break off in their middle.</summary>
     public void BreakOff(int times) => _breaksLeft = times;
 
@@ -81,6 +84,7 @@ internal sealed class TestRegistry : IAsyncDisposable
 
             try
             {
+                if (context.Request.Headers["Range"] is not null) await BeforeRest();
                 Answer(context);
             }
             catch (Exception e) when (e is HttpListenerException or IOException or ObjectDisposedException)

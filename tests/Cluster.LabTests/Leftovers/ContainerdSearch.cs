@@ -27,13 +27,17 @@ internal static class ContainerdSearch
         ILookup<bool, Lease> ofBuildCache = leases.Leases.ToLookup(
             lease => lease.Id.StartsWith(Cluster.Containers.Build.StepCache.Prefix, StringComparison.Ordinal));
         IEnumerable<string> cachedLayers = ofBuildCache[true].SelectMany(lease => lease.Labels.Values);
+
+        // An interrupted pull keeps its lease and its layers for the next one.
+        ILookup<bool, Lease> ofPull = ofBuildCache[false].ToLookup(lease => lease.Id.StartsWith(ImagePuller.LeasePrefix, StringComparison.Ordinal));
+        bool MayBeOfPull(string snapshot) => ofPull[true].Any() && snapshot.Contains("sha256:", StringComparison.Ordinal);
         return
         [
             .. namespaces.Namespaces.Where(other => other.Name != host.FullName).Select(other => $"containerd-namespace {other.Name}"),
             .. tasks.Tasks.Select(task => $"containerd-task {task.Id}"),
             .. (await client.ListContainersAsync(ct)).Select(container => $"container {container.Id}"),
-            .. ofBuildCache[false].Select(lease => $"lease {lease.Id}"),
-            .. (await SnapshotsAsync(client, cachedLayers, ct)).Select(snapshot => $"snapshot {snapshot}"),
+            .. ofPull[false].Select(lease => $"lease {lease.Id}"),
+            .. (await SnapshotsAsync(client, cachedLayers, ct)).Where(snapshot => !MayBeOfPull(snapshot)).Select(snapshot => $"snapshot {snapshot}"),
         ];
     }
 

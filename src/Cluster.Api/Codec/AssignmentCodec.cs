@@ -93,21 +93,25 @@ public static class AssignmentCodec
 
     public static UInt128 DigestToModel(ByteString digest) => digest.IsEmpty ? UInt128.Zero : FieldReader.Number128(digest, "digest");
 
-    private static V1.TaskAssignment ToProto(this TaskAssignment model) => new()
+    private static V1.TaskAssignment ToProto(this TaskAssignment model)
     {
-        TemplateId = model.Template.Id.ToString(),
-        ServiceId = model.ServiceId.ToString(),
-        ServiceName = model.ServiceName,
-        ServiceLabels = { model.ServiceLabels.Items },
-        Slot = model.Slot,
-        NodeName = model.NodeName,
-        DesiredState = model.DesiredState.ToProto(),
-        HostPorts = { model.HostPorts.Select(TaskCodec.ToProto) },
-        Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
-        Generic = { model.Generic.Select(PolicyCodec.ToProto) },
-        StopPeriods = model.StopPeriods?.ToProto(),
-        CsiMounts = { model.CsiMounts.Select(CsiCodec.ToProto) },
-    };
+        V1.TaskAssignment proto = new()
+        {
+            TemplateId = model.Template.Id.ToString(),
+            ServiceId = model.ServiceId.ToString(),
+            ServiceName = model.ServiceName,
+            Slot = model.Slot,
+            NodeName = model.NodeName,
+            DesiredState = model.DesiredState.ToProto(),
+            StopPeriods = model.StopPeriods?.ToProto(),
+        };
+        if (!model.ServiceLabels.Items.IsEmpty) proto.ServiceLabels.Add(model.ServiceLabels.Items);
+        foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
+        foreach (AttachedAddress address in model.Addresses) proto.Addresses.Add(address.ToProto());
+        foreach (GenericResource resource in model.Generic) proto.Generic.Add(resource.ToProto());
+        foreach (Model.Csi.CsiMount mount in model.CsiMounts) proto.CsiMounts.Add(CsiCodec.ToProto(mount));
+        return proto;
+    }
 
     private static TaskAssignment ToModel(this V1.TaskAssignment proto, TaskId id, Func<TemplateId, TaskTemplate?> template)
     {

@@ -2,7 +2,7 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>Encodes tasks, their status and their host ports.</summary>
+/// <summary>Encodes tasks, their status and their host ports. <see cref="TaskRowCodec"/> must agree with it.</summary>
 public static class TaskCodec
 {
     private const int LongestShared = 100;
@@ -93,7 +93,7 @@ public static class TaskCodec
 
     public static HostPort ToModel(this V1.HostPort proto) => new(proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort);
 
-    private static string Shared(string message)
+    internal static string Shared(string message)
     {
         if (message.Length > LongestShared) return message;
         ref string? place = ref Messages[(uint)StringComparer.Ordinal.GetHashCode(message) % Messages.Length];

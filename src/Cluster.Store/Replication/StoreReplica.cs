@@ -55,7 +55,7 @@ public sealed class StoreReplica
 
         PerTable<TableRows> tables = last.CopyTables();
         List<Change> changes = EntryRows.Apply(ref tables, entry.Puts, entry.Deletes);
-        changes.Sort(ChangeOrder.Compare);
+        ChangeOrder.Sort(changes);
         return Advance(new StoreSnapshot(entry.Version, entry.Incarnation, entry.Time, tables), entry.Actor, changes, data.Length);
     }
 
@@ -130,6 +130,14 @@ public sealed record StoreReplicaOptions
 /// <summary>The order of net changes: by table, then key.</summary>
 internal static class ChangeOrder
 {
+    /// <summary>The changes of an entry without deletes are in order already.</summary>
+    public static void Sort(List<Change> changes)
+    {
+        int next = 1;
+        while (next < changes.Count && Compare(changes[next - 1], changes[next]) < 0) next++;
+        if (next < changes.Count) changes.Sort(Compare);
+    }
+
     public static int Compare(Change a, Change b)
     {
         int order = ((int)a.Table).CompareTo((int)b.Table);

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Cluster.Api.Codec;
 using Cluster.Api.Storage;
-using Google.Protobuf;
 
 namespace Cluster.Store.Snapshots;
 
@@ -20,7 +19,8 @@ public static class StateWriter
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] buffer = SnapshotFormat.Magic.ToArray();
         Append(buffer);
-        Write(new SnapshotHeader
+        WireWriter message = new(capacity: 1024);
+        message.Fields(new SnapshotHeader
         {
             Format = SnapshotFormat.Current,
             ClusterId = snapshot.Cluster?.Id.ToString() ?? "",
@@ -30,22 +30,25 @@ public static class StateWriter
             Rows = (ulong)StoreView.Tables.Sum(snapshot.CountOf),
             TakenTicks = taken.Ticks,
         });
+        EndMessage();
         foreach (object row in StoreView.Tables.SelectMany(snapshot.RowsOf))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Write(RowCodec.ToProto(row));
+            RowCodec.Write(row, message);
+            EndMessage();
         }
 
         byte[] digest = hash.GetHashAndReset();
         target.Write(digest);
         return digest;
 
-        void Write(IMessage message)
+        void EndMessage()
         {
-            int size = message.CalculateSize();
+            int size = message.Written.Length;
             if (buffer.Length < SnapshotFormat.LengthBytes + size) buffer = new byte[Math.Max(2 * buffer.Length, SnapshotFormat.LengthBytes + size)];
             BinaryPrimitives.WriteUInt32LittleEndian(buffer, (uint)size);
-            message.WriteTo(buffer.AsSpan(SnapshotFormat.LengthBytes, size));
+            message.Written.CopyTo(buffer.AsSpan(SnapshotFormat.LengthBytes));
+            message.Clear();
             Append(buffer.AsSpan(0, SnapshotFormat.LengthBytes + size));
         }
 

@@ -50,8 +50,10 @@ public abstract partial class StoreView
         Index(TaskRows.ByService).Range(new(id, default, slot), new(id, new(UInt128.MaxValue), slot));
 
     /// <summary>Ordered by id.</summary>
-    public IEnumerable<TaskRecord> TasksOfNode(NodeId id) =>
-        id.IsNone ? [] : Index(TaskRows.ByNode).Range(new(id, default), new(id, new(UInt128.MaxValue)));
+    public IEnumerable<TaskRecord> TasksOfNode(NodeId id) => [.. TaskIdsOfNode(id).Select(task => GetTask(task)!)];
+
+    /// <summary>In order. The list never changes, and to keep it keeps no record.</summary>
+    public IEnumerable<TaskId> TaskIdsOfNode(NodeId id) => Index(TaskRows.ByNode).Of(id);
 
     public IEnumerable<PortClaim> PortClaims => Rows(PortClaimRows.Kind).All;
 

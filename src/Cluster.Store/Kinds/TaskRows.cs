@@ -10,8 +10,7 @@ internal static class TaskRows
     public static readonly KeyIndex<ServiceTaskKey, TaskRecord> ByService = new(static row => new(row.ServiceId, row.Id, row.Slot));
 
     /// <summary>Indexes the assigned tasks by node.</summary>
-    public static readonly KeyIndex<PairKey<NodeId, TaskId>, TaskRecord> ByNode = new(
-        static row => row.NodeId.IsNone ? null : new(row.NodeId, row.Id));
+    public static readonly GroupIndex<NodeId, TaskId, TaskRecord> ByNode = new(static row => row.NodeId, static row => row.Id);
 
     /// <summary>Counts tasks by template and by whether they are over.</summary>
     public static readonly CountIndex<PairKey<TemplateId, bool>, TaskRecord> Uses = new(static row => new(row.Template, row.IsOver));

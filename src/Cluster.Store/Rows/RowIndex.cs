@@ -29,7 +29,7 @@ internal abstract class RowIndex<TRow> : RowIndex where TRow : class
     /// <summary>Removes the old record and adds the new one; either may be null.</summary>
     public abstract void Replace(TRow? before, TRow? after);
 
-    /// <summary>Fills the empty index.</summary>
+    /// <summary>Fills the empty index with records in the order of their keys.</summary>
     public abstract void Load(TRow[] rows);
 
     public RowIndex<TRow> Copy() => (RowIndex<TRow>)MemberwiseClone();

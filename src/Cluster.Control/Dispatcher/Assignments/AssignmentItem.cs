@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Cluster.Model.Hashing;
 
 namespace Cluster.Control.Dispatcher.Assignments;
@@ -9,7 +10,11 @@ namespace Cluster.Control.Dispatcher.Assignments;
 /// <param name="Content">An object of the type that belongs to the kind.</param>
 public sealed record AssignmentItem(AssignmentKey Key, UInt128 Digest, object Content)
 {
-    public static AssignmentItem Of(TaskTemplate template) => new(AssignmentKey.Of(template.Id), AssignmentDigest.Of(template), template);
+    /// <summary>Thousands of nodes may hold the same template.</summary>
+    private static readonly ConditionalWeakTable<TaskTemplate, AssignmentItem> Templates = [];
+
+    public static AssignmentItem Of(TaskTemplate template) =>
+        Templates.GetValue(template, static one => new(AssignmentKey.Of(one.Id), AssignmentDigest.Of(one), one));
 
     public static AssignmentItem Of(TaskAssignment task) => new(AssignmentKey.Of(task.TaskId), AssignmentDigest.Of(task), task);
 

@@ -44,28 +44,33 @@ public sealed class ClusterAssignments
     {
         AffectedNodes affected = new();
         EndpointDirectory endpoints = _endpoints.After(view, changes, affected);
-        HashSet<NodeId> nodes = [], grown = [];
+        HashSet<NodeId> nodes = [];
         foreach (Change change in changes)
         {
-            if (NodeItems.FindNewTask(change) is { } task) grown.Add(task.NodeId);
+            if (NodeItems.FindNewTask(change) is { } task) Touch(task.NodeId);
             else NodeItems.AddConcerned(view, change, nodes);
         }
 
-        foreach (NodeId node in nodes) _changedAt[node] = new(view.Version, view.Version);
-        foreach (NodeId node in grown) _changedAt[node] = _changedAt.GetValueOrDefault(node) with { Any = view.Version };
-        concerned.UnionWith(grown);
+        foreach (NodeId node in nodes) Touch(node).BeyondNewTasks = view.Version;
         foreach (Change change in changes)
             if (change is { IsDeletion: true, Before: NodeRecord removed }) _changedAt.TryRemove(removed.Id, out _);
-        concerned.UnionWith(nodes);
         if (affected.IsEverybody) concerned.UnionWith(view.Nodes.Select(static node => node.Id));
         else if (affected.Networks.Count > 0) concerned.UnionWith(endpoints.NodesOn(affected.Networks));
         return new(view, endpoints, _changedAt, _beganAt) { TakesTrafficAway = affected.TakesTrafficAway };
+
+        Versions Touch(NodeId node)
+        {
+            concerned.Add(node);
+            Versions versions = _changedAt.GetOrAdd(node, static _ => new());
+            versions.Any = view.Version;
+            return versions;
+        }
     }
 
     /// <param name="held">An earlier set of the node, whose unchanged parts are reused.</param>
     public AssignmentSet Of(NodeId node, AssignmentSet? held = null)
     {
-        Versions changedAt = _changedAt.GetValueOrDefault(node);
+        Versions changedAt = _changedAt.GetValueOrDefault(node) ?? new();
         NodeItems own =
             held is null || held.Own.Version < Math.Max(_beganAt, changedAt.BeyondNewTasks) ? NodeItems.Build(_view, node, held?.Own.Items)
             : held.Own.Version < changedAt.Any ? held.Own.WithNewTasks(_view, node)
@@ -74,7 +79,12 @@ public sealed class ClusterAssignments
     }
 
     /// <summary>The last change of a node's items, and the last one that did more than add a task.</summary>
-    private readonly record struct Versions(ulong Any, ulong BeyondNewTasks);
+    private sealed class Versions
+    {
+        public ulong Any { get; set; }
+
+        public ulong BeyondNewTasks { get; set; }
+    }
 }
 
 /// <summary>The set of nodes that a batch of changes affects.</summary>

@@ -16,6 +16,13 @@ internal sealed class ItemDifference
         int next = 0;
         foreach (AssignmentItem held in before.Items)
         {
+            // Most items are shared, and to read one is to wait for the memory.
+            if (next < after.Items.Length && ReferenceEquals(after.Items[next], held))
+            {
+                next++;
+                continue;
+            }
+
             for (; next < after.Items.Length && after.Items[next].Key.CompareTo(held.Key) < 0; next++) Put.Add(after.Items[next]);
             if (next == after.Items.Length || after.Items[next].Key != held.Key)
             {

@@ -18,7 +18,8 @@ internal sealed class ItemGroup(ImmutableArray<AssignmentItem> items, UInt128? d
     /// <summary>
     /// Returns the group with these items stored, or removed where null. Returns the same instance if nothing changes.
     /// </summary>
-    public ItemGroup With(SortedDictionary<AssignmentKey, AssignmentItem?> changes)
+    /// <param name="changes">Sorted by key.</param>
+    public ItemGroup With(IReadOnlyCollection<KeyValuePair<AssignmentKey, AssignmentItem?>> changes)
     {
         ImmutableArray<AssignmentItem>.Builder next = ImmutableArray.CreateBuilder<AssignmentItem>(items.Length + changes.Count);
         int from = 0;

@@ -9,11 +9,21 @@ namespace Cluster.Control.Dispatcher.Assignments;
 /// <param name="Networks">The networks of the node's tasks and standalone containers in id order, without the ingress
 /// network, which every node is on.</param>
 /// <param name="Version">The version at which the items were built.</param>
-internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks, ulong Version)
+/// <param name="TaskIds">All tasks of the node at that version, in order.</param>
+internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks, ulong Version, IEnumerable<TaskId> TaskIds)
 {
     /// <param name="view">Committed state.</param>
     /// <param name="held">Earlier items of the node. Those of unchanged tasks are used again, which saves their digests.</param>
-    public static NodeItems Build(StoreView view, NodeId id, ItemGroup? held) => Build(view, id, view.TasksOfNode(id), held);
+    public static NodeItems Build(StoreView view, NodeId id, ItemGroup? held)
+    {
+        SortedSet<NetworkId> networks = [];
+        List<AssignmentItem> items = ItemsOfTasks(view, view.TasksOfNode(id), held, networks);
+        ValueList<ContainerAttachment> containers = AttachmentsOf(view.GetNode(id));
+        networks.UnionWith(containers.SelectMany(static container => container.Addresses, static (_, own) => own.NetworkId));
+        items.AddRange(containers.OrderBy(static container => container.Id).Select(AssignmentItem.Of));
+        items.AddRange(view.Volumes.Select(volume => Volumes.VolumeDuties.Of(volume, id)).OfType<VolumeAssignment>().Select(AssignmentItem.Of));
+        return new(new([.. items]), networks.ToValueList(), view.Version, view.TaskIdsOfNode(id));
+    }
 
     /// <summary>Returns the task that the change adds to its node's items, if that is all it does to them.</summary>
     public static TaskRecord? FindNewTask(Change change) =>
@@ -22,18 +32,28 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     /// <summary>Builds only the items of further tasks. Nothing else may have changed for the node.</summary>
     public NodeItems WithNewTasks(StoreView view, NodeId id)
     {
-        NodeItems added = Build(view, id, view.TasksOfNode(id).Where(task => Items.Get(AssignmentKey.Of(task.Id)) is null), held: null);
-        SortedDictionary<AssignmentKey, AssignmentItem?> changes = [];
-        foreach (AssignmentItem item in added.Items.Items) changes.Add(item.Key, item);
-        return new(Items.With(changes), Networks.Union(added.Networks).Order().ToValueList(), view.Version);
+        IEnumerable<TaskId> all = view.TaskIdsOfNode(id);
+        List<TaskRecord> added = [];
+        using IEnumerator<TaskId> known = TaskIds.GetEnumerator();
+        bool hasKnown = known.MoveNext();
+        foreach (TaskId task in all)
+        {
+            if (hasKnown && known.Current == task) hasKnown = known.MoveNext();
+            else added.Add(view.GetTask(task)!);
+        }
+
+        SortedSet<NetworkId> networks = [.. Networks];
+        List<AssignmentItem> items = ItemsOfTasks(view, added, held: null, networks);
+        ItemGroup next = Items.With(items.ConvertAll(static item => KeyValuePair.Create(item.Key, (AssignmentItem?)item)));
+        return new(next, networks.ToValueList(), view.Version, all);
     }
 
-    private static NodeItems Build(StoreView view, NodeId id, IEnumerable<TaskRecord> ofNode, ItemGroup? held)
+    /// <summary>Returns the tasks with their templates and files, sorted by key, and adds their networks.</summary>
+    private static List<AssignmentItem> ItemsOfTasks(StoreView view, IEnumerable<TaskRecord> ofNode, ItemGroup? held, SortedSet<NetworkId> networks)
     {
         SortedDictionary<TemplateId, AssignmentItem> templates = [];
         List<AssignmentItem> tasks = [];
         SortedDictionary<SecretId, AssignmentItem> files = [];
-        SortedSet<NetworkId> networks = [];
         foreach (TaskRecord task in ofNode)
         {
             if (Assign(view, task) is not { } assignment) continue;
@@ -48,14 +68,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             }
         }
 
-        ValueList<ContainerAttachment> containers = AttachmentsOf(view.GetNode(id));
-        networks.UnionWith(containers.SelectMany(static container => container.Addresses, static (_, own) => own.NetworkId));
-        IEnumerable<AssignmentItem> attachments = containers.OrderBy(static container => container.Id).Select(AssignmentItem.Of);
-        IEnumerable<AssignmentItem> volumes =
-            view.Volumes.Select(volume => Volumes.VolumeDuties.Of(volume, id)).OfType<VolumeAssignment>()
-                .Select(AssignmentItem.Of);
-        return new(new([.. templates.Values, .. tasks, .. files.Values, .. attachments, .. volumes]),
-            networks.ToValueList(), view.Version);
+        return [.. templates.Values, .. tasks, .. files.Values];
     }
 
     /// <summary>

@@ -3,7 +3,7 @@ namespace Cluster.Control;
 /// <summary>
 /// Makes the ids of new tasks. Those of large services count up in their first 24 bits, which makes them neighbours in
 /// the store: for each random id, every manager copies a path of two large trees, and again for each report. The other
-/// 104 bits stay random, so nothing depends on the counter, and a new leader begins it anywhere.
+/// 104 bits stay random, so nothing depends on the counter, and each manager begins it anywhere.
 /// </summary>
 internal sealed class TaskIds
 {

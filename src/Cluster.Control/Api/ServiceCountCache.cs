@@ -39,7 +39,7 @@ public sealed class ServiceCountCache
             foreach (Change change in changes)
             {
                 if (change is { IsDeletion: true, Table: Table.Services } || IsUp(change.Before) != IsUp(change.After)) ForgetAll(view);
-                else if (change.Row is TaskRecord task) Forget(task.ServiceId, view);
+                else if (change.Row is TaskRecord task && (MayCount(change.Before) || MayCount(change.After))) Forget(task.ServiceId, view);
                 else if (change.Row is ServiceRecord service) Forget(service.Id, view);
             }
         }
@@ -61,6 +61,8 @@ public sealed class ServiceCountCache
     }
 
     private static bool IsUp(object? row) => row is NodeRecord { Status.State: not NodeState.Down };
+
+    private static bool MayCount(object? row) => row is TaskRecord task && ServiceCounts.MayCount(task);
 
     private bool IsCurrent(StoreView view, ServiceId service) =>
         view.Version <= _knownUpTo && view.Version >= _changedAt.GetValueOrDefault(service, _allChangedAt);

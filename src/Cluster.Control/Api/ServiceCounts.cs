@@ -9,6 +9,9 @@ namespace Cluster.Control.Api;
 /// </summary>
 public readonly record struct ServiceCounts(int Desired, int Running, int Completed = 0)
 {
+    /// <summary>Any other task leaves the counts as they are.</summary>
+    public static bool MayCount(TaskRecord task) => !task.SlotNode.IsNone || task.Status.State is TaskState.Running or TaskState.Complete;
+
     public static ServiceCounts Of(StoreView view, ServiceRecord service)
     {
         int running = 0;

@@ -13,9 +13,9 @@ internal static class ReplicatedOrchestrator
     private static bool Fill(ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
         int missing = service.Spec.Replicas - taken.Count;
-        int next = 0;
+        int next = taken.Count > 0 && taken[^1].Slot == taken.Count ? taken.Count : 0; // then there is no gap to look for
         bool waits = SlotChanges.MustWait(service, taken);
-        for (int slot = 1; missing > 0; slot++)
+        for (int slot = next + 1; missing > 0; slot++)
         {
             if (next < taken.Count && taken[next].Slot == slot)
             {

@@ -264,7 +264,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 
             // Other nodes may be able to pull the image from a registry, so image locality applies only after a
             // failure.
-            return ranking.HasFailures && caches.Load.FindOnlyHolders(template.Container.Image) is { } holders
+            return caches.Load.FindOnlyHolders(template.Container.Image) is { } holders && ranking.HasFailures
                 ? new ImageLocality(holders, ranking, all)
                 : all;
         }

@@ -4,8 +4,8 @@ using Cluster.Raft.Messages;
 namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Parses messages from one stream's bytes as they arrive. A message within one chunk references that chunk; a message
-/// that spans several is assembled in its own buffer. Only one thread at a time may use it.
+/// Parses messages from one stream's bytes as they arrive. Each gets a buffer of its own, to which its entries
+/// refer for as long as the log holds them. Only one thread at a time may use it.
 /// </summary>
 /// <param name="maxMessageBytes">A longer message is rejected before memory is allocated for it.</param>
 internal sealed class MessageReader(int maxMessageBytes)
@@ -15,27 +15,14 @@ internal sealed class MessageReader(int maxMessageBytes)
     private byte[]? _message;
     private int _messageFilled;
 
-    /// <summary>Adds the messages that this chunk completes. The chunk must not change afterwards.</summary>
+    /// <summary>Adds the messages that this chunk completes.</summary>
     /// <exception cref="InvalidDataException">The bytes are not valid messages.</exception>
     public void Read(ReadOnlyMemory<byte> piece, List<RaftMessage> messages)
     {
         while (!piece.IsEmpty)
         {
             if (_message is null && !TakeLength(ref piece)) return;
-            if (_message is null)
-            {
-                int length = CheckedLength();
-                if (piece.Length >= length)
-                {
-                    messages.Add(RaftMessageCodec.Decode(piece[..length]));
-                    piece = piece[length..];
-                    _lengthFilled = 0;
-                    continue;
-                }
-
-                (_message, _messageFilled) = (new byte[length], 0);
-            }
-
+            if (_message is null) (_message, _messageFilled) = (GC.AllocateUninitializedArray<byte>(CheckedLength()), 0);
             Continue(ref piece, messages);
         }
     }

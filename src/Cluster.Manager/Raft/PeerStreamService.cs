@@ -68,8 +68,7 @@ internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, 
         byte[] buffer = new byte[ReadBytes];
         for (int count; (count = await stream.ReadAsync(buffer, ct)) > 0;)
         {
-            // Entries refer to these bytes for as long as the log holds them.
-            reader.Read(buffer.AsSpan(0, count).ToArray(), messages);
+            reader.Read(buffer.AsMemory(0, count), messages);
             for (int i = 0; i < messages.Count; i++) await TakeAsync(from, messages[i], ct);
             messages.Clear();
 

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Cluster.Daemon;
 
 /// <summary>
-/// Unmaps the pages of the program's own file. Most of them were needed only at the start or for one piece of work,
+/// Unmaps the pages of the program and its libraries. Most of them were needed only at the start or for one piece of work,
 /// but would count as the daemon's memory for good. They stay in the page cache, from where the next use maps them again.
 /// </summary>
 internal static partial class ProgramPages
@@ -12,7 +12,10 @@ internal static partial class ProgramPages
     private const int DontNeed = 4;
 
     /// <summary>An idle daemon uses less than this, so its pages are not unmapped again and again.</summary>
-    private const long MostKiBAtRest = 24 << 10;
+    private const long MostKiBAtRest = 12 << 10;
+
+    /// <summary>These are never unloaded. The addresses of any other file might hold other data a moment later.</summary>
+    private static readonly string[] Libraries = ["libc", "libm", "libcrypto", "libssl", "libnftables", "libnftnl", "libgmp"];
 
     public static void Trim()
     {
@@ -22,26 +25,32 @@ internal static partial class ProgramPages
     }
 
     /// <summary>
-    /// Returns the mappings of the program that equal its file and cannot change. Any other would lose what the loader
-    /// or the program has written there.
+    /// Returns the mappings that equal their file and cannot change. Any other would lose what the loader
+    /// or the program has written there. A file counts once its writable part follows, which the loader maps last.
     /// </summary>
     /// <param name="smaps">The lines of /proc/PID/smaps.</param>
     /// <param name="program">The path of the program.</param>
     internal static IEnumerable<Mapping> Unchanged(IEnumerable<string> smaps, string program)
     {
         Mapping? current = null;
+        List<Mapping> unchanged = [];
+        HashSet<string> loaded = new(StringComparer.Ordinal);
         foreach (string line in smaps)
         {
             if (char.IsAsciiHexDigitLower(line[0])) current = Read(line, program);
             else if (current is null) continue;
+            else if (current.IsWritable) loaded.Add(current.File);
             else if (line.StartsWith("Rss:", StringComparison.Ordinal)) current = current with { ResidentKiB = KiB(line) };
-            else if (line.StartsWith("Anonymous:", StringComparison.Ordinal) && KiB(line) == 0) yield return current;
+            else if (line.StartsWith("Anonymous:", StringComparison.Ordinal) && KiB(line) == 0) unchanged.Add(current);
         }
+
+        return unchanged.Where(mapping => loaded.Contains(mapping.File));
     }
 
     private static Mapping? Read(string line, string program) =>
-        line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [var range, "r--p" or "r-xp", _, _, _, var path] && path == program
-            && range.Split('-') is [var start, var end] ? new Mapping(Address(start), Address(end), 0) : null;
+        line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [var range, ['r', var writing, _, 'p'], _, _, _, var path]
+            && (path == program || Libraries.Contains(Path.GetFileName(path).Split(".so")[0], StringComparer.Ordinal))
+            && range.Split('-') is [var start, var end] ? new Mapping(path, Address(start), Address(end), writing == 'w', 0) : null;
 
     private static nuint Address(string text) => nuint.Parse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
@@ -50,5 +59,5 @@ internal static partial class ProgramPages
     [LibraryImport("libc")]
     private static partial int madvise(nuint address, nuint length, int advice);
 
-    internal sealed record Mapping(nuint Start, nuint End, long ResidentKiB);
+    internal sealed record Mapping(string File, nuint Start, nuint End, bool IsWritable, long ResidentKiB);
 }

@@ -1,4 +1,6 @@
+using System.Buffers;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -28,12 +30,22 @@ public static class EmbeddedServer
     /// <summary>The builder for the dashboard and Docker's API, whose streams may be silent for long.</summary>
     public static WebApplicationBuilder CreateBuilderForClients()
     {
-        WebApplicationBuilder builder = CreateBuilder(stopGrace: TimeSpan.FromSeconds(1));
+        WebApplicationBuilder builder = CreateBuilder(stopGrace: TimeSpan.FromSeconds(1)).WithSharedBuffers();
         builder.WebHost.ConfigureKestrel(static kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MinResponseDataRate = null;
         });
+        return builder;
+    }
+
+    /// <summary>
+    /// For servers that mostly rest. Kestrel's own pool would keep the megabytes of one upload for a long time, in each
+    /// server. The pool of the process lets go of them after a minute.
+    /// </summary>
+    public static WebApplicationBuilder WithSharedBuffers(this WebApplicationBuilder builder)
+    {
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, SharedBuffers>();
         return builder;
     }
 
@@ -43,6 +55,11 @@ public static class EmbeddedServer
         TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using (ct.Register(cancelled.SetResult)) await cancelled.Task;
         await server.StopAsync(CancellationToken.None);
+    }
+
+    private sealed class SharedBuffers : IMemoryPoolFactory<byte>
+    {
+        public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => MemoryPool<byte>.Shared;
     }
 }
 

@@ -15,12 +15,14 @@ public static class RestBenchmark
         foreach (string[] hosts in (string[][])[["m1", "w1"], ["m1", "m2", "m3", "w1"]])
         {
             await using BenchmarkLab lab = await BenchmarkLab.StartAsync(hosts.Length - 1, workers: 1, ct);
-            string create = Invariant($"cluster service create --replicas {10 * hosts.Length} --no-healthcheck --publish 8081:80 lab/web:1");
-            await lab.RunAsync(["exec", "m1", .. create.Split(' ')], ct);
+            await FillAsync(lab, hosts.Length, ct);
             await Task.Delay(Calm, TimeProvider.System, ct);
             foreach (string row in await Task.WhenAll(hosts.Select(host => MeasureAsync(host, hosts.Length, ct)))) await output.WriteLineAsync(row);
         }
     }
+
+    internal static Task FillAsync(BenchmarkLab lab, int hosts, CancellationToken ct) => lab.RunAsync(
+        Invariant($"exec m1 cluster service create --replicas {10 * hosts} --no-healthcheck --publish 8081:80 lab/web:1").Split(' '), ct);
 
     /// <summary>Memory swings with the garbage, so it is the mean of some samples.</summary>
     private static async Task<string> MeasureAsync(string host, int hosts, CancellationToken ct)

@@ -15,9 +15,15 @@ public sealed class ProgramPagesTests
             .. Mapping("3000-4000 rw-p", "/opt/my cluster/clusterd", anonymous: 0),
             .. Mapping("4000-5000 r-xp", "/usr/lib/libc.so.6", anonymous: 0),
             .. Mapping("5000-6000 r--p", "", anonymous: 0),
+            .. Mapping("6000-7000 rw-p", "/usr/lib/libc.so.6", anonymous: 4),
+            .. Mapping("7000-8000 r--p", "/usr/lib/libssl.so.3", anonymous: 0), // is being loaded
+            .. Mapping("8000-9000 r-xp", "/usr/lib/libplugin.so", anonymous: 0),
+            .. Mapping("9000-a000 rw-p", "/usr/lib/libplugin.so", anonymous: 4),
             .. Mapping("a000-b000 r--p", "/opt/my cluster/clusterd", anonymous: 0),
         ];
-        Assert.Equal([new(0x1000, 0x2000, 4), new(0xa000, 0xb000, 4)], ProgramPages.Unchanged(smaps, "/opt/my cluster/clusterd"));
+        Assert.Equal(
+            [(0x1000, 0x2000, 4), (0x4000, 0x5000, 4), (0xa000, 0xb000, 4)],
+            ProgramPages.Unchanged(smaps, "/opt/my cluster/clusterd").Select(one => ((int)one.Start, (int)one.End, (int)one.ResidentKiB)));
     }
 
     [Fact]

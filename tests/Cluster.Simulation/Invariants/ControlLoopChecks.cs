@@ -4,6 +4,7 @@ using Cluster.Model.States;
 using Cluster.Simulation.Managers;
 using Cluster.Simulation.World;
 using Cluster.Store;
+using Cluster.Testing.Control;
 
 namespace Cluster.Simulation.Invariants;
 

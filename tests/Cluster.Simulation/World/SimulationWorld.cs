@@ -12,6 +12,7 @@ using Cluster.Simulation.Volumes;
 using Cluster.Simulation.Workload;
 using Cluster.Store;
 using Cluster.Testing.Agent;
+using Cluster.Testing.Control;
 using Cluster.Testing.Raft;
 
 namespace Cluster.Simulation.World;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cluster.LabTests.Network.Hosts;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Benchmarks.Networks;
 
@@ -7,7 +8,9 @@ namespace Cluster.Benchmarks.Networks;
 internal static class NamespaceScripts
 {
     /// <summary>Names the namespace for <c>ip</c>.</summary>
-    public static string Path(this NamespaceThread thread) => $"/proc/{Environment.ProcessId}/fd/{thread.Namespace.DangerousGetHandle()}";
+    public static string Path(this NamespaceThread thread) => thread.Namespace.Path();
+
+    public static string Path(this SafeFileHandle place) => $"/proc/{Environment.ProcessId}/fd/{place.DangerousGetHandle()}";
 
     public static Task RunScriptAsync(this NamespaceThread thread, string script) => thread.RunAsync(async () =>
     {

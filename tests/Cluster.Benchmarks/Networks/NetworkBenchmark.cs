@@ -2,6 +2,7 @@ using System.Net;
 using Cluster.LabTests.Network.Hosts;
 using Cluster.Model.Objects;
 using Cluster.Network;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Benchmarks.Networks;
 
@@ -51,6 +52,28 @@ public static class NetworkBenchmark
             plain = routed with { To = new IPEndPoint(other.Address, Port) };
         await CompareAsync(output, "by hand: a bare route through one machine, answered directly / program of a node", routed, direct);
         await CompareAsync(output, "the same / program of a machine without any rules", routed, plain);
+
+        await StepAsync(output, "the bare route / program of a node", routed, direct);
+        await route.TranslateAsync(isOn: true);
+        await StepAsync(output, "the same, where both machines have one rule that translates other addresses", routed, direct);
+        await route.TranslateAsync(isOn: false);
+        await route.AnswerThroughEntryAsync();
+        await StepAsync(output, "the same without rules, answered through the first machine", routed, direct);
+
+        Way bare = byHand with { From = apart.Client };
+        await StepAsync(output, "overlay / VXLAN by hand on machines without any rules", overlay, bare);
+        foreach (SafeFileHandle container in (SafeFileHandle[])[near.PlaceOf(client), far.PlaceOf(server)])
+            await near.Thread.RunScriptAsync($"nsenter --net={container.Path()} nft flush ruleset");
+        await StepAsync(output, "the same without the rules in the containers", overlay, bare);
+        foreach (TestNode node in (TestNode[])[near, far]) await node.Thread.RunScriptAsync("nft flush ruleset");
+        await StepAsync(output, "the same without those of the nodes, too", overlay, bare);
+    }
+
+    /// <summary>Differences of a few percent take many rounds.</summary>
+    private static async Task StepAsync(TextWriter output, string what, Way one, Way other)
+    {
+        SideBySide questions = await SideBySide.MeasureAsync(10 * Rounds, one.AskAsync, other.AskAsync);
+        await output.WriteLineAsync(questions.Row(what, "thousand questions", 1000));
     }
 
     private static async Task<TestHost> StartHostAsync(TestLan lan, byte number)

@@ -8,7 +8,7 @@ namespace Cluster.Benchmarks.Networks;
 /// Less than a routing mesh must do: one machine routes a client's packets to a container on another, whose answers go
 /// straight to the client. There is no rule, bridge, tunnel or translation.
 /// </summary>
-internal sealed class PlainRoute(NamespaceThread container) : IDisposable
+internal sealed class PlainRoute(NamespaceThread container, TestHost client, TestHost entry, TestHost home) : IDisposable
 {
     public static readonly IPAddress ServerAddress = new([10, 8, 0, 2]);
 
@@ -26,8 +26,17 @@ internal sealed class PlainRoute(NamespaceThread container) : IDisposable
         await container.RunScriptAsync($"ip address add {ServerAddress}/24 dev eth0; ip link set eth0 up; ip route add default via 10.8.0.1");
         await entry.Thread.RunScriptAsync($"{forward}; ip route add {ServerAddress} via {home.Address}");
         await client.Thread.RunScriptAsync($"ip route add {ServerAddress} via {entry.Address}");
-        return new(container);
+        return new(container, client, entry, home);
     }
+
+    /// <summary>Adds or deletes the one rule that lets containers reach the outside. With it, a machine tracks connections.</summary>
+    public async Task TranslateAsync(bool isOn)
+    {
+        const string table = "table ip outside { chain leave { type nat hook postrouting priority srcnat; ip saddr 10.7.0.0/24 masquerade; }; }";
+        foreach (TestHost host in (TestHost[])[entry, home]) await host.Thread.RunScriptAsync(isOn ? $"nft '{table}'" : "nft flush ruleset");
+    }
+
+    public Task AnswerThroughEntryAsync() => home.Thread.RunScriptAsync($"ip route add {client.Address} via {entry.Address}");
 
     public void Dispose() => container.Dispose();
 }

@@ -49,15 +49,17 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
     /// <summary>Deletes what interrupted pulls, loads and builds have left, also those of an earlier daemon.</summary>
     public async Task ReleaseAbandonedAsync(CancellationToken ct)
     {
-        await _turn.WaitAsync(ct);
-        try
+        foreach (string id in await ListAsync(Prefix, ct))
         {
-            foreach (string id in await ListAsync(Prefix, ct))
+            await _turn.WaitAsync(ct);
+            try
+            {
                 if (!_inUse.ContainsKey(id)) await ReleaseAsync(id, collect: true);
-        }
-        finally
-        {
-            _turn.Release();
+            }
+            finally
+            {
+                _turn.Release();
+            }
         }
     }
 

@@ -61,29 +61,29 @@ public sealed class ImagePullTests(EngineFixture fixture)
         string name = $"{registry.Address}/lab/left:1";
         using CancellationTokenSource interruption = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         TaskCompletionSource interrupted = new();
-        registry.BeforeRest = async () =>
+        registry.AfterBreak = async () =>
         {
-            if (interruption.IsCancellationRequested) return;
             await PruneAsync(); // spares a running pull
             await interruption.CancelAsync();
-            await interrupted.Task.WaitAsync(Ct);
+            await interrupted.Task;
         };
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => fixture.Engine.Images.PullAsync(name, _ => { }, interruption.Token));
-        await SweepAsync(isFull: false);
+        Exception? error = await Record.ExceptionAsync(() => fixture.Engine.Images.PullAsync(name, _ => { }, interruption.Token));
         interrupted.SetResult();
-        Assert.True(await HasPullLeaseAsync());
+        Assert.IsAssignableFrom<OperationCanceledException>(error);
+        await SweepAsync(isFull: false);
+        Assert.Equal("lease, download", await PartsOfPullsAsync());
 
         if (end == "next-pull")
         {
             await fixture.Engine.Images.PullAsync(name, _ => { }, Ct);
-            Assert.False(await HasPullLeaseAsync());
+            Assert.Null(await PartsOfPullsAsync());
             await fixture.Engine.Images.RemoveAsync(name, force: false, Ct);
         }
 
         await Eventually.HoldsAsync("the parts are gone", Eventually.Patience, async _ =>
         {
             await (end == "prune" ? PruneAsync() : SweepAsync(isFull: true));
-            return await HasPullLeaseAsync() ? "the lease is there" : null;
+            return await PartsOfPullsAsync();
         }, Ct);
 
         Task PruneAsync() => fixture.Engine.Images.PruneAsync(all: false, ImageFilter.Any, Ct);
@@ -185,11 +185,16 @@ public sealed class ImagePullTests(EngineFixture fixture)
 
     private ContainerdClient Connect() => new(Path.Combine(fixture.Options.RunDirectory, "containerd", "containerd.sock"), fixture.Options.Namespace);
 
-    private async Task<bool> HasPullLeaseAsync()
+    /// <summary>Returns the kinds of things that containerd has of pulls, or null.</summary>
+    private async Task<string?> PartsOfPullsAsync()
     {
         using ContainerdClient client = Connect();
-        return (await client.Leases.ListAsync(new(), cancellationToken: Ct)).Leases
-            .Any(lease => lease.Id.StartsWith(ImagePuller.LeasePrefix, StringComparison.Ordinal));
+        List<string> found = [];
+        if ((await client.Leases.ListAsync(new(), cancellationToken: Ct)).Leases.Any(lease => IsOfPull(lease.Id))) found.Add("lease");
+        if ((await client.Content.ListStatusesAsync(new(), cancellationToken: Ct)).Statuses.Any(write => IsOfPull(write.Ref))) found.Add("download");
+        return found.Count == 0 ? null : string.Join(", ", found);
+
+        static bool IsOfPull(string name) => name.StartsWith(ImagePuller.LeasePrefix, StringComparison.Ordinal);
     }
 
     private static BusyboxImage Image(string text, bool isMultiPlatform = false) => new()

@@ -26,8 +26,8 @@ internal sealed class TestRegistry : IAsyncDisposable
     /// <summary>From where on blobs were asked for, other than from their beginning.</summary>
     public List<string> Ranges { get; } = [];
 
-    /// <summary>Runs before the rest of a blob is sent.</summary>
-    public Func<Task> BeforeRest { get; set; } = () => Task.CompletedTask;
+    /// <summary>Runs when a blob has broken off. No request is answered meanwhile.</summary>
+    public Func<Task> AfterBreak { get; set; } = () => Task.CompletedTask;
 
     /// <summary>So many blobs break off in their middle.</summary>
     public void BreakOff(int times) => _breaksLeft = times;
@@ -84,8 +84,7 @@ internal sealed class TestRegistry : IAsyncDisposable
 
             try
             {
-                if (context.Request.Headers["Range"] is not null) await BeforeRest();
-                Answer(context);
+                await AnswerAsync(context);
             }
             catch (Exception e) when (e is HttpListenerException or IOException or ObjectDisposedException)
             {
@@ -94,7 +93,7 @@ internal sealed class TestRegistry : IAsyncDisposable
         }
     }
 
-    private void Answer(HttpListenerContext context)
+    private async Task AnswerAsync(HttpListenerContext context)
     {
         string path = context.Request.Url!.AbsolutePath;
         if (!_contents.TryGetValue(path, out byte[]? content))
@@ -118,5 +117,6 @@ internal sealed class TestRegistry : IAsyncDisposable
         context.Response.OutputStream.Write(content, from, isBroken ? length / 2 : length);
         if (isBroken) context.Response.Abort();
         else context.Response.Close();
+        if (isBroken) await AfterBreak();
     }
 }

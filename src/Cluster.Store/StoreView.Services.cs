@@ -50,7 +50,7 @@ public abstract partial class StoreView
         Index(TaskRows.ByService).Range(new(id, default, slot), new(id, new(UInt128.MaxValue), slot));
 
     /// <summary>Ordered by id.</summary>
-    public IEnumerable<TaskRecord> TasksOfNode(NodeId id) => [.. TaskIdsOfNode(id).Select(task => GetTask(task)!)];
+    public IEnumerable<TaskRecord> TasksOfNode(NodeId id) => Rows(TaskRows.Kind).GetEach(TaskIdsOfNode(id));
 
     /// <summary>In order. The list never changes, and to keep it keeps no record.</summary>
     public IEnumerable<TaskId> TaskIdsOfNode(NodeId id) => Index(TaskRows.ByNode).Of(id);

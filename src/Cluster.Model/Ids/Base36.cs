@@ -81,15 +81,16 @@ public static class Base36
 
     private static bool TryParseChunk<TChar>(ReadOnlySpan<TChar> digits, out ulong value) where TChar : IBinaryInteger<TChar>
     {
-        value = 0;
+        (value, ulong sum, sbyte[] values) = (0, 0, Values);
         foreach (TChar character in digits)
         {
             int c = int.CreateTruncating(character);
-            int digit = c < Values.Length ? Values[c] : -1;
+            int digit = c < values.Length ? values[c] : -1;
             if (digit < 0) return false;
-            value = value * 36 + (ulong)digit;
+            sum = sum * 36 + (ulong)digit;
         }
 
+        value = sum;
         return true;
     }
 }

@@ -25,6 +25,9 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     private TKey[] _keys;
     private bool _sharesKeys;
 
+    /// <summary>The position behind the key that was inserted last.</summary>
+    private byte _behindLast;
+
     private MapNode(MapOwner? owner, int count, TKey[] keys, TValue[]? values, MapNode<TKey, TValue>[]? children)
     {
         _owner = owner;
@@ -85,6 +88,12 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
 
         return low - 1;
     }
+
+    /// <summary>
+    /// Returns how many slots stay when the full node is split for a new one. Ascending keys, such as the slots of a new
+    /// service, leave full nodes behind, also in the middle of the map.
+    /// </summary>
+    public int SplitFor(int at) => at == Count || (at == _behindLast && at > Count / 2) ? at : Count / 2;
 
     /// <summary>Returns this node if the writer owns it, and otherwise a copy that the writer owns.</summary>
     public MapNode<TKey, TValue> OwnedBy(MapOwner owner) => ReferenceEquals(_owner, owner)
@@ -152,6 +161,7 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     {
         _keys = Opened(OwnKeys(), at);
         _keys[at] = key;
+        _behindLast = (byte)(at + 1);
         Count++;
     }
 

@@ -71,8 +71,7 @@ internal static class MapWriting
     }
 
     /// <summary>
-    /// Returns the node that takes a new slot at <paramref name="at"/>: the node itself, or one half of its split.
-    /// Appending to a full node starts a new one, so that ascending keys leave full nodes behind.
+    /// Returns the node that takes a new slot at <paramref name="at"/>: the node itself, or one part of its split.
     /// </summary>
     private static MapNode<TKey, TValue> Opened<TKey, TValue>(ref MapNode<TKey, TValue> node, MapOwner owner, int at,
         ref MapNode<TKey, TValue>? right, out int place) where TKey : struct, IComparable<TKey>
@@ -80,7 +79,7 @@ internal static class MapWriting
         place = at;
         if (!node.IsFull) return node = node.OpenedBy(owner);
 
-        int half = at == node.Count ? node.Count : node.Count / 2;
+        int half = node.SplitFor(at);
         right = node.Slice(owner, half, node.Count - half);
         if (half < node.Count)
         {
@@ -88,7 +87,7 @@ internal static class MapWriting
             node.Truncate(half);
         }
 
-        if (at < half) return node;
+        if (at <= half && !node.IsFull) return node;
         place = at - half;
         return right;
     }

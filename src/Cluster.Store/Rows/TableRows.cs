@@ -44,6 +44,13 @@ internal sealed class TableRows<TKey, TRow>(RowKind<TKey, TRow> kind) : TableRow
 
     public TRow? Get(in TKey key) => _rows.Get(key);
 
+    /// <summary>Returns the records of keys that exist, as they are at the call.</summary>
+    public IEnumerable<TRow> GetEach(IEnumerable<TKey> keys)
+    {
+        SortedMap<TKey, TRow> frozen = _rows.Freeze();
+        return keys.Select(key => frozen.Get(key)!);
+    }
+
     /// <summary>Returns the records from the first to the last key, inclusive.</summary>
     public IEnumerable<TRow> Range(TKey? first, TKey? last) => _rows.Range(first, last);
 

@@ -44,6 +44,18 @@ public sealed class SortedMapTests
         foreach ((SortedMap<int, int> version, KeyValuePair<int, int>[] expected) in versions) AssertSame(version, expected, random);
     }
 
+    [Fact]
+    public void Fills_its_leaves_with_ascending_keys_in_the_middle()
+    {
+        (MapNode<int, int>? root, MapOwner owner) = (null, new());
+        int[] keys = [int.MaxValue, .. Enumerable.Range(0, 100 * MapNode<int, int>.Capacity)];
+        foreach (int key in keys) MapWriting.Set(ref root, owner, key, key, out _);
+        Assert.Equal(keys.Order(), new MapRange<int, int>(root, null, null));
+        Assert.Equal(101, Leaves(root!));
+
+        static int Leaves(MapNode<int, int> node) => node.Children?.Take(node.Count).Sum(Leaves) ?? 1;
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -45,6 +45,7 @@ public sealed partial class NetworkDriver
                 else if (await RulesChangeBeforeAsync(due))
                 {
                     await Task.Delay(LookPeriod, time, ct);
+                    using (NetfilterSocket rules = new()) _lookedAtVersion = rules.Version;
                     await RestoreRulesAsync(ct);
                 }
             }
@@ -69,13 +70,12 @@ public sealed partial class NetworkDriver
         return true;
     }, ct);
 
-    /// <summary>Whether any program has changed the rules since the last call, or does so before the task completes.</summary>
+    /// <summary>Whether any program has changed the rules since the last look, or does so before the task completes.</summary>
     private async Task<bool> RulesChangeBeforeAsync(Task due)
     {
         using RuleChanges changes = new();
         using NetfilterSocket rules = new();
-        uint before = _lookedAtVersion;
-        return (_lookedAtVersion = rules.Version) != before || await Task.WhenAny(changes.Next, due) != due;
+        return rules.Version != _lookedAtVersion || await Task.WhenAny(changes.Next, due) != due;
     }
 
     private Task RestoreRulesAsync(CancellationToken ct) => LockedAsync("restore firewall rules", async () =>

@@ -4,8 +4,8 @@ namespace Cluster.Network;
 
 /// <summary>
 /// Raises the connection-tracking timeouts. The kernel forgets a NAT mapping after a period without packets, which
-/// breaks the connection. Linux waits five days, but tuned machines may wait only minutes, and IPVS defaults to 15. For
-/// a half-closed connection Linux waits only one minute.
+/// breaks the connection. Linux waits five days, but tuned machines may wait only minutes. For a
+/// half-closed connection Linux waits only one minute.
 /// </summary>
 internal static class ConnectionTimeouts
 {
@@ -13,7 +13,7 @@ internal static class ConnectionTimeouts
     /// Longer than the two hours after which the kernel sends keepalives, for programs that enable them (RFC 5382,
     /// REQ-5).
     /// </summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2 * 60 + 4);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2 * 60 + 4);
 
     /// <summary>
     /// The timeout for UDP flows that have had a reply. IPVS, and therefore Swarm, waits as long (RFC 4787, REQ-5).

@@ -6,6 +6,7 @@ namespace Cluster.Network;
 internal enum SocketState : byte
 {
     Established = 1,
+    SynSent = 2,
     SynReceived = 3,
     FinWait1 = 4,
     Closed = 7,

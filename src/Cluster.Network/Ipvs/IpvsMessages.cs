@@ -7,8 +7,8 @@ internal sealed class IpvsMessages(ushort family)
     public const string FamilyName = "IPVS";
 
     private const byte Version = 1, NewService = 1, DeleteService = 3, GetService = 4, NewDestination = 5, SetDestination = 6, DeleteDestination = 7,
-        GetDestination = 8, SetConfiguration = 12, GetConfiguration = 13;
-    private const ushort Service = 1, Destination = 2, TcpTimeout = 4, TcpEndTimeout = 5; // IPVS_CMD_ATTR_*
+        GetDestination = 8;
+    private const ushort Service = 1, Destination = 2; // IPVS_CMD_ATTR_*
     // IPVS_SVC_ATTR_*
     private const ushort ServiceFamily = 1, ServiceMark = 5, ServiceScheduler = 6, ServiceFlags = 7, ServiceTimeout = 8, ServiceNetmask = 9;
     private const ushort DestinationAddress = 1, DestinationPort = 2, DestinationMethod = 3, DestinationWeight = 4; // IPVS_DEST_ATTR_*
@@ -46,22 +46,6 @@ internal sealed class IpvsMessages(ushort family)
 
     public byte[] ListDestinations(uint sequence, uint mark) =>
         Start(sequence, List, GetDestination).Nest(Service, service => Mark(service, mark)).Build();
-
-    public byte[] ReadTimeouts(uint sequence) => Start(sequence, Change, GetConfiguration).Build();
-
-    /// <summary>Sets the idle timeout of TCP connections, including those that the server has half-closed.</summary>
-    public byte[] SetTcpTimeout(uint sequence, int seconds) =>
-        Start(sequence, Change, SetConfiguration).Number(TcpTimeout, seconds).Number(TcpEndTimeout, seconds).Build();
-
-    /// <summary>Returns the shorter of the timeouts for open and closing connections, in seconds.</summary>
-    public static int ParseTcpTimeout(ReadOnlySpan<byte> payload)
-    {
-        ReadOnlySpan<byte> open = NetlinkReader.Attribute(payload, GenericMessages.HeaderBytes, TcpTimeout),
-            ending = NetlinkReader.Attribute(payload, GenericMessages.HeaderBytes, TcpEndTimeout);
-        return open.Length == 4 && ending.Length == 4
-            ? Math.Min(BinaryPrimitives.ReadInt32LittleEndian(open), BinaryPrimitives.ReadInt32LittleEndian(ending))
-            : 0;
-    }
 
     /// <summary>Returns the mark of a listed service, or 0 for a service defined by address.</summary>
     public static uint ParseMark(ReadOnlySpan<byte> payload)

@@ -27,7 +27,7 @@ internal sealed class IpvsSocket : NetlinkSocket
         try
         {
             ipvs = new IpvsSocket();
-            ipvs.Configure();
+            Configure();
             IpvsService trial = new(TrialMark, []);
             ipvs.Add(trial);
             ipvs.Delete(trial);
@@ -45,20 +45,11 @@ internal sealed class IpvsSocket : NetlinkSocket
         }
     }
 
-    /// <summary>How long a TCP connection may be idle before IPVS forgets it.</summary>
-    public TimeSpan TcpTimeout => TimeSpan.FromSeconds(
-        List("ask IPVS for its time-outs", _messages.ReadTimeouts(NextSequence()), _messages.Type, IpvsMessages.ParseTcpTimeout).Single());
-
-    /// <summary>
-    /// Makes IPVS connections visible to conntrack, expires those to a removed destination at once, and lets idle ones
-    /// last.
-    /// </summary>
-    public void Configure()
+    /// <summary>Lets IPVS write its choice into conntrack, and choose again when a client's earlier destination is inactive.</summary>
+    public static void Configure()
     {
         DeviceSettings.SetIpvs("conntrack", "1");
         DeviceSettings.SetIpvs("expire_nodest_conn", "1");
-        if (TcpTimeout < ConnectionTimeouts.Timeout)
-            Change("let quiet connections of IPVS last", _messages.SetTcpTimeout(NextSequence(), (int)ConnectionTimeouts.Timeout.TotalSeconds));
     }
 
     /// <summary>Returns the services that are defined by a mark.</summary>

@@ -5,13 +5,16 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Mesh;
 
 /// <summary>
-/// Balances with IPVS in masquerading mode, which translates only the destination. Rules mark each new connection with
-/// its port, whichever node address it targets, and an IPVS service per mark spreads the connections over the tasks of
-/// other nodes. Rules handle the share of this node's own tasks: replies on connections that came through another node
-/// also pass here, and IPVS would claim them if a client used one source port for both. IPVS also refuses connections
-/// from the node's loopback, so the mesh's rules handle connections from the node and its containers. They also handle
-/// ports with client affinity, because IPVS remembers a client on one node only.
+/// Lets IPVS choose among the tasks of other nodes. Rules mark the first packet of a connection with its port, and each
+/// mark has an IPVS service. Rules alone handle this node's own tasks, connections from the node and its containers
+/// (IPVS refuses the loopback), and ports with client affinity (IPVS remembers a client on one node only).
 /// </summary>
+/// <remarks>
+/// IPVS must never learn which address the client asked for. Its entries outlive their connections by minutes, and an
+/// entry that ends deletes the conntrack flow of the same addresses and ports, even if that is a newer connection. So
+/// the first packet is translated to <see cref="MeshTunnel.Own"/>. IPVS writes its choice into the flow, and the
+/// kernel's NAT then sends all later packets straight to the task.
+/// </remarks>
 internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
 {
     private const uint MarkBase = 0x69000000, MarkMask = 0xff000000;
@@ -24,33 +27,33 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
             List<MeshPort> spread = own.FindAll(port => port.Clients.IsEmpty);
             List<MeshPort> remote = spread.FindAll(port => !port.Elsewhere.IsEmpty), local = spread.FindAll(port => !port.Here.IsEmpty);
             foreach (MeshPort port in remote)
-                NftText.Chain(text, $"mark_{name}_{port.Port}", "", [$"{Share(port)}meta mark set 0x{MarkOf(protocol, port.Port):x}"]);
+                NftText.Chain(text, $"mark_{name}_{port.Port}", "", [HandOver(port)]);
             foreach (MeshPort port in local)
                 NftText.Chain(text, $"here_{name}_{port.Port}", "", [NftText.Translate(name, NftText.OneOf(port.Here), port.TargetPort)]);
             NftText.Elements(
-                text, "map", $"{name}_marks", "inet_service : verdict", [.. remote.Select(port => $"{port.Port} : goto mark_{name}_{port.Port}")]);
+                text, "map", $"{name}_marks", "inet_service : verdict", [.. remote.Select(port => $"{port.Port} : jump mark_{name}_{port.Port}")]);
             NftText.Elements(
                 text, "map", $"{name}_here", "inet_service : verdict", [
                     .. local.Select(port => $"{port.Port} : goto here_{name}_{port.Port}"),
                     .. own.Except(spread).Select(port => $"{port.Port} : goto {MeshRuleset.ChainOf(name, port)}")]);
         }
 
-        string[] isForPort = [.. NftText.SkipOwnSockets, "fib daddr type != local return", .. ruleset.Uncaught.Rules(IpVersion.V4)];
-        NftText.Chain(text, "elsewhere", "type filter hook prerouting priority mangle + 10; policy accept;", [
-            $"iifname {{ \"{ruleset.Bridge}\", \"{MeshRuleset.Tunnel}\" }} return",
-            "ct state != new return",
-            .. isForPort,
-            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_marks")]);
         NftText.Chain(text, "here", "type nat hook prerouting priority dstnat + 1; policy accept;", [
-            $"meta mark & 0x{MarkMask:x} == 0x{MarkBase:x} return",
-            .. isForPort,
-            $"iifname \"{ruleset.Bridge}\" jump published",
+            .. NftText.SkipOwnSockets, "fib daddr type != local return", .. ruleset.Uncaught.Rules(IpVersion.V4),
+            $"iifname \"{ruleset.Bridge}\" goto published",
+            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_marks"),
             .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_here")]);
+
+        // The node's firewall runs between these two chains, and must see the address that the client asked for. IPVS has priority 98.
+        string isMarked = $"meta mark & 0x{MarkMask:x} == 0x{MarkBase:x} ct reply ip saddr {MeshTunnel.Own}";
+        NftText.Chain(
+            text, "before_firewall", "type filter hook input priority -400; policy accept;", [$"{isMarked} ip daddr set ct original ip daddr"]);
+        NftText.Chain(text, "before_ipvs", "type filter hook input priority 97; policy accept;", [$"{isMarked} ip daddr set {MeshTunnel.Own}"]);
     }
 
     public void Open(IReadOnlyList<MeshPort> ports)
     {
-        ipvs.Configure();
+        IpvsSocket.Configure();
         Dictionary<uint, IpvsService> present = Present().ToDictionary(service => service.Mark);
         foreach (IpvsService service in Wanted(ports))
         {
@@ -60,7 +63,7 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
         }
     }
 
-    /// <summary>An inactive task gets weight 0, so it keeps its connections but gets no new ones.</summary>
+    /// <summary>An inactive task stays, with weight 0: IPVS still carries the connections that began under an older release.</summary>
     public void Close(IReadOnlyList<MeshPort> ports, IReadOnlySet<IPAddress> tasks)
     {
         Dictionary<uint, IpvsService> wanted = Wanted(ports).ToDictionary(service => service.Mark);
@@ -101,6 +104,8 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
     private static IpvsDestination Way(IPAddress task, MeshPort port, int weight) => new(task, port.TargetPort, weight);
 
     private static uint MarkOf(PortProtocol protocol, int port) => MarkBase | ((uint)protocol << 16) | (uint)port;
+
+    private static string HandOver(MeshPort port) => $"{Share(port)}meta mark set 0x{MarkOf(port.Protocol, port.Port):x} dnat to {MeshTunnel.Own}";
 
     /// <summary>Returns the match for the share of connections that go to other nodes' tasks.</summary>
     private static string Share(MeshPort port) => port.Here.IsEmpty ? "" : $"numgen random mod {port.Active.Count} < {port.Elsewhere.Count} ";

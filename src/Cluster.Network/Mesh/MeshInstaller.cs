@@ -24,13 +24,13 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
         _balancer.Open(state.Ports);
         RoutingMesh? ipv6 = underlay.CarriesIpv6(state.Network) ? state.OverIpv6() : null;
         string rules = new MeshRuleset(bridge, subnet, underlay.Address, bypass, _balancer).Render(state, ipv6);
+        HashSet<IPAddress> tasks = [.. state.RemoteTasks.Select(task => task.Address)];
         _rules.Apply(rules, () =>
         {
             Nftables.Apply(rules);
-            ForgetStuckFlows(
-                [.. state.Ports, .. ipv6?.Ports ?? [], .. state.LoopbackPorts, .. ipv6?.LoopbackPorts ?? []]);
+            _balancer.Close(state.Ports, tasks); // or a forgotten flow could get the same task again
+            ForgetStuckFlows([.. state.Ports, .. ipv6?.Ports ?? [], .. state.LoopbackPorts, .. ipv6?.LoopbackPorts ?? []]);
         });
-        _balancer.Close(state.Ports, state.RemoteTasks.Select(task => task.Address).ToHashSet());
         MeshTunnel.KeepOnly(state, routes);
     }
 

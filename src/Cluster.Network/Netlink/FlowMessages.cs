@@ -12,11 +12,12 @@ internal static class FlowMessages
     /// <summary>The message type of the flow count.</summary>
     public const NetlinkType Counted = (NetlinkType)0x105; // IPCTNL_MSG_CT_GET_STATS
 
-    private const NetlinkType Get = (NetlinkType)0x101, Remove = (NetlinkType)0x102;
+    private const NetlinkType Set = (NetlinkType)0x100, Get = (NetlinkType)0x101, Remove = (NetlinkType)0x102;
     private const int HeaderBytes = 4; // struct nfgenmsg
-    private const ushort OriginalTuple = 1, ReplyTuple = 2, Status = 3, Zone = 18, StatusMask = 26; // CTA_*
+    private const ushort OriginalTuple = 1, ReplyTuple = 2, Status = 3, ProtocolInfo = 4, Zone = 18, StatusMask = 26; // CTA_*
     private const ushort Entries = 1; // CTA_STATS_GLOBAL_ENTRIES
-    private const int SeenReply = 2; // IPS_SEEN_REPLY
+    private const ushort TcpInfo = 1, TcpState = 1; // CTA_PROTOINFO_TCP, CTA_PROTOINFO_TCP_STATE
+    private const int SeenReply = 2, Confirmed = 8; // IPS_*
     private const ushort TupleAddresses = 1, TupleProtocol = 2, ProtocolNumber = 1, SourcePort = 2, DestinationPort = 3, Nested = 0x8000;
 
     public static byte[] Count(uint sequence) =>
@@ -31,9 +32,16 @@ internal static class FlowMessages
     public static byte[] ListUnanswered(uint sequence) =>
         Start(sequence).Number(Status, 0).Number(StatusMask, BinaryPrimitives.ReverseEndianness(SeenReply)).Build();
 
-    public static byte[] Find(uint sequence, FlowKey key) => About(key, Get, sequence);
+    /// <summary>
+    /// Says that a flow is unanswered, which the kernel refuses if it knows better. Otherwise a TCP flow gets the state
+    /// "none", in which a late SYN-ACK is invalid. Other protocols ignore the state.
+    /// </summary>
+    public static byte[] CancelHandshake(uint sequence, FlowKey key) => About(key, Set, sequence)
+        .Number(Status, BinaryPrimitives.ReverseEndianness(Confirmed))
+        .Nest(ProtocolInfo | Nested, static info => info.Nest(TcpInfo | Nested, static tcp => tcp.Bytes(TcpState, [0])))
+        .Build();
 
-    public static byte[] Delete(uint sequence, FlowKey key) => About(key, Remove, sequence);
+    public static byte[] Delete(uint sequence, FlowKey key) => About(key, Remove, sequence).Build();
 
     /// <summary>Returns null if the flow is neither IPv4 nor IPv6.</summary>
     public static Flow? Parse(ReadOnlySpan<byte> payload)
@@ -69,12 +77,12 @@ internal static class FlowMessages
         _ => null,
     };
 
-    private static byte[] About(FlowKey key, NetlinkType request, uint sequence)
+    private static NetlinkWriter About(FlowKey key, NetlinkType request, uint sequence)
     {
         NetlinkWriter writer = new NetlinkWriter(request, NetlinkFlags.Request | NetlinkFlags.Acknowledge, sequence)
             .NetfilterHeader(key.Family)
             .Bytes(OriginalTuple | Nested, key.Tuple);
-        return (key.Zone.Length > 0 ? writer.Bytes(Zone, key.Zone) : writer).Build();
+        return key.Zone.Length > 0 ? writer.Bytes(Zone, key.Zone) : writer;
     }
 
     private static NetlinkWriter Start(uint sequence) =>

@@ -39,23 +39,25 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
         byte[] request = hasDatagrams ? FlowMessages.List(NextSequence()) : FlowMessages.ListUnanswered(NextSequence());
         foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse).Where(flow => flow.IsStuck && isGone(flow)))
         {
-            // A flow that was answered in the meantime is a connection. Deleting it would cut it without the client
-            // noticing.
-            if (Find(flow.Key) is { IsStuck: true })
+            if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow))
                 Change("forget a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
         }
     }
 
-    /// <summary>Returns null if the flow no longer exists.</summary>
-    private Flow? Find(FlowKey key)
+    /// <summary>
+    /// Makes sure that a flow does not become a connection just before it is deleted. Returns false if it is one
+    /// already, or is gone.
+    /// </summary>
+    public bool TryCancelHandshake(Flow flow)
     {
         try
         {
-            return List("look at a flow", FlowMessages.Find(NextSequence(), key), FlowMessages.Listed, FlowMessages.Parse).SingleOrDefault();
+            Change("cancel a handshake", FlowMessages.CancelHandshake(NextSequence(), flow.Key));
+            return true;
         }
-        catch (NetlinkException e) when (e.Error == NetlinkException.NoSuchFile)
+        catch (NetlinkException e) when (e.Error is NetlinkException.Busy or NetlinkException.NoSuchFile)
         {
-            return null;
+            return false;
         }
     }
 }

@@ -10,7 +10,7 @@ namespace Cluster.Network.Verification;
 
 /// <summary>
 /// Follows a new IPv4 connection from another machine through the rules that the kernel lists, in the order of their
-/// hooks: IPVS marks, host ports, then the mesh. Pure.
+/// hooks: host ports, IPVS, then the mesh's own rules. Pure.
 /// </summary>
 /// <param name="listing">The output of <c>nft list table</c> for the tables of the mesh and of host ports.</param>
 /// <param name="ipvs">The kernel's IPVS services.</param>
@@ -21,7 +21,7 @@ internal sealed partial class KernelWays(
     IReadOnlyList<Listener> listeners)
 {
     private const string Mesh = "table ip " + MeshRuleset.Table, Tunnel = "table netdev " + MeshRuleset.Table;
-    private const string Host = "table ip " + BridgeRuleset.Table, BeforeElements = "elements = { ", Goto = "goto ";
+    private const string Host = "table ip " + BridgeRuleset.Table, BeforeElements = "elements = { ";
     private const int LongestRule = 400;
 
     /// <summary>The statements of each chain and map, by their place.</summary>
@@ -36,10 +36,9 @@ internal sealed partial class KernelWays(
     {
         string name = NftText.NameOf(protocol), key = port.ToString(CultureInfo.InvariantCulture);
         PortWay way = new(protocol, port);
-        double rest = 1 - FollowIpvs(way, name, key);
+        double rest = FollowHostPorts(way, name, key) ? 0 : 1 - FollowIpvs(way, name, key);
         bool hasIpvs = _statements.Contains($"{Mesh}: map {name}_here");
-        if (rest > 0 && !FollowHostPorts(way, name, key)
-            && !FollowChain(way, hasIpvs ? "here" : "published", $"{name}_{(hasIpvs ? "here" : "ports")}", key, rest)
+        if (rest > 0 && !FollowChain(way, hasIpvs ? "here" : "published", $"{name}_{(hasIpvs ? "here" : "ports")}", key, rest)
             && FollowChain(way, "loopback", $"{name}_loopback", key, rest))
             way.Kind = WayKind.Loopback;
         foreach (Listener own in listeners.Where(own => own.Port == port && own.Protocol == protocol).Take(1))
@@ -65,7 +64,7 @@ internal sealed partial class KernelWays(
     /// <summary>Returns the share of connections that IPVS gets.</summary>
     private double FollowIpvs(PortWay way, string name, string port)
     {
-        if (Enter(way, "elsewhere", $"{name}_marks", port) is not { } rule
+        if (Enter(way, "here", $"{name}_marks", port) is not { } rule
             || Mark().Match(rule) is not { Success: true } mark)
             return 0;
         way.Kind = WayKind.MeshIpvs;
@@ -118,9 +117,8 @@ internal sealed partial class KernelWays(
     private string? Enter(PortWay way, string chain, string map, string port)
     {
         if (Map($"{Mesh}: map {map}").GetValueOrDefault(port) is not { } verdict) return null;
-        if (!verdict.StartsWith(Goto, StringComparison.Ordinal) || !LooksUp(way, $"{Mesh}: chain {chain}", map))
-            return null;
-        string place = $"{Mesh}: chain {verdict[Goto.Length..]}";
+        if (verdict.Split(' ') is not ["goto" or "jump", string next] || !LooksUp(way, $"{Mesh}: chain {chain}", map)) return null;
+        string place = $"{Mesh}: chain {next}";
         way.Rules.Add(Rule($"{Mesh}: map {map}", $"{port} : {verdict}"));
         way.Rules.AddRange(_statements[place].Select(rule => Rule(place, rule)));
         return _statements[place].FirstOrDefault();
@@ -164,7 +162,7 @@ internal sealed partial class KernelWays(
     private static int Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
-    [GeneratedRegex(@"^(numgen random mod (?<all>\d+) < (?<some>\d+) )?meta mark set 0x(?<mark>[0-9a-f]{1,8})$")]
+    [GeneratedRegex(@"^(numgen random mod (?<all>\d+) < (?<some>\d+) )?meta mark set 0x(?<mark>[0-9a-f]{1,8}) dnat ")]
     private static partial Regex Mark();
 
     [GeneratedRegex(@"dnat (ip )?to (?<to>.+):(?<port>\d+)$")]

@@ -4,7 +4,6 @@ using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 using Cluster.Model.Objects;
 using Cluster.Network;
-using Cluster.Network.Ipvs;
 using Cluster.Network.Netlink;
 using Cluster.Network.Rules;
 using Microsoft.Win32.SafeHandles;
@@ -135,9 +134,7 @@ internal static partial class DriverContract
         await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
         cluster.SetActive(first, false);
         await cluster.TellAsync();
-        await socket.SendAsync("still there"u8.ToArray());
-        socket.Shutdown(SocketShutdown.Send);
-        Assert.Equal("still there", await Sockets.ReceiveAsync(socket));
+        await IsStillConnectedAsync(socket);
         socket.Dispose();
 
         bool IsOfClient(Flow flow)
@@ -335,7 +332,7 @@ internal static partial class DriverContract
         container.Dispose();
     }
 
-    /// <summary>Swarm cuts after 15 minutes, by the time-outs of IPVS. Here they are read; LAB_QUIET_MINUTES tries it.</summary>
+    /// <summary>Swarm cuts after 15 minutes, by the time-outs of IPVS. Here those of conntrack are read; LAB_QUIET_MINUTES tries it.</summary>
     private static async Task Quiet_connections_last(TestCluster cluster)
     {
         TaskEndpoint task = await cluster.StartTaskAsync(cluster.AddService("web", 50, isPublished: true), cluster.Nodes[1], 11),
@@ -344,26 +341,13 @@ internal static partial class DriverContract
             .. cluster.Nodes.Select(node => Sockets.VisitAsync(
                 cluster.Client.Thread.Namespace, SocketType.Stream, node.Address, TestCluster.PublishedPort)),
             Sockets.VisitAsync(cluster.Nodes[0].PlaceOf(asker), SocketType.Stream, IPAddress.Parse("10.0.1.50"), TestCluster.TargetPort)]);
-        foreach (TestNode node in cluster.Nodes)
-        {
-            await node.Thread.RunAsync(() =>
-            {
-                Assert.True(ConnectionTimeouts.AreKept);
-                if (!node.Options.UsesIpvs) return Task.CompletedTask;
-                using IpvsSocket ipvs = IpvsSocket.TryOpen(out _)!;
-                Assert.True(ipvs.TcpTimeout >= ConnectionTimeouts.Timeout);
-                return Task.CompletedTask;
-            });
-        }
-
+        foreach (TestNode node in cluster.Nodes) await node.Thread.RunAsync(static () => Assert.True(ConnectionTimeouts.AreKept));
         foreach (SafeFileHandle place in (SafeFileHandle[])[cluster.Nodes[1].PlaceOf(task), cluster.Nodes[0].PlaceOf(asker)])
             Assert.True(await Sockets.InPlaceAsync(place, () => ConnectionTimeouts.AreKept));
         await Task.Delay(TimeSpan.FromMinutes(Repetitions.Of("LAB_QUIET_MINUTES", 0)), TimeProvider.System);
         foreach ((_, Socket socket) in open)
         {
-            await socket.SendAsync("still there"u8.ToArray());
-            socket.Shutdown(SocketShutdown.Send);
-            Assert.Equal("still there", await Sockets.ReceiveAsync(socket));
+            await IsStillConnectedAsync(socket);
             socket.Dispose();
         }
     }

@@ -29,6 +29,13 @@ internal static partial class DriverContract
             [nameof(Who_meets_no_rules_while_they_change_is_not_refused)] = Who_meets_no_rules_while_they_change_is_not_refused,
             [nameof(Who_comes_too_late_for_a_task_finds_another)] = Who_comes_too_late_for_a_task_finds_another,
             [nameof(Who_is_answered_late_stays)] = Who_is_answered_late_stays,
+            [nameof(A_client_that_moved_to_a_local_task_outlasts_its_first_task)] =
+                A_client_that_moved_to_a_local_task_outlasts_its_first_task,
+            [nameof(A_client_that_repeats_its_syn_stays_with_the_task_that_answered)] =
+                A_client_that_repeats_its_syn_stays_with_the_task_that_answered,
+            [nameof(A_connection_outlasts_the_task_of_an_earlier_one_from_its_port)] =
+                A_connection_outlasts_the_task_of_an_earlier_one_from_its_port,
+            [nameof(A_cancelled_handshake_takes_no_late_answer)] = A_cancelled_handshake_takes_no_late_answer,
             [nameof(Who_takes_long_gets_all_that_a_task_sent_before_its_end)] = Who_takes_long_gets_all_that_a_task_sent_before_its_end,
             [nameof(A_lost_connection_is_refused)] = A_lost_connection_is_refused,
             [nameof(Who_comes_when_a_task_has_died_finds_another)] = Who_comes_when_a_task_has_died_finds_another,
@@ -263,7 +270,7 @@ internal static partial class DriverContract
                         ct state established,related accept
                         icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
                         udp dport 4789 accept
-                        meta l4proto { tcp, udp } th dport {{ports}} accept
+                        ip daddr {{node.Address}} meta l4proto { tcp, udp } th dport {{ports}} accept
                     }
                     chain forward {
                         type filter hook forward priority filter; policy drop;

@@ -78,7 +78,7 @@ public sealed class KernelWaysTests
     private const string Ipvs = Tunnel + """
         table ip cluster_mesh {
             map tcp_marks {
-                elements = { 8080 : goto mark_tcp_8080 }
+                elements = { 8080 : jump mark_tcp_8080 }
             }
 
             map tcp_here {
@@ -86,18 +86,15 @@ public sealed class KernelWaysTests
             }
 
             chain mark_tcp_8080 {
-                numgen random mod 2 < 1 meta mark set 0x69001f90
+                numgen random mod 2 < 1 meta mark set 0x69001f90 dnat to 169.254.77.2
             }
 
             chain here_tcp_8080 {
                 meta l4proto tcp dnat to 172.31.240.2:80
             }
 
-            chain elsewhere {
-                tcp dport vmap @tcp_marks
-            }
-
             chain here {
+                tcp dport vmap @tcp_marks
                 tcp dport vmap @tcp_here
             }
         }

@@ -48,16 +48,6 @@ public sealed class IpvsTests
     }
 
     [Fact]
-    public void Sets_how_long_connections_may_be_quiet()
-    {
-        Golden("14000000 1e00 0500 01000000 00000000 0d 01 0000", Messages.ReadTimeouts(1)); // IPVS_CMD_GET_CONFIG
-        byte[] change = Messages.SetTcpTimeout(1, 7440);
-        // IPVS_CMD_SET_CONFIG, IPVS_CMD_ATTR_TIMEOUT_TCP, IPVS_CMD_ATTR_TIMEOUT_TCP_FIN
-        Golden("24000000 1e00 0500 01000000 00000000 0c 01 0000 0800 0400 101d0000 0800 0500 101d0000", change);
-        Assert.Equal(7440, IpvsMessages.ParseTcpTimeout(change.AsSpan(NetlinkReader.HeaderBytes)));
-    }
-
-    [Fact]
     public void Reads_services_and_destinations_back()
     {
         Assert.Equal(Mark, IpvsMessages.ParseMark(Messages.AddService(1, Mark).AsSpan(NetlinkReader.HeaderBytes)));

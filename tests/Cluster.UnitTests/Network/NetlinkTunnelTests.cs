@@ -121,8 +121,11 @@ public sealed class NetlinkTunnelTests
         Assert.Equal(
             (PortProtocol.Udp, "192.0.2.1", 8080, "10.255.1.4", 80, false),
             (flow.Protocol, flow.Destination.ToString(), flow.Port, flow.AnswersFrom.ToString(), flow.AnswersFromPort, flow.IsAnswered));
-        // IPCTNL_MSG_CT_GET, IPCTNL_MSG_CT_DELETE
-        Golden("50000000 0101 0500 01000000 00000000 02 00 0000" + original + "0600 1200 0201 0000", FlowMessages.Find(1, flow.Key));
+        // IPCTNL_MSG_CT_NEW with CTA_STATUS and CTA_PROTOINFO, then IPCTNL_MSG_CT_DELETE
+        Golden(
+            "68000000 0001 0500 01000000 00000000 02 00 0000" + original + "0600 1200 0201 0000"
+            + "0800 0300 00000008 1000 0480 0c00 0180 0500 0100 00000000",
+            FlowMessages.CancelHandshake(1, flow.Key));
         Golden("50000000 0201 0500 01000000 00000000 02 00 0000" + original + "0600 1200 0201 0000", FlowMessages.Delete(1, flow.Key));
         Golden("14000000 0101 0103 01000000 00000000 00 00 0000", FlowMessages.List(1));
         Golden(

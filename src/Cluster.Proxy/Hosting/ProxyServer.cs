@@ -126,7 +126,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     {
         IPEndPoint endpoint = endpointOf(port);
         Socket socket = Bind(endpoint);
-        WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(DrainTime);
+        WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(DrainTime, keepsBuffers: true);
         builder.Services.AddHttpForwarder();
         builder.WebHost.UseSockets(sockets =>
         {

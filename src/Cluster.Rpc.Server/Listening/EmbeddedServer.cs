@@ -17,35 +17,28 @@ public static class EmbeddedServer
 {
     /// <param name="stopGrace">How long requests may continue after the server is told to stop.</param>
     /// <param name="loggers">Null disables logging.</param>
-    public static WebApplicationBuilder CreateBuilder(TimeSpan stopGrace, ILoggerFactory? loggers = null)
+    /// <param name="keepsBuffers">For a server that is always busy. Kestrel's own pool keeps the megabytes of one upload for a
+    /// long time, whereas the pool of the process lets go of them after a minute.</param>
+    public static WebApplicationBuilder CreateBuilder(TimeSpan stopGrace, ILoggerFactory? loggers = null, bool keepsBuffers = false)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers ?? NullLoggerFactory.Instance);
         builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = stopGrace);
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
+        if (!keepsBuffers) builder.Services.AddSingleton<IMemoryPoolFactory<byte>, SharedBuffers>();
         return builder;
     }
 
     /// <summary>The builder for the dashboard and Docker's API, whose streams may be silent for long.</summary>
     public static WebApplicationBuilder CreateBuilderForClients()
     {
-        WebApplicationBuilder builder = CreateBuilder(stopGrace: TimeSpan.FromSeconds(1)).WithSharedBuffers();
+        WebApplicationBuilder builder = CreateBuilder(stopGrace: TimeSpan.FromSeconds(1));
         builder.WebHost.ConfigureKestrel(static kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MinResponseDataRate = null;
         });
-        return builder;
-    }
-
-    /// <summary>
-    /// For servers that mostly rest. Kestrel's own pool would keep the megabytes of one upload for a long time, in each
-    /// server. The pool of the process lets go of them after a minute.
-    /// </summary>
-    public static WebApplicationBuilder WithSharedBuffers(this WebApplicationBuilder builder)
-    {
-        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, SharedBuffers>();
         return builder;
     }
 

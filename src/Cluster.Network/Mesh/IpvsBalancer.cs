@@ -63,7 +63,7 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
         }
     }
 
-    /// <summary>An inactive task stays, with weight 0: IPVS still carries the connections that began under an older release.</summary>
+    /// <summary>An inactive task gets weight 0. To delete it would cut the connections that IPVS carries from before an upgrade.</summary>
     public void Close(IReadOnlyList<MeshPort> ports, IReadOnlySet<IPAddress> tasks)
     {
         Dictionary<uint, IpvsService> wanted = Wanted(ports).ToDictionary(service => service.Mark);

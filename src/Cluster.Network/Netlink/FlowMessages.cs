@@ -33,8 +33,8 @@ internal static class FlowMessages
         Start(sequence).Number(Status, 0).Number(StatusMask, BinaryPrimitives.ReverseEndianness(SeenReply)).Build();
 
     /// <summary>
-    /// Says that a flow is unanswered, which the kernel refuses if it knows better. Otherwise a TCP flow gets the state
-    /// "none", in which a late SYN-ACK is invalid. Other protocols ignore the state.
+    /// Sets a flow's status to unanswered, and then its TCP state to "none", in which a SYN-ACK is invalid. If the flow
+    /// has been answered, the kernel refuses the first step and changes nothing.
     /// </summary>
     public static byte[] CancelHandshake(uint sequence, FlowKey key) => About(key, Set, sequence)
         .Number(Status, BinaryPrimitives.ReverseEndianness(Confirmed))

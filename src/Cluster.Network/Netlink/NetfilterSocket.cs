@@ -45,8 +45,8 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
     }
 
     /// <summary>
-    /// Makes sure that a flow does not become a connection just before it is deleted. Returns false if it is one
-    /// already, or is gone.
+    /// Keeps a late answer from making a TCP connection of a flow that is about to be deleted, until the client repeats
+    /// its SYN. Returns false if the flow has been answered, or is gone.
     /// </summary>
     public bool TryCancelHandshake(Flow flow)
     {

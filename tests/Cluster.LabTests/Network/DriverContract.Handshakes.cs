@@ -19,8 +19,7 @@ internal static partial class DriverContract
         ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
         TaskEndpoint first = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
         await cluster.Nodes[1].CloseAsync(first);
-        Task<(string Answer, Socket Socket)> visit =
-            Sockets.VisitAsync(cluster.Client.Thread.Namespace, SocketType.Stream, cluster.Nodes[0].Address, TestCluster.PublishedPort);
+        Task<(string Answer, Socket Socket)> visit = VisitFirstNodeAsync(cluster);
         await RetransmitsAsync(cluster.Client.Thread.Namespace);
         TaskEndpoint local = await cluster.StartTaskAsync(web, cluster.Nodes[0], 12);
         cluster.SetActive(first, false);
@@ -33,18 +32,16 @@ internal static partial class DriverContract
     /// <summary>A busy client, such as a load balancer, uses each of its ports again within seconds.</summary>
     private static async Task A_connection_outlasts_the_task_of_an_earlier_one_from_its_port(TestCluster cluster)
     {
+        const int ownPort = 20_000;
         ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
         TaskEndpoint first = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
-        (await VisitAsync()).Close(timeout: 0);
+        (await VisitFirstNodeAsync(cluster, ownPort)).Socket.Close(timeout: 0);
         TaskEndpoint local = await cluster.StartTaskAsync(web, cluster.Nodes[0], 12);
         cluster.SetActive(first, false);
         await cluster.TellAsync();
-        using Socket socket = await VisitAsync();
+        using Socket socket = (await VisitFirstNodeAsync(cluster, ownPort)).Socket;
         await EndFirstTaskAsync(cluster, web, first, local);
         await IsStillConnectedAsync(socket);
-
-        async Task<Socket> VisitAsync() => (await Sockets.VisitAsync(
-            cluster.Client.Thread.Namespace, SocketType.Stream, cluster.Nodes[0].Address, TestCluster.PublishedPort, ownPort: 20_000)).Socket;
     }
 
     /// <summary>On a slow path the client's second SYN crosses the task's answer, which the client then accepts.</summary>
@@ -52,11 +49,13 @@ internal static partial class DriverContract
     {
         ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
         TaskEndpoint first = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
+        TaskEndpoint second = await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
+        cluster.SetActive(second, false);
+        await cluster.TellAsync();
         await DropTcpAsync(cluster.Client, "input");
-        Task<(string Answer, Socket Socket)> visit =
-            Sockets.VisitAsync(cluster.Client.Thread.Namespace, SocketType.Stream, cluster.Nodes[0].Address, TestCluster.PublishedPort);
+        Task<(string Answer, Socket Socket)> visit = VisitFirstNodeAsync(cluster);
         await RetransmitsAsync(cluster.Client.Thread.Namespace);
-        await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
+        cluster.SetActive(second, true);
         cluster.SetActive(first, false);
         await cluster.TellAsync();
         await RetransmitsAsync(cluster.Client.Thread.Namespace);
@@ -71,7 +70,7 @@ internal static partial class DriverContract
     {
         TaskEndpoint task = await cluster.StartTaskAsync(cluster.AddService("web", 50, isPublished: true), cluster.Nodes[1], 11);
         await DropTcpAsync(cluster.Nodes[1], "forward", $"tcp sport {TestCluster.TargetPort}");
-        Task<string> answer = AskAsync(cluster.Client.Thread.Namespace, SocketType.Stream, cluster.Nodes[0].Address);
+        Task<(string Answer, Socket Socket)> visit = VisitFirstNodeAsync(cluster);
         await RetransmitsAsync(cluster.Nodes[1].PlaceOf(task));
         await DropTcpAsync(cluster.Nodes[0], "prerouting", $"tcp dport {TestCluster.PublishedPort}");
         await cluster.Nodes[0].Thread.RunAsync(static () =>
@@ -83,8 +82,13 @@ internal static partial class DriverContract
         await RetransmitsAsync(cluster.Nodes[1].PlaceOf(task));
         Assert.NotEmpty(await Sockets.InPlaceAsync(cluster.Client.Thread.Namespace, static () => SocketTable.Tcp(SocketState.SynSent)));
         await PassTcpAsync(cluster.Nodes[0]);
-        Assert.Equal("node2 192.0.2.100", await answer);
+        using Socket socket = (await visit).Socket;
+        await IsStillConnectedAsync(socket);
     }
+
+    /// <summary>Waits as long as the kernel tries, whose pauses double.</summary>
+    private static Task<(string Answer, Socket Socket)> VisitFirstNodeAsync(TestCluster cluster, int ownPort = 0) => Sockets.VisitAsync(
+        cluster.Client.Thread.Namespace, SocketType.Stream, cluster.Nodes[0].Address, TestCluster.PublishedPort, ownPort, TimeSpan.FromMinutes(3));
 
     /// <summary>Also closes the local task to new connections, or the kernel would lead a lost connection to it again.</summary>
     private static async Task EndFirstTaskAsync(TestCluster cluster, ServiceEndpoint service, TaskEndpoint first, TaskEndpoint local)

@@ -35,7 +35,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly FileRaftStorage _storage;
     private readonly RaftHost _raft;
     private readonly ManagerEventLoop _control;
-    private readonly ManagerChannels _channels;
+    private readonly ManagerChannels _channels, _leaderChannels;
     private readonly ManagerRegistration _registration;
     private readonly MembershipReconciler _membership;
     private readonly CsiCallRunner _csi;
@@ -120,6 +120,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
 
         await _peers.DisposeAsync();
         _channels.Dispose();
+        _leaderChannels.Dispose();
         await _snapshots.DisposeAsync();
         _snapshotReceiver.Dispose();
         _control.Dispose();

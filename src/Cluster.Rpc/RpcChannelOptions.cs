@@ -34,6 +34,9 @@ public sealed record RpcChannelOptions
     /// </summary>
     public TimeSpan KeepAlivePingDelay { get; init; } = Timeout.InfiniteTimeSpan;
 
+    /// <summary>Spares an idle connection its pings. Only the next call then finds out that it is dead, so the caller must retry.</summary>
+    public bool PingsOnlyDuringCalls { get; init; }
+
     /// <summary>Without an answer to a ping within this time, the connection is closed and its calls end with Unavailable.</summary>
     public TimeSpan KeepAlivePingTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -34,8 +34,9 @@ internal sealed class LeaderForwarding(LeaderClient leader, Authorizer authorize
 /// Sends a call to the leader, whether that is this manager or another, and retries while leadership moves or the
 /// leader is overloaded. It is only for idempotent calls (<c>leader_only</c> in access.proto). Thread-safe.
 /// </summary>
+/// <param name="wakeRaft">Called when the leader is slow to answer, since Raft at rest takes seconds to miss it.</param>
 internal sealed class LeaderClient(
-    Observed<Leadership> leadership, Func<MemberId, string?> addressOf, ManagerChannels channels, TimeProvider timeProvider)
+    Observed<Leadership> leadership, Func<MemberId, string?> addressOf, ManagerChannels channels, Action wakeRaft, TimeProvider timeProvider)
 {
     /// <summary>Longer than an election and shorter than the callers' timeout.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -65,7 +66,7 @@ internal sealed class LeaderClient(
                     if (!now.Leader.IsNone && addressOf(now.Leader) is { } address)
                     {
                         using AsyncUnaryCall<TResponse> call = remote(channels.To(address).CreateCallInvoker());
-                        return await call.ResponseAsync.WaitAsync(giveUp.Token);
+                        if (await WaitWhileLeaderAsync(now.Leader, call.ResponseAsync, giveUp.Token)) return await call.ResponseAsync;
                     }
                 }
                 catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && mayForward)
@@ -82,5 +83,20 @@ internal sealed class LeaderClient(
         {
             throw new RpcException(new Status(StatusCode.Unavailable, failure));
         }
+    }
+
+    /// <summary>Waits for a call, or until another manager leads: the connection to a lost machine breaks only seconds later.</summary>
+    /// <returns>Whether the call has ended.</returns>
+    private async Task<bool> WaitWhileLeaderAsync(MemberId leader, Task call, CancellationToken ct)
+    {
+        using ITimer slow = timeProvider.CreateTimer(_ => wakeRaft(), null, FirstDelay, System.Threading.Timeout.InfiniteTimeSpan);
+        while (!call.IsCompleted)
+        {
+            Task moved = leadership.Next;
+            if (leadership.Current.Leader is { IsNone: false } present && present != leader) return false;
+            await Task.WhenAny(call, moved).WaitAsync(ct);
+        }
+
+        return true;
     }
 }

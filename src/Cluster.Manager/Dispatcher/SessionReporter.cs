@@ -16,6 +16,12 @@ internal sealed partial class SessionReporter(
     ManagerEventLoop control, RaftHost raft, AgentSessions sessions, NodeReportsClient leader, TimeProvider timeProvider,
     ILogger<SessionReporter> logger)
 {
+    /// <summary>
+    /// A cut-off leader at rest keeps its agents for seconds longer. With a shorter heartbeat period than this, its successor
+    /// would take them for down meanwhile.
+    /// </summary>
+    private static readonly TimeSpan LeastPeriodToRest = TimeSpan.FromSeconds(5);
+
     private readonly Channel<(IReadOnlyList<SessionReport> Sessions, DiskSpace Room)> _due =
         Channel.CreateBounded<(IReadOnlyList<SessionReport>, DiskSpace)>(1);
     private volatile bool _isReporting, _wasFull;
@@ -24,6 +30,7 @@ internal sealed partial class SessionReporter(
     public TimeSpan Tick()
     {
         Leadership leadership = control.Leadership.Current;
+        if (leadership.IsHere && control.Committed.Current.Cluster?.Spec.HeartbeatPeriod < LeastPeriodToRest) raft.Wake();
         int leaderless = sessions.Tick(control.Committed.Current, !leadership.Leader.IsNone, control.Core.Elapsed).Leaderless;
         if (leaderless > 0) LogNoLeader(logger, leaderless);
         if (_isReporting) return sessions.TickPeriod;

@@ -10,15 +10,16 @@ namespace Cluster.Manager.Raft;
 /// </summary>
 internal static class PeerChannels
 {
-    // Raft notices a silent member within a second, but its connection may hang for minutes when the machine is gone.
+    // Raft notices a silent member within seconds, but its connection may hang for minutes when the machine is gone.
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
     // A TLS handshake on a busy machine takes hundreds of milliseconds.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
+    /// <param name="isRetried">Whether all its calls are repeated after a failure, so that it need not be watched while idle.</param>
     /// <exception cref="FormatException">The address is invalid.</exception>
-    public static RpcChannel Open(PeerOptions options, string address) => new(new RpcChannelOptions
+    public static RpcChannel Open(PeerOptions options, string address, bool isRetried = false) => new(new RpcChannelOptions
     {
         Address = RpcAddress.Parse(address),
         Tls = new RpcClientTls
@@ -30,6 +31,7 @@ internal static class PeerChannels
         ConnectTimeout = ConnectTimeout,
         KeepAlivePingDelay = PingDelay,
         KeepAlivePingTimeout = PingTimeout,
+        PingsOnlyDuringCalls = isRetried,
     });
 }
 

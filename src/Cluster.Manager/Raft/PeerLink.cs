@@ -108,7 +108,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
             LogConnected(logger, member.ToString(), address);
             _failures = 0;
             Task<string> ended = connection.EndAsync(breaking.Token);
-            Task<string> sending = SendRestAsync(connection, breaking.Token);
+            Task<string> sending = SendRemainderAsync(connection, breaking.Token);
             try
             {
                 return await await Task.WhenAny(ended, sending);
@@ -132,7 +132,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
     /// iteration that takes the right and cannot finish hands it back through <see cref="_work"/>. The method still
     /// owns the right when it returns.
     /// </summary>
-    private async Task<string> SendRestAsync(PeerConnection connection, CancellationToken ct)
+    private async Task<string> SendRemainderAsync(PeerConnection connection, CancellationToken ct)
     {
         bool isMine = true;
         try
@@ -141,7 +141,8 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
             {
                 await _unfinished.WaitAsync(WriteTimeout, options.TimeProvider, ct);
                 _unfinished = Task.CompletedTask;
-                while (Gather()) await connection.WriteAsync(_writer.Written, ct).AsTask().WaitAsync(WriteTimeout, options.TimeProvider, ct);
+                while (Gather(connection))
+                    await connection.WriteAsync(_writer.Written, ct).AsTask().WaitAsync(WriteTimeout, options.TimeProvider, ct);
                 isMine = false;
                 EndWriting();
                 await _work.WaitAsync(ct);
@@ -179,7 +180,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
     {
         try
         {
-            while (Gather())
+            while (Gather(connection))
             {
                 ValueTask write = connection.WriteAsync(_writer.Written, CancellationToken.None);
                 if (!write.IsCompletedSuccessfully)
@@ -199,10 +200,14 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
     }
 
-    private bool Gather()
+    private bool Gather(PeerConnection connection)
     {
         _writer.Clear();
-        while (_writer.WrittenCount < WriteBytes && _queue.TryTake(out RaftMessage? message)) _writer.Add(message);
+        while (_writer.WrittenCount < WriteBytes && _queue.TryTake(out RaftMessage? message))
+        {
+            if ((connection.KnowsRest ? message : RaftMessageCodec.WithoutRest(message)) is { } known) _writer.Add(known);
+        }
+
         return _writer.WrittenCount > 0;
     }
 

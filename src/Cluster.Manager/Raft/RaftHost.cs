@@ -19,6 +19,9 @@ internal sealed class RaftHost
     /// <summary>The election timeout is at least ten ticks (500-1,000 ms); heartbeats go out every 100 ms.</summary>
     public static readonly TimeSpan TickLength = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>At rest, the ticker wakes once for so many ticks.</summary>
+    private const int TicksAtRest = 20;
+
     private const int MaxQueuedInputs = 65_536;
 
     private readonly RaftCore _core;
@@ -159,6 +162,13 @@ internal sealed class RaftHost
         return await answer.Task;
     }
 
+    /// <inheritdoc cref="RaftCore.Wake"/>
+    public void Wake()
+    {
+        // With a full queue, Raft is not at rest.
+        if (_inputs.Writer.TryWrite(static (RaftCore core) => core.Wake())) TryRunIterations();
+    }
+
     public Task<RaftStatus> DescribeAsync(CancellationToken ct) => AskAsync(static core => core.DescribeStatus(), ct);
 
     /// <summary>
@@ -246,6 +256,12 @@ internal sealed class RaftHost
     {
         // After a long pause (a stopped machine) more than one election's worth of ticks would only unseat a good leader.
         int due = Math.Min(Interlocked.Exchange(ref _ticksDue, 0), 5);
+        if (core.IsResting)
+        {
+            for (int i = 0; i < TicksAtRest && core.IsResting; i++) core.Tick();
+            return;
+        }
+
         for (int i = 0; i < due; i++) core.Tick();
     }
 
@@ -319,7 +335,8 @@ internal sealed class RaftHost
         FollowMembership();
 
         // A leader without other members has no heartbeats to send, and cannot lose its office.
-        _ticker!.IsPaused = _core.Role == RaftRole.Leader && _membership.Members.Length == 1 && _committedMembership.Members.Length == 1;
+        bool isAlone = _core.Role == RaftRole.Leader && _membership.Members.Length == 1 && _committedMembership.Members.Length == 1;
+        _ticker!.Period = isAlone ? Timeout.InfiniteTimeSpan : _core.IsResting ? TickLength * TicksAtRest : TickLength;
         if (ready.Messages.Count > 0) _transport.Send(ready.Messages);
         if (ready.HasNews) _progressed(ready, snapshot);
     }

@@ -47,7 +47,10 @@ public sealed partial class RaftCore
         else if (member == _leader && MayCampaign)
         {
             _leaderIsSuspect = true;
-            _electionElapsed = Math.Max(_electionElapsed, _electionTimeout - _random.Next(1, (_options.ElectionTicks / 3) + 2));
+
+            // All followers notice it together. They take turns by their ids, so that the first need not wait and no vote is split.
+            var turn = _memberships.Latest.Voters.Where(id => id != member).TakeWhile(id => id != Self).Count();
+            _electionElapsed = Math.Max(_electionElapsed, _electionTimeout - 1 - (turn * (_options.ElectionTicks / 4)));
         }
     }
 
@@ -166,6 +169,8 @@ public sealed partial class RaftCore
             _electionElapsed = 0;
         }
 
+        // Both have lost the leader, and only this one can win.
+        if (!granted && _leaderIsSuspect && request.IsPreVote) _electionElapsed = _electionTimeout;
         var term = granted ? request.Term : _term;
         SendAfterHardState(new VoteResponse(Self, request.From, term, request.IsPreVote, granted));
     }

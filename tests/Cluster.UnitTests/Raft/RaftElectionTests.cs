@@ -7,6 +7,23 @@ namespace Cluster.UnitTests.Raft;
 public sealed class RaftElectionTests
 {
     [Fact]
+    public void Follower_with_the_longer_log_campaigns_at_once_when_both_have_lost_the_leader()
+    {
+        var group = new RaftGroup(3, new RaftOptions { ElectionTicks = 1_000 });
+        group.Elect(1);
+        group.Propose(1, "a");
+        group.Deliver(static message => message.To != RaftGroup.Id(3));
+        group.Crash(1);
+        group[2].ReportUnreachable(RaftGroup.Id(1));
+        group.TickAll(2); // the other has not noticed yet, and ignores it
+        Assert.Equal(RaftRole.PreCandidate, group[2].Role);
+        group[3].Campaign();
+        group.TickAll(2);
+
+        Assert.Equal(RaftRole.Leader, group[2].Role);
+    }
+
+    [Fact]
     public void A_lone_member_leads_only_when_its_term_and_vote_are_synced()
     {
         var group = new RaftGroup(1);

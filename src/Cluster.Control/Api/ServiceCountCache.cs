@@ -1,30 +1,34 @@
 namespace Cluster.Control.Api;
 
 /// <summary>
-/// Keeps the <see cref="ServiceCounts"/> of each service until a commit changes them, so that a list of services does
-/// not read every task of the cluster. The event loop tells it of commits, and any thread may ask.
+/// Keeps the <see cref="ServiceCounts"/> of each service that was asked for, so that a list of services does not read
+/// every task of the cluster. Those of a replicated service follow the changes of its tasks; others are counted again.
+/// The event loop tells it of commits, and any thread may ask.
 /// </summary>
 public sealed class ServiceCountCache
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<ServiceId, ServiceCounts> _counts = [];
-    private readonly Dictionary<ServiceId, ulong> _changedAt = [];
+    private readonly Dictionary<ServiceId, Entry> _entries = [];
+    private readonly HashSet<NodeId> _nodesUp = [];
 
     /// <summary>The version at which all counts last changed, and that up to which every commit is known.</summary>
     private ulong _allChangedAt, _knownUpTo;
 
-    /// <summary>Returns the counts in exactly this state, however old or new it is.</summary>
+    /// <summary>Returns the counts in this state, or in a later one in which the service itself is unchanged.</summary>
     public ServiceCounts Of(StoreView view, ServiceRecord service)
     {
         lock (_lock)
         {
-            if (IsCurrent(view, service.Id) && _counts.TryGetValue(service.Id, out ServiceCounts known)) return known;
+            if (_entries.GetValueOrDefault(service.Id) is { Counts: { } known } entry && IsKnownSince(entry.CountedAt, view))
+                return known with { Running = entry.Slots?.Count ?? known.Running };
         }
 
-        ServiceCounts counts = ServiceCounts.Of(view, service);
+        RunningSlots slots = new();
+        ServiceCounts counts = ServiceCounts.Of(view, service, slots);
         lock (_lock)
         {
-            if (IsCurrent(view, service.Id)) _counts[service.Id] = counts;
+            if (!IsKnownSince(_allChangedAt, view) || EntryOf(service.Id) is var entry && view.Version < entry.ChangedAt) return counts;
+            (entry.Counts, entry.CountedAt, entry.Slots) = (counts, view.Version, service.Spec.Mode == ServiceMode.Replicated ? slots : null);
         }
 
         return counts;
@@ -38,9 +42,19 @@ public sealed class ServiceCountCache
         {
             foreach (Change change in changes)
             {
-                if (change is { IsDeletion: true, Table: Table.Services } || IsUp(change.Before) != IsUp(change.After)) ForgetAll(view);
-                else if (change.Row is TaskRecord task && (MayCount(change.Before) || MayCount(change.After))) Forget(task.ServiceId, view);
-                else if (change.Row is ServiceRecord service) Forget(service.Id, view);
+                switch (change.Row)
+                {
+                    case TaskRecord task when MayCount(change.Before) || MayCount(change.After):
+                        Follow(EntryOf(task.ServiceId), change, view);
+                        break;
+                    case ServiceRecord service when !change.IsDeletion:
+                        _entries[service.Id] = new() { ChangedAt = view.Version };
+                        break;
+                    case ServiceRecord:
+                    case NodeRecord node when IsUp(change.After) ? _nodesUp.Add(node.Id) : _nodesUp.Remove(node.Id):
+                        ForgetAll(view);
+                        break;
+                }
             }
         }
     }
@@ -56,6 +70,8 @@ public sealed class ServiceCountCache
         lock (_lock)
         {
             ForgetAll(view);
+            _nodesUp.Clear();
+            _nodesUp.UnionWith(view.Nodes.Where(IsUp).Select(static node => node.Id));
             _knownUpTo = view.Version;
         }
     }
@@ -64,19 +80,42 @@ public sealed class ServiceCountCache
 
     private static bool MayCount(object? row) => row is TaskRecord task && ServiceCounts.MayCount(task);
 
-    private bool IsCurrent(StoreView view, ServiceId service) =>
-        view.Version <= _knownUpTo && view.Version >= _changedAt.GetValueOrDefault(service, _allChangedAt);
+    private bool IsKnownSince(ulong version, StoreView view) => view.Version >= version && view.Version <= _knownUpTo;
 
-    private void Forget(ServiceId service, StoreView view)
+    private Entry EntryOf(ServiceId service) => _entries.TryGetValue(service, out Entry? entry) ? entry : _entries[service] = new();
+
+    private void Follow(Entry entry, Change change, StoreView view)
     {
-        _counts.Remove(service);
-        _changedAt[service] = view.Version;
+        entry.ChangedAt = view.Version;
+        if (entry.Slots is not { } slots || IsComplete(change.Before) || IsComplete(change.After))
+        {
+            (entry.Counts, entry.Slots) = (null, null);
+            return;
+        }
+
+        if (change.Before is TaskRecord before && Runs(before)) slots.Remove(before.Slot);
+        if (change.After is TaskRecord after && Runs(after)) slots.Add(after.Slot);
+
+        bool Runs(TaskRecord task) => ServiceCounts.Runs(task) && _nodesUp.Contains(task.NodeId);
+        static bool IsComplete(object? row) => row is TaskRecord { Status.State: TaskState.Complete };
     }
 
     private void ForgetAll(StoreView view)
     {
-        _counts.Clear();
-        _changedAt.Clear();
+        _entries.Clear();
         _allChangedAt = view.Version;
+    }
+
+    private sealed class Entry
+    {
+        /// <summary>The version of the last change that concerned the counts. A count of an earlier state is not kept.</summary>
+        public ulong ChangedAt { get; set; }
+
+        public ulong CountedAt { get; set; }
+
+        public ServiceCounts? Counts { get; set; }
+
+        /// <summary>Only for a replicated service. It replaces the number of running tasks in <see cref="Counts"/>.</summary>
+        public RunningSlots? Slots { get; set; }
     }
 }

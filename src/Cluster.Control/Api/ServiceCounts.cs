@@ -12,10 +12,15 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
     /// <summary>Any other task leaves the counts as they are.</summary>
     public static bool MayCount(TaskRecord task) => !task.SlotNode.IsNone || task.Status.State is TaskState.Running or TaskState.Complete;
 
-    public static ServiceCounts Of(StoreView view, ServiceRecord service)
+    public static ServiceCounts Of(StoreView view, ServiceRecord service) => Of(view, service, new());
+
+    /// <summary>Whether the task counts as running while its node is up.</summary>
+    internal static bool Runs(TaskRecord task) => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running };
+
+    /// <param name="running">Empty; it receives the running tasks.</param>
+    internal static ServiceCounts Of(StoreView view, ServiceRecord service, RunningSlots running)
     {
-        int running = 0;
-        int slot = 0, completed = 0, lastCompleted = 0;
+        int completed = 0, lastCompleted = 0;
         HashSet<NodeId> nodes = [];
         foreach (TaskRecord task in view.TasksOfService(service.Id))
         {
@@ -23,15 +28,10 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
                 (completed, lastCompleted) = (completed + 1, task.Slot);
             if (!task.SlotNode.IsNone && task.TakesSlot() && view.GetNode(task.SlotNode) is { Status.State: not NodeState.Down })
                 nodes.Add(task.SlotNode);
-
-            // A start-first update briefly has two tasks in a slot.
-            if ((task.Slot > 0 && task.Slot == slot) || task is not { DesiredState: TaskState.Running, Status.State: TaskState.Running }
-                || view.GetNode(task.NodeId) is not { Status.State: not NodeState.Down }) continue;
-            running++;
-            slot = task.Slot;
+            if (Runs(task) && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down }) running.Add(task.Slot);
         }
 
         int atOnce = service.Spec.MaxConcurrent == 0 ? service.Spec.Replicas : Math.Min(service.Spec.MaxConcurrent, service.Spec.Replicas);
-        return new(service.Removing ? 0 : service.Spec.Mode.IsGlobal() ? nodes.Count : atOnce, running, completed);
+        return new(service.Removing ? 0 : service.Spec.Mode.IsGlobal() ? nodes.Count : atOnce, running.Count, completed);
     }
 }

@@ -27,7 +27,7 @@ internal sealed partial class ControlService(
 {
     private const int MaxListedTasks = 10_000;
     private const int MaxListedNodes = 1_000;
-    private const int MaxListedServices = 1_000;
+    private const int MaxListedServices = 5_000;
     private const int MaxListedNetworks = 1_000;
     private const int MaxListedSecrets = 1_000;
 

@@ -123,9 +123,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         (_monotonic, _wall) = (monotonic, wall);
         MakeUpForSleep();
         foreach (Action action in work) action();
-        if (_reads.Begin() is { } read) _host.ReadIndex(read);
-        Flush();
-        Publish();
+        Respond();
         if (RunLoops()) Flush();
         if (Sequencer.State != LeadershipState.Leading) return null;
         if (Loops.HasWork && Sequencer.UnacknowledgedEntries == 0) return TimeSpan.Zero;
@@ -235,6 +233,14 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
     }
 
     // The operations that may run as work in an iteration of the event loop.
+
+    /// <summary>Proposes, publishes and answers what the work so far has led to. Each iteration does so after its last work.</summary>
+    public void Respond()
+    {
+        if (_reads.Begin() is { } read) _host.ReadIndex(read);
+        Flush();
+        Publish();
+    }
 
     /// <summary>
     /// Runs a command. With a request id it takes effect only once, and a retry gets the first response unless that was

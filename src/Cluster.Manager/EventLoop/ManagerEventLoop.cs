@@ -80,7 +80,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
                 _work.TryAdd(() => period = tick()); // behind the heartbeats that have arrived
             }
 
-            TimeSpan? next = Core.Run(_work.Take(), now, _timeProvider.GetUtcNow());
+            TimeSpan? next = Core.Run(_work.Take(Core.Respond), now, _timeProvider.GetUtcNow());
 
             // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
             if (!_handedOver.IsCompleted) WaitHandle.WaitAny([((IAsyncResult)_handedOver).AsyncWaitHandle, ct.WaitHandle]);
@@ -149,7 +149,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
             {
                 Task moved = Leadership.Next;
                 TaskCompletionSource<StoreSnapshot?> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-                await _work.AddReadAsync(() => Core.Read(isConfirmed => answer.TrySetResult(isConfirmed ? Committed.Current : null)), giveUp.Token);
+                await _work.AddOfUserAsync(() => Core.Read(confirmed => answer.TrySetResult(confirmed ? Committed.Current : null)), giveUp.Token);
                 if (await answer.Task.WaitAsync(giveUp.Token) is { } state)
                 {
                     _hasCaughtUp = true;
@@ -181,7 +181,10 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     {
         if (!request.IsNone && WhyNoRoom("no change is accepted until there is room") is { } full) return full;
         TaskCompletionSource<(SubmitOutcome Outcome, Result<T> Value)> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await PostAsync(() => Core.Submit(actor, request, kind, command, (outcome, value) => answer.SetResult((outcome, value))), ct);
+        void Submit() => Core.Submit(actor, request, kind, command, (outcome, value) => answer.SetResult((outcome, value)));
+
+        // Only the commands of users have a request id. They pass the reports of agents.
+        await (request.IsNone ? _work.AddAsync(Submit, ct) : _work.AddOfUserAsync(Submit, ct));
         while (!request.IsNone && _raft is { } raft && !answer.Task.IsCompleted)
         {
             Task changed = raft.Room.Next, changedElsewhere = _fullDisks.Next;

@@ -16,12 +16,12 @@ public sealed class EventLoopQueueTests
         for (int iteration = 0; iteration < 3; iteration++)
         {
             Assert.True(queue.Wait(TimeSpan.Zero, CancellationToken.None));
-            foreach (Action work in queue.Take()) work();
+            foreach (Action work in queue.Take(() => done.Add("respond"))) work();
             done.Add("|");
         }
 
-        Assert.Equal("a b heartbeat | c d | e |", string.Join(' ', done));
-        Assert.Empty(queue.Take());
+        Assert.Equal("a b respond heartbeat | c d | e |", string.Join(' ', done));
+        Assert.Empty(queue.Take(() => done.Add("respond")));
     }
 
     [Fact]
@@ -39,9 +39,9 @@ public sealed class EventLoopQueueTests
             });
         }
 
-        await queue.AddReadAsync(() => done.Add("read"), CancellationToken.None);
+        await queue.AddOfUserAsync(() => done.Add("read"), CancellationToken.None);
         for (; queue.Wait(TimeSpan.Zero, CancellationToken.None); done.Add("|"))
-            foreach (Action work in queue.Take()) work();
-        Assert.Equal("read a b | c |", string.Join(' ', done));
+            foreach (Action work in queue.Take(() => done.Add("respond"))) work();
+        Assert.Equal("read respond a b | respond c |", string.Join(' ', done));
     }
 }

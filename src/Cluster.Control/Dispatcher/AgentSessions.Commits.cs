@@ -58,7 +58,7 @@ public sealed partial class AgentSessions
     public void Committed(StoreView view, IReadOnlyList<Change> changes)
     {
         _changes.AddRange(changes);
-        _burst.Committed(changes, Count);
+        _burst.Committed(view, changes, Count);
         bool managersChanged = false, rootsChanged = false;
         foreach (Change change in changes)
         {
@@ -90,6 +90,8 @@ public sealed partial class AgentSessions
 
             // Each manager has its own rounds, so a task could be stopped while the nodes of another still send to it.
             if (!_burst.Holds || _assignments.TakesTrafficAway) WakeConcerned();
+            foreach (NodeId node in _burst.Passing.Where(_concerned.Remove)) Find(node)?.Stream.ChangeAssignments();
+            _burst.Passing.Clear();
         }
 
         WelcomeAwaited(view);

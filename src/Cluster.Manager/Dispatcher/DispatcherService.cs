@@ -165,6 +165,8 @@ internal sealed class DispatcherService(
             switch (message.MessageCase)
             {
                 case AgentMessage.MessageOneofCase.Statuses:
+                    await LowPriority.WaitAsync(ct); // agents that still wait for their tasks come first
+
                     // Updates are acknowledged only after they are committed.
                     await statuses.PassAsync(new() { NodeId = session.NodeId.ToString(), Updates = { message.Statuses.Updates } }, ct);
                     await LowPriority.WaitAsync(ct); // one commit may answer thousands of sessions

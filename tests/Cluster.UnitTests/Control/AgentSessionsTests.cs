@@ -206,7 +206,7 @@ public sealed class AgentSessionsTests
     {
         AgentSession session = WelcomeMany(200);
         List<int> told = [];
-        for (int tick = 0; tick < 6; tick++)
+        for (int tick = 0; tick < 12; tick++)
         {
             Place(2000);
             _now += TimeSpan.FromMilliseconds(200);
@@ -214,7 +214,54 @@ public sealed class AgentSessionsTests
             told.Add(SaidTo(session).Count(said => said == "assignments"));
         }
 
-        Assert.Equal([0, 0, 1, 1, 1, 2], told);
+        Assert.Equal([0, 0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2], told);
+    }
+
+    [Fact]
+    public void First_round_begins_with_the_last_task_of_a_very_large_service()
+    {
+        AgentSession session = WelcomeMany(200);
+        ServiceId service = _scene.AddService("large", 2001);
+        _scene.Settle();
+        Change[] placed = [.. _scene.State.TasksOfService(service).Select(task => Change.Of(null, task with { NodeId = _node }))];
+        foreach (Change[] changes in placed.Chunk(2000))
+        {
+            Assert.Equal(["welcome"], SaidTo(session));
+            _sessions.Committed(_scene.State, changes);
+            _sessions.Published(_scene.State);
+            Tick();
+        }
+
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
+    }
+
+    [Fact]
+    public void Replacement_for_a_task_of_a_lost_node_passes_a_burst()
+    {
+        AgentSession session = WelcomeMany(200);
+        Place(2000);
+        _scene.AgentsObey();
+        _scene.SetState(_scene.State.Tasks.First(task => task.NodeId != _node).NodeId, NodeState.Down);
+        _scene.Pass();
+        _sessions.Committed(_scene.State, [.. _scene.LastPass.Select(
+            change => change is { Before: null, After: TaskRecord next } ? Change.Of(null, next with { NodeId = _node }) : change)]);
+        _sessions.Published(_scene.State);
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
+    }
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(200, 1)]
+    public void Some_tasks_of_small_services_and_restarts_pass_a_burst(int replicas, long startAfter)
+    {
+        AgentSession session = WelcomeMany(200);
+        Place(2000);
+        Place(200, replicas, new(startAfter));
+        Place(1, replicas, new(startAfter));
+        Assert.Equal(["welcome", "assignments"], SaidTo(session));
+        Tick();
+        Place(1, replicas, new(startAfter));
+        Assert.Equal(["welcome", "assignments", "assignments"], SaidTo(session));
     }
 
     [Theory]
@@ -247,11 +294,11 @@ public sealed class AgentSessionsTests
     }
 
     /// <summary>Commits that the test's own node gets so many tasks.</summary>
-    private void Place(int tasks)
+    private void Place(int tasks, int replicas = 200, Cluster.Model.Time.ClusterTime startAfter = default)
     {
-        ServiceId service = _scene.AddService($"s{_scene.State.Version}", 1);
+        ServiceId service = _scene.AddService($"s{_scene.State.Version}", replicas);
         _scene.Settle();
-        TaskRecord task = _scene.TasksOf(service)[0] with { NodeId = _node };
+        TaskRecord task = _scene.TasksOf(service)[0] with { NodeId = _node, StartAfter = startAfter };
         _sessions.Committed(_scene.State, [.. Enumerable.Repeat(new Change(Table.Tasks, null, task), tasks)]);
         _sessions.Published(_scene.State);
     }

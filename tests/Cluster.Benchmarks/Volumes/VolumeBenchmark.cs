@@ -4,7 +4,7 @@ namespace Cluster.Benchmarks.Volumes;
 
 /// <summary>
 /// Measures what copies cost a database: pgbench on a volume with a copy on another host, beside a plain volume on the
-/// same disk. The script beside this file has the method. Needs root, and pgbench.
+/// same disk. The script beside this file has the method. Needs root, pgbench and lz4.
 /// </summary>
 public static class VolumeBenchmark
 {

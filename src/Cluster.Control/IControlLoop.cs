@@ -108,6 +108,12 @@ internal sealed class ReconcileContext : IRowWriter
 
     public ClusterTime Now => _transaction.Now;
 
+    /// <summary>The state with the writes of this pass so far.</summary>
+    public StoreView View => _transaction;
+
+    /// <summary>What the store stamps on a record that this pass creates. A record that has it already is not copied.</summary>
+    public ObjectMeta NewMeta => new(_transaction.NextVersion, _transaction.NextVersion, Now, Now);
+
     public Random Random { get; }
 
     public ControlLoopOptions Options => _options;

@@ -13,6 +13,9 @@ namespace Cluster.Api.Codec;
 /// </summary>
 internal static class TaskRowCodec
 {
+    /// <summary>Tasks that were placed together have equal statuses, and share one. Threads may overwrite each other's without harm.</summary>
+    private static TaskStatus _lastStatus = TaskStatus.New;
+
     public static void Write(TaskRecord task, WireWriter row)
     {
         int begin = row.Begin(Storage.Row.TaskFieldNumber);
@@ -108,18 +111,22 @@ internal static class TaskRowCodec
 
     private static TaskStatus ReadStatus(WireReader fields)
     {
+        TaskStatus last = _lastStatus;
         TaskStatus status = new()
         {
             State = State(fields.Number(StateFieldNumber)),
             Since = Time(fields.Number(SinceTicksFieldNumber)),
-            Message = TaskCodec.Shared(Text(fields.Bytes(MessageFieldNumber))),
+            Message = Message(fields.Bytes(MessageFieldNumber), last.Message),
             Error = Text(fields.Bytes(ErrorFieldNumber)),
             ExitCode = (int?)fields.OptionalNumber(ExitCodeFieldNumber),
             Pid = (int)fields.Number(PidFieldNumber),
             DrainingSince = Time(fields.Number(DrainingSinceTicksFieldNumber)),
         };
-        return fields.Rest.IsEmpty ? status : throw Unusual();
+        if (!fields.Rest.IsEmpty) throw Unusual();
+        return status == last ? last : _lastStatus = status;
     }
+
+    private static string Message(ReadOnlySpan<byte> bytes, string last) => Ascii.Equals(bytes, last) ? last : TaskCodec.Shared(Text(bytes));
 
     private static TaskState State(long number) => ((V1.TaskState)number).ToModel("state");
 

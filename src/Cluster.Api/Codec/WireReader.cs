@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
 namespace Cluster.Api.Codec;
@@ -50,19 +51,24 @@ internal ref struct WireReader(ReadOnlySpan<byte> message)
     private readonly bool TryPeek(int field, WireFormat.WireType type, out ulong value, out int end)
     {
         (value, end) = (0, 0);
-        return TryVarint(ref end, out ulong tag) && tag == WireFormat.MakeTag(field, type) && TryVarint(ref end, out value);
+        (ulong tag, int afterTag) = Varint(Rest, 0);
+        if (tag != WireFormat.MakeTag(field, type)) return false;
+        (value, end) = Varint(Rest, afterTag);
+        return end > 0;
     }
 
-    private readonly bool TryVarint(ref int at, out ulong value)
+    /// <summary>Returns two zeros if there is no number.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static (ulong Value, int End) Varint(ReadOnlySpan<byte> bytes, int at)
     {
-        value = 0;
-        for (int shift = 0; shift < 64 && at < Rest.Length; shift += 7)
+        ulong value = 0;
+        for (int shift = 0; shift < 64 && at < bytes.Length; shift += 7)
         {
-            byte next = Rest[at++];
+            byte next = bytes[at++];
             value |= (ulong)(next & 0x7f) << shift;
-            if (next < 0x80) return true;
+            if (next < 0x80) return (value, at);
         }
 
-        return false;
+        return default;
     }
 }

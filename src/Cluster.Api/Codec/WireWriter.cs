@@ -6,7 +6,7 @@ namespace Cluster.Api.Codec;
 /// <summary>Writes the fields of a protobuf message as generated code does, which leaves out defaults, without making objects.</summary>
 public sealed class WireWriter(int capacity)
 {
-    private byte[] _bytes = new byte[capacity];
+    private byte[] _bytes = GC.AllocateUninitializedArray<byte>(capacity);
     private int _length;
 
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _length);

@@ -9,6 +9,10 @@ internal sealed class NetworkAllocator : IControlLoop
 {
     private readonly AddressWaiters _waiters = new();
 
+    /// <summary>A task that needs no address may begin as Pending, which saves a write.</summary>
+    public static TaskState FirstStateOf(StoreView view, TemplateId template) =>
+        view.GetTemplate(template) is { Networks.IsEmpty: true, Ports.IsEmpty: true } ? TaskState.Pending : TaskState.New;
+
     public void OnEvent(Change change, WorkQueue queue)
     {
         switch (change)

@@ -29,7 +29,8 @@ internal sealed class DrainLoop : IControlLoop
                 queue.Slots.Add(WorkQueue.SlotOf(task));
                 break;
             case { Row: ServiceRecord service } when _waiting.Count > 0: // its order may be another one now
-                queue.Slots.UnionWith(_waiting.Keys.Where(slot => slot.ServiceId == service.Id));
+                foreach (SlotKey slot in _waiting.Keys)
+                    if (slot.ServiceId == service.Id) queue.Slots.Add(slot);
                 break;
         }
     }

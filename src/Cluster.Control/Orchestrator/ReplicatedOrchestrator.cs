@@ -10,6 +10,21 @@ internal static class ReplicatedOrchestrator
             ? Fill(service with { Template = TrialRules.TemplateOfNewSlots(transaction, service) }, taken, context)
             : Empty(transaction, service, taken, context);
 
+    /// <summary>
+    /// Adds slots behind the last one, without reading the others. The caller knows that all up to that one are taken.
+    /// </summary>
+    /// <returns>The last slot afterwards.</returns>
+    public static int Append(ServiceRecord service, int last, ReconcileContext context)
+    {
+        while (last < service.Spec.Replicas && context.HasRoom(1)) SlotChanges.Take(service, ++last, default, isFurther: true, waits: false, context);
+        return last;
+    }
+
+    /// <summary>Whether all that the service lacks are slots behind the taken ones, which depend on nothing else.</summary>
+    public static bool OnlyGrows(ServiceRecord service, IReadOnlyList<TaskRecord> taken) =>
+        service is { Spec: { Mode: ServiceMode.Replicated, DependsOn.IsEmpty: true }, Update: null or { Trial: null, IsGoingOn: false } }
+        && taken.Count > 0 && taken[^1].Slot == taken.Count && taken.Count < service.Spec.Replicas;
+
     private static bool Fill(ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
         int missing = service.Spec.Replicas - taken.Count;

@@ -16,7 +16,17 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
     /// <summary>Services whose removal waits for other services.</summary>
     private readonly SortedSet<ServiceId> _kept = [];
 
-    public void Reset() => _kept.Clear();
+    /// <summary>
+    /// The service that the last pass left half filled, with its last slot. Without it, each pass would read all tasks of
+    /// a large service again. It holds until the service changes or loses a slot.
+    /// </summary>
+    private (ServiceRecord Service, int LastSlot)? _growing;
+
+    public void Reset()
+    {
+        _kept.Clear();
+        _growing = null;
+    }
 
     public void OnEvent(Change change, WorkQueue queue)
     {
@@ -32,6 +42,7 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
                 queue.Services.Add(service.Id);
                 break;
             case { Before: TaskRecord before } when before.TakesSlot() && (change.After is not TaskRecord after || !after.TakesSlot()):
+                if (_growing?.Service.Id == before.ServiceId) _growing = null;
                 queue.Services.Add(before.ServiceId);
                 break;
             case { Before: TaskRecord before } when caches.Jobs.Contains(before.ServiceId) && before.IsGoing()
@@ -148,6 +159,7 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
 
     private bool Reconcile(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
+        if (_growing is { } growing && ReferenceEquals(growing.Service, service) && !Grow(service, growing.LastSlot, context)) return false;
         _slots.Read(transaction, service);
         context.Examined(_slots.TaskCount);
         bool complete = RemoveSurplus(context)
@@ -155,11 +167,19 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
             {
                 ServiceMode.Global or ServiceMode.GlobalJob => GlobalOrchestrator.Reconcile(transaction, service, _slots.Taken, context),
                 ServiceMode.ReplicatedJob => JobOrchestrator.Reconcile(transaction, service, _slots.Taken, context),
+                _ when ReplicatedOrchestrator.OnlyGrows(service, _slots.Taken) => Grow(service, _slots.Taken.Count, context),
                 _ => ReplicatedOrchestrator.Reconcile(transaction, service, _slots.Taken, context),
             };
         if (complete && service.Spec.Mode.IsJob()) complete = FollowRun(transaction, service, context);
         _slots.Clear();
         return complete;
+    }
+
+    private bool Grow(ServiceRecord service, int lastSlot, ReconcileContext context)
+    {
+        int last = ReplicatedOrchestrator.Append(service, lastSlot, context);
+        _growing = last < service.Spec.Replicas ? (service, last) : null;
+        return _growing is null;
     }
 
     private bool FollowRun(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)

@@ -1,4 +1,4 @@
-using TaskStatus = Cluster.Model.Objects.TaskStatus;
+using Cluster.Control.Allocator;
 
 namespace Cluster.Control.Orchestrator;
 
@@ -86,6 +86,7 @@ internal static class SlotChanges
         ServiceRecord service, int slot, NodeId slotNode, bool isFurther, bool waits, ReconcileContext context) => context.Put(null, new TaskRecord
     {
         Id = context.NewTaskId(service.Spec.Replicas),
+        Meta = context.NewMeta,
         ServiceId = service.Id,
         Slot = slot,
         SlotNode = slotNode,
@@ -93,7 +94,7 @@ internal static class SlotChanges
         DesiredState = waits ? TaskState.Ready : TaskState.Running,
         WaitsForOthers = waits,
         StartAfter = isFurther && service.Update is { IsGoingOn: true } ? context.Now : default,
-        Status = TaskStatus.New with { Since = context.Now, Message = "created" },
+        Status = new() { State = NetworkAllocator.FirstStateOf(context.View, service.Template), Since = context.Now, Message = "created" },
     });
 
     /// <summary>

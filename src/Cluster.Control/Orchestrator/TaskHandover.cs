@@ -80,7 +80,7 @@ internal static class TaskHandover
     /// How many tasks of a service each node has that end before their successors start, and so do not count when nodes are ranked.
     /// Nor do those with a successor on trial, or the new tasks would gather where few old ones are.
     /// </summary>
-    public static IReadOnlyDictionary<NodeId, int> FindLeaving(StoreView view, ServiceRecord service)
+    public static Dictionary<NodeId, int> FindLeaving(StoreView view, ServiceRecord service)
     {
         Dictionary<NodeId, int> leaving = [];
         if (service.Update is not { IsGoingOn: true } update

@@ -259,7 +259,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         && (task.Status.State != TaskState.New
             || TaskNetworks.Of(template).All(network => old.Addresses.Any(address => address.NetworkId == network)))
         && new NodeFilters(view, service, template, task.SlotNode.IsNone ? task.Slot : 0) { Load = caches.Load }
-            .FitsInPlaceOf(view, node, caches.Load.SharesOf(service.Id)?.GetValueOrDefault(node.Id)?.Active ?? 0, old);
+            .FitsInPlaceOf(view, node, caches.Load.ActiveOn(service.Id, node.Id), old);
 
     private bool Exchange(
         WorkingTransaction transaction, ServiceRecord service, UpdatePolicy policy, UpdateProgress progress, ReconcileContext context)

@@ -17,7 +17,7 @@ internal sealed class CandidateRanking(NodeSet load, ServiceId service, ClusterT
     private Dictionary<NodeId, ServiceShare>? _shares;
 
     /// <summary>The tasks per node that stop before the tasks being placed start, and so are not counted.</summary>
-    public required IReadOnlyDictionary<NodeId, int> Leaving { get; init; }
+    public required Dictionary<NodeId, int> Leaving { get; init; }
 
     private readonly ClusterTime _failuresSince = now.Ticks > FailureWindow.Ticks ? new(now.Ticks - FailureWindow.Ticks) : ClusterTime.Zero;
 
@@ -36,9 +36,11 @@ internal sealed class CandidateRanking(NodeSet load, ServiceId service, ClusterT
     public Candidate Rank(NodeInfo node, ServiceShare? share) =>
         new(share?.FailuresSince(_failuresSince) >= _manyFailures, ActiveOn(node.Id, share), node.Active, node.Id);
 
-    private int ActiveOn(NodeId node, ServiceShare? share) => Math.Max(0, (share?.Active ?? 0) - Leaving.GetValueOrDefault(node));
+    private int ActiveOn(NodeId node, ServiceShare? share) =>
+        Math.Max(0, (share?.Active ?? 0) - (Leaving.TryGetValue(node, out int leaving) ? leaving : 0));
 
-    private ServiceShare? ShareOn(NodeId node) => (_shares ??= load.SharesOf(service))?.GetValueOrDefault(node);
+    private ServiceShare? ShareOn(NodeId node) =>
+        (_shares ??= load.SharesOf(service)) is { } shares && shares.TryGetValue(node, out ServiceShare share) ? share : null;
 }
 
 /// <summary>

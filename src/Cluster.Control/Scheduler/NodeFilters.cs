@@ -245,6 +245,10 @@ internal sealed class NodeFilters
     /// Whether the node has the keys that the task needs for an encrypted network. A node that reports no keys cannot
     /// join one.
     /// </summary>
-    private bool HasKeys(StoreView view, NodeRecord node) =>
-        !node.Description.TunnelKeys.IsEmpty || !_networks.Any(network => view.GetNetwork(network.Id) is { Spec.IsEncrypted: true });
+    private bool HasKeys(StoreView view, NodeRecord node)
+    {
+        foreach (NetworkAttachment network in _networks)
+            if (node.Description.TunnelKeys.IsEmpty && view.GetNetwork(network.Id) is { Spec.IsEncrypted: true }) return false;
+        return true;
+    }
 }

@@ -7,6 +7,8 @@ internal sealed class NodeOrdinals
     private readonly Stack<int> _free = new();
     private int _next;
 
+    public bool IsEmpty => _ordinals.Count == 0;
+
     public int GetOrAdd(NodeId id)
     {
         if (_ordinals.TryGetValue(id, out int ordinal)) return ordinal;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using Cluster.Control.Orchestrator;
 using Cluster.Model.Parsing;
@@ -70,7 +71,7 @@ internal sealed class NodeSet
             ? holders.Where(static node => node.IsAvailable)
             : null;
 
-    public NodeInfo? Find(NodeId id) => _nodes.GetValueOrDefault(id);
+    public NodeInfo? Find(NodeId id) => _nodes.TryGetValue(id, out NodeInfo? node) ? node : null;
 
     /// <summary>Whether the node does not exist, even if tasks still refer to it.</summary>
     public bool IsGone(NodeId id) => Find(id) is not { Node: not null };
@@ -79,6 +80,12 @@ internal sealed class NodeSet
     public Dictionary<NodeId, ServiceShare>? SharesOf(ServiceId service) => _services.GetValueOrDefault(service);
 
     public Dictionary<NodeId, ServiceShare>? SharesOf(string service) => _names.TryGetValue(service, out ServiceId id) ? SharesOf(id) : null;
+
+    /// <summary>Returns the number of the service's active tasks on the node.</summary>
+    public int ActiveOn(ServiceId service, NodeId node) =>
+        _services.TryGetValue(service, out Dictionary<NodeId, ServiceShare>? shares) && shares.TryGetValue(node, out ServiceShare share)
+            ? share.Active
+            : 0;
 
     /// <summary>
     /// A service that is being removed has given up its name, and another service may already have it.
@@ -188,7 +195,7 @@ internal sealed class NodeSet
     private void CountShare(TaskRecord task, NodeId node, int active, int failure)
     {
         if (!_services.TryGetValue(task.ServiceId, out Dictionary<NodeId, ServiceShare>? shares)) _services[task.ServiceId] = shares = [];
-        if (!shares.TryGetValue(node, out ServiceShare? share)) shares[node] = share = new();
+        ref ServiceShare share = ref CollectionsMarshal.GetValueRefOrAddDefault(shares, node, out _);
         share.Active += active;
         if (failure > 0) share.AddFailure(task.Status.Since);
         if (failure < 0) share.RemoveFailure(task.Status.Since);

@@ -15,7 +15,7 @@ internal sealed class NodesByLabel(PlacementConstraints constraints, ValueList<s
     public IEnumerable<LabelBranch> All => _branches.Values;
 
     /// <summary>Returns null if the node is unavailable or does not meet the constraints.</summary>
-    public LabelBranch? Find(NodeId node) => _branchOf.GetValueOrDefault(node);
+    public LabelBranch? Find(NodeId node) => _branchOf.TryGetValue(node, out LabelBranch? branch) ? branch : null;
 
     public void Add(NodeInfo node)
     {

@@ -27,7 +27,7 @@ public static class PlacementReport
         [
             .. view.Nodes.OrderBy(static node => node.Spec.Name, StringComparer.Ordinal).Select(node =>
             {
-                int active = load.SharesOf(service.Id)?.GetValueOrDefault(node.Id)?.Active ?? 0;
+                int active = load.ActiveOn(service.Id, node.Id);
                 return new NodeFit(node, active, [.. filters.FindAll(view, load.Find(node.Id)!, active)], VolumeOn(node));
             }),
         ];

@@ -85,7 +85,7 @@ public static class RebalancePlan
             .Where(task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running } && task.Template == service.Template
                 && !moved.Contains(task.Id))
             .GroupBy(static task => task.NodeId)
-            .OrderByDescending(node => load.SharesOf(service.Id)!.GetValueOrDefault(node.Key)?.Active ?? 0)
+            .OrderByDescending(node => load.ActiveOn(service.Id, node.Key))
             .ThenByDescending(node => load.Find(node.Key)?.Active ?? 0).ThenBy(static node => node.Key)
             .Select(static node => node.MaxBy(static task => (task.Meta.CreatedVersion, task.Id.Value))!);
         foreach (TaskRecord task in candidates.ToArray())

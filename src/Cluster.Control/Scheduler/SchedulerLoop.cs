@@ -113,6 +113,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         // A task that has just been assigned is no longer in a group.
         if (IsPending(after) || (IsPending(before) && _groupOf.ContainsKey(before!.Id))) queue.Tasks.Add((after ?? before)!.Id);
 
+        if (_ordinals.IsEmpty) return; // no node has refused a waiting task
+
         // The task's use of its node may have changed, and with it whether other tasks fit there.
         if (before is { NodeId.IsNone: false }
             && (after is null || before.Status.State.IsTerminal() != after.Status.State.IsTerminal() || before.DesiredState != after.DesiredState))
@@ -237,6 +239,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             ? new(transaction, service, filters.Volumes, caches.Load, ranking, Spread)
             : null;
         ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode)) : homes ?? Spread();
+        TaskStatus assigned = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
         while (group.Queue.Count > 0)
         {
             if (!context.HasRoom(1 + filters.Ports.Count)) return true;
@@ -249,7 +252,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 
             PendingTask next = group.Queue.Min;
             group.Queue.Remove(next);
-            Assign(transaction.GetTask(next.Id)!, node.Id, ports, filters.TakeGeneric(node), context);
+            TaskRecord task = transaction.GetTask(next.Id)!;
+            Assign(task, task with { NodeId = node.Id, HostPorts = ports, Generic = filters.TakeGeneric(node), Status = assigned }, context);
             filters.Csi.Take(transaction, next.Id, node.Node!, context);
             source.Return(node);
         }
@@ -270,12 +274,11 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         }
     }
 
-    private void Assign(TaskRecord task, NodeId node, ValueList<HostPort> ports, ValueList<GenericResource> generic, ReconcileContext context)
+    private void Assign(TaskRecord pending, TaskRecord task, ReconcileContext context)
     {
         _groupOf.Remove(task.Id);
-        foreach (HostPort port in ports) context.Put(new PortClaim(new(node, port.Protocol, port.PublishedPort), task.Id));
-        TaskStatus status = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
-        context.Put(task, task with { NodeId = node, HostPorts = ports, Generic = generic, Status = status });
+        foreach (HostPort port in task.HostPorts) context.Put(new PortClaim(new(task.NodeId, port.Protocol, port.PublishedPort), task.Id));
+        context.Put(pending, task);
     }
 
     private void Refuse(StoreView view, PlacementGroup group)
@@ -325,6 +328,5 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         return again;
     }
 
-    private int ActiveOn(PlacementGroup group, NodeId node) =>
-        caches.Load.SharesOf(group.Key.ServiceId)?.GetValueOrDefault(node)?.Active ?? 0;
+    private int ActiveOn(PlacementGroup group, NodeId node) => caches.Load.ActiveOn(group.Key.ServiceId, node);
 }

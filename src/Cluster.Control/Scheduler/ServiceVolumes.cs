@@ -53,8 +53,9 @@ internal sealed class ServiceVolumes
     /// </summary>
     public string? FindMissing(NodeRecord node)
     {
-        ValueList<string> told = node.Description.Volumes;
-        return told.Count < NodeDescription.MaxVolumes ? Array.Find(_external, name => !told.Contains(name)) : null;
+        foreach (string name in _external)
+            if (node.Description.Volumes is { Count: < NodeDescription.MaxVolumes } told && !told.Contains(name)) return name;
+        return null;
     }
 
     public string DescribeExternal() => string.Join(" and ", _external);

@@ -106,11 +106,11 @@ internal sealed class SpreadByPreference : ICandidateSource
 /// <param name="fits">The filter for nodes without a share of the service.</param>
 internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking ranking, Func<NodeInfo, bool> fits)
 {
-    private const int Step = 4;
+    private const int FirstStep = 4, LongestStep = 64;
 
     private static readonly NodeInfo End = new(new NodeId(UInt128.MaxValue)) { Active = int.MaxValue };
 
-    private readonly PriorityQueue<NodeInfo, Candidate> _queue = new();
+    private readonly PriorityQueue<NodeInfo, Candidate> _queue = new(Math.Min(ordered?.Count ?? 0, ranking.Shares.Count));
 
     /// <summary>The position at which the last scan stopped, or null at the end.</summary>
     private NodeInfo? _place = ordered is null ? null : new(default);
@@ -119,6 +119,9 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
     /// The number of queued nodes without a share of the service. All other such nodes rank after them.
     /// </summary>
     private int _fresh;
+
+    /// <summary>The number of nodes that the next scan looks for. It grows, because each scan must find its place in the tree.</summary>
+    private int _step = FirstStep;
 
     public bool IsEmpty
     {
@@ -144,7 +147,12 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
         if (!ranking.HasShare(node.Id)) _fresh++;
     }
 
-    public void AddWithShare(NodeInfo node, Candidate rank) => _queue.Enqueue(node, rank);
+    /// <summary>Must be called before any node is taken.</summary>
+    public void AddWithShare(NodeInfo node, Candidate rank)
+    {
+        _queue.Enqueue(node, rank);
+        if (_queue.Count == ordered?.Count) _place = null; // a scan would find no other
+    }
 
     private void Look()
     {
@@ -156,11 +164,12 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
             // have a task, too.
             if (node.Id == _place.Id || ranking.HasShare(node.Id) || !fits(node)) continue;
             Add(node);
-            if (_fresh < Step) continue;
+            if (_fresh < _step) continue;
             last = node;
             break;
         }
 
+        _step = Math.Min(2 * _step, LongestStep);
         _place = last is null ? null : new NodeInfo(last.Id) { Active = last.Active };
     }
 }

@@ -158,7 +158,7 @@ internal sealed class VolumeTargets
 
     /// <summary>Counts the service's tasks on a node, and those that follow other volumes there.</summary>
     private int CountOn(ServiceRecord service, NodeId node) =>
-        (_load.SharesOf(service.Id)?.GetValueOrDefault(node)?.Active ?? 0)
+        _load.ActiveOn(service.Id, node)
         + _view.VolumeClaimsOfService(service.Spec.Name)
             .Where(claim => !_group.Slots.Contains(new(service.Id, claim.Key.Slot))
                 && _view.FindVolume(claim.NodeId, claim.Key.Volume)?.Move?.Target == node && claim.NodeId != node)

@@ -57,9 +57,8 @@ internal sealed class PeerBook(PeerBookFile file)
     /// <summary>Applies the records that a commit has changed.</summary>
     public void Follow(IReadOnlyList<Change> changes)
     {
-        foreach (Change change in changes)
+        foreach (Change change in changes.Where(static change => change.Table == Table.Nodes))
         {
-            if (change.Table != Table.Nodes) continue;
             ManagerInfo? before = (change.Before as NodeRecord)?.Manager, after = (change.After as NodeRecord)?.Manager;
             if (after is not null) Committed((NodeRecord)change.After!);
             if (before is not null && before.RaftMemberId != after?.RaftMemberId)

@@ -2,6 +2,8 @@ namespace Cluster.Model.Objects;
 
 public sealed record TaskRecord
 {
+    private readonly RareFields _rare = RareFields.None;
+
     public required TaskId Id { get; init; }
 
     public ObjectMeta Meta { get; init; }
@@ -17,7 +19,11 @@ public sealed record TaskRecord
     /// <summary>
     /// In a global service, the node that the slot belongs to; its tasks run only there. None in a replicated service.
     /// </summary>
-    public NodeId SlotNode { get; init; }
+    public NodeId SlotNode
+    {
+        get => _rare.SlotNode;
+        init => _rare = value == _rare.SlotNode ? _rare : _rare with { SlotNode = value };
+    }
 
     public required TemplateId Template { get; init; }
 
@@ -41,29 +47,49 @@ public sealed record TaskRecord
     /// The time at which a replacement task may be raised from desired state Ready to Running. None for the first task
     /// of a template in a slot, except in slots that were taken during an update.
     /// </summary>
-    public ClusterTime StartAfter { get; init; }
+    public ClusterTime StartAfter
+    {
+        get => _rare.StartAfter;
+        init => _rare = value == _rare.StartAfter ? _rare : _rare with { StartAfter = value };
+    }
 
     /// <summary>
     /// The number of tasks in this slot that had exited on their own in quick succession when this task was created.
     /// Stored since <see cref="FeatureLevels.Second"/>.
     /// </summary>
-    public int EndedBefore { get; init; }
+    public int EndedBefore
+    {
+        get => _rare.EndedBefore;
+        init => _rare = value == _rare.EndedBefore ? _rare : _rare with { EndedBefore = value };
+    }
 
     /// <summary>
     /// The time at which the first task counted in <see cref="EndedBefore"/> exited. None if the count is 0.
     /// </summary>
-    public ClusterTime FirstEndedAt { get; init; }
+    public ClusterTime FirstEndedAt
+    {
+        get => _rare.FirstEndedAt;
+        init => _rare = value == _rare.FirstEndedAt ? _rare : _rare with { FirstEndedAt = value };
+    }
 
     /// <summary>Whether the task waits to start until its service's dependencies meet their conditions.</summary>
     public bool WaitsForOthers { get; init; }
 
     /// <summary>The host-mode ports allocated to the task, in the order of the template's host-mode ports.</summary>
-    public ValueList<HostPort> HostPorts { get; init; } = [];
+    public ValueList<HostPort> HostPorts
+    {
+        get => _rare.HostPorts;
+        init => _rare = value == _rare.HostPorts ? _rare : _rare with { HostPorts = value };
+    }
 
     /// <summary>
     /// The node's generic resources allocated to the task. No other task gets them until this one has terminated.
     /// </summary>
-    public ValueList<GenericResource> Generic { get; init; } = [];
+    public ValueList<GenericResource> Generic
+    {
+        get => _rare.Generic;
+        init => _rare = value == _rare.Generic ? _rare : _rare with { Generic = value };
+    }
 
     /// <summary>
     /// The task's address on each of its networks: the template's networks, then the ingress network if the service
@@ -76,6 +102,14 @@ public sealed record TaskRecord
     /// replacement with the same template.
     /// </summary>
     public bool IsOver => Status.State.IsTerminal() && DesiredState > TaskState.Running;
+
+    /// <summary>Most tasks share one empty instance, which makes each a quarter smaller.</summary>
+    private sealed record RareFields(
+        NodeId SlotNode = default, ClusterTime StartAfter = default, int EndedBefore = 0, ClusterTime FirstEndedAt = default,
+        ValueList<HostPort> HostPorts = default, ValueList<GenericResource> Generic = default)
+    {
+        public static readonly RareFields None = new();
+    }
 }
 
 public sealed record TaskStatus

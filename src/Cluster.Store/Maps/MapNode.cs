@@ -177,7 +177,8 @@ internal sealed class MapNode<TKey, TValue> where TKey : struct, IComparable<TKe
     {
         if (Count == items.Length)
         {
-            T[] longer = new T[Math.Min(Capacity, Count + Step)];
+            // Only ascending keys split an empty node off, and they will fill it.
+            T[] longer = new T[Count == 0 ? Capacity : Math.Min(Capacity, Count + Step)];
             Array.Copy(items, longer, at);
             Array.Copy(items, at, longer, at + 1, Count - at);
             return longer;

@@ -176,9 +176,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
         },
     };
 
-    private static AgentMessage Report(ulong sequence, List<string> tasks)
+    private AgentMessage Report(ulong sequence, List<string> tasks)
     {
-        Api.V1.TaskStatus running = new() { State = TaskState.Running, Message = "started", Pid = 1000 };
+        Api.V1.TaskStatus running = new() { State = TaskState.Running, Message = "started", Pid = 1000 + number };
         return new()
         {
             Statuses = new()

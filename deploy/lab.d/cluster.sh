@@ -2,7 +2,7 @@
 # up, down and status: from nothing to a cluster with a stack, and back.
 
 lab_up() {
-    local managers="" workers="" allowed="" election="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
+    local managers="" workers="" allowed="" election="" fast_path="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
     local -A tokens=()
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
@@ -25,6 +25,7 @@ lab_up() {
     [[ -z $notes ]] || printf '%s\n' "$notes" >"$lab_state/machines"
     [[ -z $allowed ]] || printf '%s\n' "$allowed" >"$lab_state/allowed"
     [[ -z $election ]] || printf '%s\n' "$election" >"$lab_state/election"
+    [[ -z $fast_path ]] || touch "$lab_state/fast-path"
     printf '%s\n' "$wanted" >"$lab_state/nodes"
 
     step "starting hosts: ${wanted//$'\n'/ }"

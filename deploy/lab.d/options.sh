@@ -16,6 +16,7 @@ read_options() {
             --no-stack) stack= ;;
             --allow) allowed=${2:-}; shift ;;
             --election-timeout) election=${2:-}; shift ;;
+            --fast-path) fast_path=yes ;;
             --native) build=build_programs ;;
             --managed) build=build_managed_programs ;;
             *) bad_usage "'up' has no option '$1'" ;;

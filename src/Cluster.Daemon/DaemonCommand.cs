@@ -52,6 +52,10 @@ internal static class DaemonCommand
         {
             Description = "Load-balance published ports with nftables even if the kernel has IPVS",
         };
+        Option<bool> fastPath = new("--fast-path")
+        {
+            Description = "Pass packets of published ports and overlay networks to containers with BPF. The node's firewall does not see them",
+        };
         Option<string> metrics = new("--metrics-addr")
         {
             Description = "HOST:PORT on which to serve Prometheus metrics, without authentication, such as 0.0.0.0:2378 (default: disabled)",
@@ -170,8 +174,8 @@ internal static class DaemonCommand
 
         RootCommand command = new("The daemon of a Cluster node: run it as root, then 'cluster node init' or 'cluster node join'")
         {
-            state, run, level, file, containerd, containers, advertise, listen, dataPath, bridge, noIpvs, metrics, group, docker, dockerAddress,
-            dashboard, allow, generic, labels, free, unused, election, dnsHook,
+            state, run, level, file, containerd, containers, advertise, listen, dataPath, bridge, noIpvs, fastPath, metrics, group, docker,
+            dockerAddress, dashboard, allow, generic, labels, free, unused, election, dnsHook,
         };
         command.SetAction((parsed, ct) => DaemonProgram.RunAsync(
             new DaemonOptions
@@ -186,6 +190,7 @@ internal static class DaemonCommand
                 ListenAddress = parsed.GetValue(listen)!,
                 DataPathAddress = parsed.GetValue(dataPath)!,
                 UsesIpvs = !parsed.GetValue(noIpvs),
+                UsesFastPath = parsed.GetValue(fastPath),
                 Allowed = [.. AllowedOf(parsed.GetValue(allow) ?? [])],
                 Generic = GenericResourceSyntax.ParseNode(parsed.GetValue(generic) ?? []).Value,
                 Labels = LabelSyntax.Parse(parsed.GetValue(labels) ?? []).Value,

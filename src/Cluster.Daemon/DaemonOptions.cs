@@ -58,6 +58,9 @@ internal sealed record DaemonOptions
     /// <summary>Whether published ports use IPVS, if the kernel has it.</summary>
     public bool UsesIpvs { get; init; } = true;
 
+    /// <summary>Whether packets for containers may bypass the node's firewall.</summary>
+    public bool UsesFastPath { get; init; }
+
     /// <summary>The host:port for metrics. If empty, they are not served.</summary>
     public required string MetricsAddress { get; init; }
 

@@ -89,7 +89,13 @@ internal static partial class DaemonProgram
             time,
             loggers);
         using NetworkDriver network = new(
-            new NetworkOptions { RunDirectory = options.RunDirectory, BridgeSubnet = options.BridgeSubnet, UsesIpvs = options.UsesIpvs },
+            new NetworkOptions
+            {
+                RunDirectory = options.RunDirectory,
+                BridgeSubnet = options.BridgeSubnet,
+                UsesIpvs = options.UsesIpvs,
+                UsesFastPath = options.UsesFastPath,
+            },
             loggers.CreateLogger<NetworkDriver>());
         ProxySupervisor proxy = new(
             Path.Combine(options.RunDirectory, "proxy"), Environment.ProcessPath!, time,

@@ -39,5 +39,5 @@ internal static class Ipv4Subnet
 
     public static string Text(byte[] hardwareAddress) => string.Join(':', hardwareAddress.Select(part => part.ToString("x2", null)));
 
-    private static uint Mask(int prefixLength) => prefixLength == 0 ? 0 : uint.MaxValue << (32 - prefixLength);
+    public static uint Mask(int prefixLength) => prefixLength == 0 ? 0 : uint.MaxValue << (32 - prefixLength);
 }

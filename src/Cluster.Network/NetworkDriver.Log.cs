@@ -39,4 +39,10 @@ public sealed partial class NetworkDriver
 
     [LoggerMessage(LogLevel.Information, "{Balancer} distributes connections to published ports")]
     private partial void LogBalancer(string balancer);
+
+    [LoggerMessage(LogLevel.Information, "the fast path takes packets from {Device}, before the firewall of this node sees them")]
+    private partial void LogFastPath(string device);
+
+    [LoggerMessage(LogLevel.Warning, "the fast path is limited: {Obstacle}")]
+    private partial void LogFastPathObstacle(string obstacle);
 }

@@ -64,7 +64,7 @@ public sealed partial class NetworkDriver
                 () => RestoreRulesLockedAsync(ct), () => _naming.RestoreAsync(ct), Steps.Of(FollowBridgeFilter), Steps.Of(CatchUpWithMesh),
                 Steps.Of(ApplyListeners),
                 Steps.Of(_bridge.RemoveRulesWithoutEndpoint), () => MaintainEncryptionAsync(ct), Steps.Of(WatchFirewalls),
-                Steps.Of(WatchOverlaps),
+                Steps.Of(WatchOverlaps), () => ApplyFastPathAsync(checks: true),
             ],
             ct);
         return true;

@@ -87,6 +87,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         {
             NetworkSandbox sandbox = await AttachLockedAsync(request, ct);
             FollowTask(isPublished: OverlayOf(request).Count < request.Addresses.Count);
+            await ApplyFastPathAsync();
             return sandbox;
         }, ct);
 
@@ -94,6 +95,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         await DetachLockedAsync(taskId);
         FollowTask(isPublished: false);
+        await ApplyFastPathAsync();
         return true;
     }, ct);
 
@@ -118,7 +120,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
             NetworkSnapshot before = await ReadKernelAsync(ct);
             await ReconcileLockedAsync(wanted, ct);
             await ApplyLockedAsync(ct);
-            string[] obstacles = [.. FindFirewalls(), .. _apart is null ? (string[])[] : [_apart]];
+            string[] obstacles = [.. FindFirewalls(), .. _apart is null ? (string[])[] : [_apart], .. _fastPathObstacles];
             return [.. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(static obstacle => "in the way: " + obstacle)];
         }, ct);
 
@@ -136,6 +138,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     public Task DestroyAsync(CancellationToken ct) => LockedAsync("remove the network of the tasks", async () =>
     {
         (_table, _isTold) = (NetworkTable.Empty, true);
+        await RemoveFastPathAsync();
         await RemoveOthersAsync([]);
         await _overlays.ApplyAsync(_table, null, ct);
         await _bridges.ApplyAsync(_local = NetworkTable.Empty, null, ct);
@@ -150,6 +153,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
 
     public void Dispose()
     {
+        _fastPath?.Dispose();
         _naming.Dispose();
         _encryption.Dispose();
         _overlays.Dispose();
@@ -177,24 +181,27 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         GuardTunnels();
         IEnumerable<Func<Task>> attaching =
             wanted.OrderBy(request => request.TaskId).Select(request => (Func<Task>)(() => AttachLockedAsync(request, ct)));
-        await Steps.DoAllAsync([() => EncryptAsync(ct), .. attaching, Steps.Of(ApplyMesh)], ct);
+        await Steps.DoAllAsync([() => EncryptAsync(ct), .. attaching, Steps.Of(ApplyMesh), () => ApplyFastPathAsync(checks: true)], ct);
     }
 
     private async Task ApplyLockedAsync(CancellationToken ct)
     {
         if (!_table.Networks.IsEmpty) GuardTunnels(); // before there is one
         await Steps.DoAllAsync(
-            [() => EncryptAsync(ct), () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table), Steps.Of(ApplyMesh)],
+            [
+                () => EncryptAsync(ct), () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table),
+                Steps.Of(ApplyMesh), () => ApplyFastPathAsync(),
+            ],
             ct);
         GuardTunnels();
         if (!IsOnEncryptedNetwork) _encryption.Remove();
     }
 
+    private int[] OwnPorts => [.. _options.ReservedPorts, .. Enumerable.Range(_options.TunnelPort, 1 + ClusterPorts.ForEncryption)];
+
     private (TaskBridge Bridge, MeshInstaller Mesh) MakeParts()
     {
-        MeshBypass bypass = new(
-            [.. _options.ReservedPorts, .. Enumerable.Range(_options.TunnelPort, 1 + ClusterPorts.ForEncryption)],
-            IsLoopbackAnswered: !DeviceSettings.FiltersBridges);
+        MeshBypass bypass = new(OwnPorts, IsLoopbackAnswered: !DeviceSettings.FiltersBridges);
         return (new TaskBridge(_options, bypass, _routes), new MeshInstaller(_options.BridgeName, bypass, _routes, ChooseBalancer));
     }
 

@@ -50,6 +50,9 @@ public sealed record NetworkOptions
     /// </summary>
     public bool UsesIpvs { get; init; } = true;
 
+    /// <summary>Whether BPF programs pass packets to tasks before the node's firewall sees them.</summary>
+    public bool UsesFastPath { get; init; }
+
     /// <summary>
     /// The files that list this node's name servers. The first is the one that its programs use. The second has the
     /// real servers if the first names only the loopback, as with systemd-resolved.

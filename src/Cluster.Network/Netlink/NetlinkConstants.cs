@@ -43,6 +43,10 @@ internal enum NetlinkType : ushort
     GetNeighbour = 30,
     NewRule = 32,
     DeleteRule = 33,
+    NewQueue = 36,
+    NewFilter = 44,
+    DeleteFilter = 45,
+    GetFilter = 46,
 }
 
 /// <summary>

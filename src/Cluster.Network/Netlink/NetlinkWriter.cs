@@ -32,6 +32,14 @@ internal sealed class NetlinkWriter
         return this;
     }
 
+    /// <summary>struct tcmsg, which begins like the header of a link.</summary>
+    public NetlinkWriter TrafficHeader(int index, uint handle, uint parent, uint info)
+    {
+        LinkHeader(index, handle, parent);
+        BinaryPrimitives.WriteUInt32LittleEndian(Take(4), info);
+        return this;
+    }
+
     /// <summary>struct ifaddrmsg.</summary>
     public NetlinkWriter AddressHeader(byte family, int prefixLength, int index, byte scope = 0, byte flags = 0)
     {

@@ -3,6 +3,8 @@ namespace Cluster.Network.Netlink;
 /// <summary>Builds requests for the kernel's routing tables. Pure.</summary>
 internal static class RouteMessages
 {
+    private const int RouteBytes = 12;
+    private const byte MainTable = 254;
     private const byte Ipv4 = NetlinkFamily.Ipv4;
     private const byte AtOnce = 2; // IFA_F_NODAD
     private const byte LinkScope = 253; // RT_SCOPE_LINK
@@ -108,17 +110,19 @@ internal static class RouteMessages
     public static byte[] ListRoutes(uint sequence) =>
         new NetlinkWriter(NetlinkType.GetRoute, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).RouteHeader(Ipv4, 0).Build();
 
+    /// <summary>Whether a listed route is a default route of the main table through this device.</summary>
+    public static bool IsDefault(ReadOnlySpan<byte> payload, int index) => payload is [_, 0, _, _, MainTable, ..]
+        && NetlinkReader.Attribute(payload, RouteBytes, NetlinkAttribute.RouteOutput).SequenceEqual(BitConverter.GetBytes(index));
+
     /// <summary>
     /// Returns null for the default route, and for routes through other devices if a device is given.
     /// </summary>
     public static IPNetwork? ParseDestination(ReadOnlySpan<byte> payload, int? index)
     {
-        const int fixedBytes = 12;
-        const byte mainTable = 254;
-        if (payload.Length < fixedBytes || payload[0] != Ipv4) return null;
-        ReadOnlySpan<byte> destination = NetlinkReader.Attribute(payload, fixedBytes, NetlinkAttribute.RouteDestination);
-        ReadOnlySpan<byte> output = NetlinkReader.Attribute(payload, fixedBytes, NetlinkAttribute.RouteOutput);
-        bool isWanted = index is null || (payload[4] == mainTable && output.Length == 4 && BinaryPrimitives.ReadInt32LittleEndian(output) == index);
+        if (payload.Length < RouteBytes || payload[0] != Ipv4) return null;
+        ReadOnlySpan<byte> destination = NetlinkReader.Attribute(payload, RouteBytes, NetlinkAttribute.RouteDestination);
+        ReadOnlySpan<byte> output = NetlinkReader.Attribute(payload, RouteBytes, NetlinkAttribute.RouteOutput);
+        bool isWanted = index is null || (payload[4] == MainTable && output.Length == 4 && BinaryPrimitives.ReadInt32LittleEndian(output) == index);
         return isWanted && destination.Length == 4 ? Ipv4Subnet.Containing(new IPAddress(destination), payload[1]) : null;
     }
 

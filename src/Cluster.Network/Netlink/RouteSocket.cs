@@ -84,6 +84,30 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     public void DeleteRule(RoutingRule rule) =>
         Change($"delete the routing rule {rule.Priority}", RuleMessages.Delete(NextSequence(), rule), NetlinkException.NoSuchFile);
 
+    /// <summary>Lets a BPF program see the packets that arrive on the device. It replaces the previous one without a gap.</summary>
+    public void SetFilter(Link link, SafeFileHandle program, string name)
+    {
+        Change($"add the qdisc clsact to {link.Name}", FilterMessages.AddHooks(NextSequence(), link.Index), NetlinkException.Exists);
+        Change($"add a BPF filter to {link.Name}", FilterMessages.Set(NextSequence(), link.Index, (int)program.DangerousGetHandle(), name));
+    }
+
+    public void DeleteFilter(Link link) =>
+        Change($"delete the BPF filter of {link.Name}", FilterMessages.Delete(NextSequence(), link.Index), NetlinkException.NoSuchDevice);
+
+    /// <summary>Returns the filter's name.</summary>
+    public string? FindFilter(Link link)
+    {
+        try
+        {
+            byte[] request = FilterMessages.List(NextSequence(), link.Index);
+            return List($"list the filters of {link.Name}", request, NetlinkType.NewFilter, FilterMessages.ParseName) is [var name, ..] ? name : null;
+        }
+        catch (NetlinkException e) when (e.Error == NetlinkException.NotSupported)
+        {
+            return null;
+        }
+    }
+
     public void SetNeighbour(Link link, Neighbour neighbour) =>
         Change($"tell {link.Name} of {neighbour}", NeighbourMessages.Set(NextSequence(), link.Index, neighbour));
 
@@ -142,6 +166,9 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
 
         return addresses;
     }
+
+    public bool HasDefaultRoute(Link link) => Ask("list routes", RouteMessages.ListRoutes(NextSequence()), NetlinkType.NewRoute)
+        .Exists(route => RouteMessages.IsDefault(route.Span, link.Index));
 
     /// <summary>Returns the destinations of the IPv4 routes, except the default route.</summary>
     /// <param name="by">Limits the result to this device's routes in the main table. Null means all devices and

@@ -24,6 +24,10 @@ internal sealed class OverlayNetworks(string directory, RouteSocket node, WireGu
     /// <summary>One namespace for each network, named by its id.</summary>
     public NamespaceStore Namespaces => _namespaces;
 
+    public IReadOnlySet<RemoteTask> RemoteTasksOf(NetworkId id) => _remote[id];
+
+    public OverlayNetwork? Find(NetworkId id) => _open.GetValueOrDefault(id.ToString());
+
     public Task ApplyAsync(NetworkTable table, Underlay? underlay, CancellationToken ct)
     {
         (_table, _remote, _underlay) = (table, RemoteTask.ByNetwork(table), underlay);
@@ -98,7 +102,7 @@ internal sealed class OverlayNetworks(string directory, RouteSocket node, WireGu
     private Underlay? UnderlayOf(NetworkAssignment network) =>
         !network.IsEncrypted ? _underlay : encryption.IsGuarded ? _underlay?.Encrypted : null;
 
-    private async Task<OverlayNetwork> OpenAsync(string name)
+    public async Task<OverlayNetwork> OpenAsync(string name)
     {
         if (_open.TryGetValue(name, out OverlayNetwork? known)) return known;
         return _open[name] = new OverlayNetwork(await _namespaces.EnsureAsync(name, OverlayNetwork.Prepare));

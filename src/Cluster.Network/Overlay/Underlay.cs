@@ -98,8 +98,13 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
     {
         if (address.IsNone) return null;
         IPAddress own = WhyApart(address) is null ? address.ToIPAddress() : IPAddress.Loopback;
-        int index = routes.Addresses().FirstOrDefault(known => known.Own.Equals(own)).Index;
-        Link? device = routes.Links().FirstOrDefault(link => link.Index == index && !link.Name.Equals("lo", StringComparison.Ordinal));
-        return new Underlay(own, port, device?.Mtu ?? UsualMtu) { Source = index == 0 ? IPAddress.Any : own };
+        Link? device = DeviceOf(own, routes);
+        return new Underlay(own, port, device is null or { Name: "lo" } ? UsualMtu : device.Mtu) { Source = device is null ? IPAddress.Any : own };
+    }
+
+    public static Link? DeviceOf(IPAddress address, RouteSocket routes)
+    {
+        int index = routes.Addresses().FirstOrDefault(known => known.Own.Equals(address)).Index;
+        return routes.Links().FirstOrDefault(link => link.Index == index);
     }
 }

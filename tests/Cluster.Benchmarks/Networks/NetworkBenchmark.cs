@@ -21,10 +21,8 @@ public static class NetworkBenchmark
         await using TestLan lan = await TestLan.StartAsync();
         await using TestHost one = await StartHostAsync(lan, 1), other = await StartHostAsync(lan, 2), visitor = await StartHostAsync(lan, 3);
         await using TestCluster cluster = await TestCluster.StartAsync();
-        ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true, spread: port => port with { TargetPort = Port });
+        (TaskEndpoint server, TaskEndpoint client, ServiceEndpoint web) = await StartTasksAsync(cluster);
         TestNode near = cluster.Nodes[0], far = cluster.Nodes[1];
-        TaskEndpoint server = await cluster.StartTaskAsync(web, far, 11),
-            client = await cluster.StartTaskAsync(cluster.AddService("shop", 51), near, 20);
         await using PlainVxlan beside = await PlainVxlan.StartAsync(near, far), apart = await PlainVxlan.StartAsync(one, other);
         using ByteSink inTask = await ByteSink.StartAsync(far.PlaceOf(server), Port), onHost = await ByteSink.StartAsync(far.Thread.Namespace, Port),
             inBeside = await ByteSink.StartAsync(beside.Server, Port), inApart = await ByteSink.StartAsync(apart.Server, Port);
@@ -45,6 +43,8 @@ public static class NetworkBenchmark
         await CompareAsync(output, "container to container: service's address / task's address", service, overlay);
         await CompareAsync(output, "from outside: published port, task on another node / program of a node", mesh, direct);
         await CompareAsync(output, "from outside: the same, through the task's node", ownNode, direct);
+
+        await CompareFastPathAsync(output, direct, byHand with { From = apart.Client });
 
         using PlainRoute route = await PlainRoute.StartAsync(visitor, one, other);
         using ByteSink inRouted = await ByteSink.StartAsync(route.Server, Port), onPlain = await ByteSink.StartAsync(other.Thread.Namespace, Port);
@@ -69,6 +69,31 @@ public static class NetworkBenchmark
         await StepAsync(output, "the same without those of the nodes, too", overlay, bare);
     }
 
+    /// <param name="direct">To a program of a node that has no fast path.</param>
+    /// <param name="bare">Through a VXLAN by hand on machines without rules.</param>
+    private static async Task CompareFastPathAsync(TextWriter output, Way direct, Way bare)
+    {
+        await using TestCluster cluster = await TestCluster.StartWithFastPathAsync();
+        (TaskEndpoint server, TaskEndpoint client, _) = await StartTasksAsync(cluster);
+        TestNode near = cluster.Nodes[0], far = cluster.Nodes[1];
+        using ByteSink inTask = await ByteSink.StartAsync(far.PlaceOf(server), Port), onHost = await ByteSink.StartAsync(far.Thread.Namespace, Port);
+        Way overlay = new(near.PlaceOf(client), new IPEndPoint(server.Addresses[0].Address.ToIPAddress(), Port));
+        await CompareAsync(output, "fast path: overlay / VXLAN by hand on machines without any rules", overlay, bare, 4 * Rounds);
+        await CompareAsync(output, "fast path: published port, task on another node / program of a node", To(near), direct, 4 * Rounds);
+        await CompareAsync(output, "fast path: the same, through the task's node", To(far), direct);
+        await CompareAsync(output, "fast path: program of such a node / program of a node", To(far, Port), direct);
+
+        Way To(TestNode node, int port = TestCluster.PublishedPort) => new(cluster.Client.Thread.Namespace, new IPEndPoint(node.Address, port));
+    }
+
+    /// <summary>The client runs on the first node, and the server on the second.</summary>
+    private static async Task<(TaskEndpoint Server, TaskEndpoint Client, ServiceEndpoint Web)> StartTasksAsync(TestCluster cluster)
+    {
+        ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true, spread: port => port with { TargetPort = Port });
+        TaskEndpoint server = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
+        return (server, await cluster.StartTaskAsync(cluster.AddService("shop", 51), cluster.Nodes[0], 20), web);
+    }
+
     /// <summary>Differences of a few percent take many rounds.</summary>
     private static async Task StepAsync(TextWriter output, string what, Way one, Way other)
     {
@@ -82,12 +107,12 @@ public static class NetworkBenchmark
         return new TestHost("plain host", thread) { Address = await lan.JoinAsync(thread, number) };
     }
 
-    private static async Task CompareAsync(TextWriter output, string what, Way one, Way other)
+    private static async Task CompareAsync(TextWriter output, string what, Way one, Way other, int rounds = Rounds)
     {
         const double gigabit = 1e9 / 8, thousand = 1000;
-        SideBySide stream = await SideBySide.MeasureAsync(Rounds, one.StreamAsync, other.StreamAsync);
+        SideBySide stream = await SideBySide.MeasureAsync(rounds, one.StreamAsync, other.StreamAsync);
         await output.WriteLineAsync(stream.Row(what, "Gbit", gigabit));
-        SideBySide questions = await SideBySide.MeasureAsync(Rounds, one.AskAsync, other.AskAsync);
+        SideBySide questions = await SideBySide.MeasureAsync(rounds, one.AskAsync, other.AskAsync);
         await output.WriteLineAsync(questions.Row("", "thousand questions", thousand));
         SideBySide visits = await SideBySide.MeasureAsync(Rounds, one.VisitAsync, other.VisitAsync);
         await output.WriteLineAsync(visits.Row("", "thousand connections", thousand));

@@ -115,7 +115,7 @@ internal static partial class DriverContract
             place, static () => SocketTable.Tcp(SocketState.SynSent, SocketState.SynReceived).Sum(static socket => socket.Retransmissions));
     }
 
-    private static async Task IsStillConnectedAsync(Socket socket)
+    public static async Task IsStillConnectedAsync(Socket socket)
     {
         await socket.SendAsync("still there"u8.ToArray());
         socket.Shutdown(SocketShutdown.Send);

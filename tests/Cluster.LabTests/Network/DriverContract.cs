@@ -57,6 +57,16 @@ internal static partial class DriverContract
             [nameof(Leaves_nothing_behind)] = Leaves_nothing_behind,
         };
 
+    /// <summary>
+    /// The first cases change rules and flows that the fast path does not have. The last is a limit of the fast path: the
+    /// node that chooses the task does not see its answer.
+    /// </summary>
+    public static readonly IReadOnlyList<string> OfUsualPath =
+    [
+        nameof(Who_meets_no_rules_while_they_change_is_not_refused), nameof(Who_is_answered_late_stays),
+        nameof(A_cancelled_handshake_takes_no_late_answer), nameof(A_client_that_repeats_its_syn_stays_with_the_task_that_answered),
+    ];
+
     private static async Task A_client_is_told_its_own_address_through_every_node(TestCluster cluster)
     {
         await cluster.StartTaskAsync(cluster.AddService("web", 50, isPublished: true), cluster.Nodes[1], 11);

@@ -8,10 +8,19 @@ public sealed class DriverContractTests
 {
     public static TheoryData<string> Cases => [.. DriverContract.Cases.Keys];
 
+    public static TheoryData<string> FastPathCases => [.. DriverContract.Cases.Keys.Except(DriverContract.OfUsualPath)];
+
     [Theory, MemberData(nameof(Cases))]
     public async Task Holds_with_nftables(string name)
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
+        await DriverContract.Cases[name](cluster);
+    }
+
+    [Theory, MemberData(nameof(FastPathCases))]
+    public async Task Holds_on_the_fast_path(string name)
+    {
+        await using TestCluster cluster = await TestCluster.StartWithFastPathAsync();
         await DriverContract.Cases[name](cluster);
     }
 }

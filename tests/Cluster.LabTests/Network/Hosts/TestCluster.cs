@@ -39,6 +39,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public TestHost Client { get; }
 
+    public NamespaceThread Switch => _lan.Switch;
+
     public List<TestNode> Nodes { get; } = [];
 
     /// <summary>Whether the managers have heard of the nodes' keys.</summary>
@@ -58,6 +60,14 @@ internal sealed class TestCluster : IAsyncDisposable
         NamespaceThread client = await TestHost.StartThreadAsync("client");
         TestCluster cluster = new(lan, new TestHost("client", client) { Address = await lan.JoinAsync(client, 100) });
         for (byte number = 1; number <= 3; number++) cluster.Nodes.Add(await TestNode.StartAsync(lan, number, usesIpvs, areRouters));
+        return cluster;
+    }
+
+    public static async Task<TestCluster> StartWithFastPathAsync()
+    {
+        TestCluster cluster = await StartAsync();
+        foreach (TestNode node in cluster.Nodes) await node.RestartAsync(node.Options with { UsesFastPath = true });
+        await cluster.TellAsync(); // so that each answers the first probe
         return cluster;
     }
 

@@ -50,6 +50,8 @@ internal sealed class TestLan : IAsyncDisposable
         return address;
     }
 
+    public NamespaceThread Switch => _switch;
+
     public Task<LanCapture> CaptureAsync() => LanCapture.StartAsync(_switch.Namespace);
 
     public ValueTask DisposeAsync()

@@ -27,7 +27,7 @@ internal sealed class TestNode : TestHost
 
     public NodeId Id { get; }
 
-    public NetworkOptions Options { get; }
+    public NetworkOptions Options { get; private set; }
 
     public NetworkDriver Plane { get; private set; } = null!;
 
@@ -62,8 +62,9 @@ internal sealed class TestNode : TestHost
     }
 
     /// <summary>As if the daemon was started anew.</summary>
-    public Task RestartAsync() => Thread.RunAsync(() =>
+    public Task RestartAsync(NetworkOptions? options = null) => Thread.RunAsync(() =>
     {
+        Options = options ?? Options;
         Plane?.Dispose();
         Plane = new NetworkDriver(Options, NullLogger<NetworkDriver>.Instance);
         return Task.CompletedTask;

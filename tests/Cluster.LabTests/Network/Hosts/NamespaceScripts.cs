@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using Cluster.LabTests.Network.Hosts;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Benchmarks.Networks;
+namespace Cluster.LabTests.Network.Hosts;
 
 /// <summary>Sets networks up as people do by hand.</summary>
 internal static class NamespaceScripts

@@ -91,7 +91,8 @@ internal sealed class BpfProgram
     }
 
     /// <summary>Copies bytes into the packet.</summary>
-    public void Write(int offset, BpfField bytes) => If(Call(BpfFunction.SkbStoreBytes, Packet, offset, bytes.Address, bytes.Bytes, 0).IsNot(0), Drop);
+    public void Write(int offset, BpfField bytes) =>
+        If(Call(BpfFunction.SkbStoreBytes, Packet, offset, bytes.Address, bytes.Bytes, 0).IsNot(0), Drop);
 
     public void If(BpfCondition condition, Action then)
     {

@@ -78,6 +78,7 @@ internal sealed class FastPathMaps : IDisposable
 
     public void Dispose()
     {
-        foreach (BpfMap map in (BpfMap[])[Nodes, Ports, Choices, Tasks, Endpoints, RemoteEndpoints, NewClients, Accepted, .. _inherited]) map.Dispose();
+        foreach (BpfMap map in (BpfMap[])[Nodes, Ports, Choices, Tasks, Endpoints, RemoteEndpoints, NewClients, Accepted, .. _inherited])
+            map.Dispose();
     }
 }

@@ -61,7 +61,8 @@ internal static unsafe partial class Interop
             do
             {
                 file = CallBpf(
-                    BpfCommand.LoadProgram, Pair(classifier, instructions.Length), (long)code, (long)&license, Pair(onlySummary, logBytes), (long)log);
+                    BpfCommand.LoadProgram, Pair(classifier, instructions.Length), (long)code, (long)&license,
+                    Pair(onlySummary, logBytes), (long)log);
             }
             while (file < 0 && Marshal.GetLastPInvokeError() == NetlinkException.TryAgain); // a signal interrupts the verifier
 

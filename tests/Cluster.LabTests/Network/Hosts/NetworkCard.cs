@@ -12,7 +12,8 @@ internal static partial class NetworkCard
     {
         using Socket socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         int[] setting = GC.AllocateArray<int>(2, pinned: true);
-        byte[] request = [.. "eth0"u8, .. new byte[12], .. BitConverter.GetBytes(Marshal.UnsafeAddrOfPinnedArrayElement(setting, 0)), .. new byte[16]];
+        byte[] request =
+            [.. "eth0"u8, .. new byte[12], .. BitConverter.GetBytes(Marshal.UnsafeAddrOfPinnedArrayElement(setting, 0)), .. new byte[16]];
         foreach ((int feature, int value) in new[] { (TrustsChecksums, 0), (OmitsChecksums, 0), (JoinsPackets, 1) })
         {
             (setting[0], setting[1]) = (feature, value);

@@ -1,4 +1,5 @@
 using Cluster.Network.FastPath;
+using Cluster.Network.Overlay;
 
 namespace Cluster.Network;
 
@@ -44,7 +45,10 @@ public sealed partial class NetworkDriver
             return [];
         }
 
-        Uplink uplink = Uplink.Find(underlay, _routes);
+        // The connections must outlast a moment without the address, as when a lease is renewed.
+        Uplink uplink = _fastPath?.Uplink is { } last && last.Address.Equals(underlay.Address) && Underlay.DeviceOf(last.Address, _routes) is null
+            ? last
+            : Uplink.Find(underlay, _routes);
         bool isNew = _fastPath is null;
         if (_fastPath?.Uplink != uplink)
         {

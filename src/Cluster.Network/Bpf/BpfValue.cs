@@ -7,6 +7,8 @@ internal abstract record BpfValue
 
     public static implicit operator BpfValue(BpfMap map) => new Map(map.Descriptor);
 
+    public static BpfValue operator +(BpfValue left, BpfValue right) => new Calculation(0x0f, left, right);
+
     public static BpfValue operator -(BpfValue left, BpfValue right) => new Calculation(0x1f, left, right);
 
     public static BpfValue operator |(BpfValue left, BpfValue right) => new Calculation(0x4f, left, right);

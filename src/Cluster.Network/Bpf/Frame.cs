@@ -76,7 +76,14 @@ internal sealed class Frame
         ChangeIpHeader(Destination, address);
     }
 
-    public void SetTimeToLive(int hops) => ChangeIpHeader(TimeToLive, hops);
+    public void SetTimeToLive(BpfValue hops) => ChangeIpHeader(TimeToLive, hops);
+
+    /// <summary>Changes the packet but not this copy. The checksums stay right.</summary>
+    public void SwapAddresses()
+    {
+        _program.Write(Source.Offset - _bytes.Offset, Destination);
+        _program.Write(Destination.Offset - _bytes.Offset, Source);
+    }
 
     /// <summary>Sends the packet out of the device on which it arrived.</summary>
     public void SendTo(BpfField hardware)

@@ -4,9 +4,9 @@ using Cluster.Network.Bpf;
 namespace Cluster.Network.FastPath;
 
 /// <summary>
-/// Finds the nodes to which this one can pass a client's packets. A node with a fast path sends a probe back without
-/// changing its IP addresses. So it returns only if both share an Ethernet that carries packets with the addresses of
-/// other machines. A probe is a VXLAN packet of network 0, which other nodes ignore.
+/// Finds the nodes to which this one can pass a client's packets. A probe goes there and back twice, and from its first
+/// return on, each node sends it with the address of the other. So it arrives only if they share an Ethernet that lets both
+/// send with the addresses of other machines. A probe is a VXLAN packet of network 0, which nodes without a fast path ignore.
 /// </summary>
 internal sealed class NeighbourProbes(FastPathMaps maps, Uplink uplink, TimeProvider time)
 {
@@ -15,6 +15,9 @@ internal sealed class NeighbourProbes(FastPathMaps maps, Uplink uplink, TimeProv
 
     /// <summary>The hops with which a probe returns tell whether the node can answer clients beyond its subnet.</summary>
     private const int HopsWithDefaultRoute = 2, HopsWithout = 1;
+
+    /// <summary>Each further crossing adds so many hops, which tells the nodes how far a probe has come.</summary>
+    private const int HopsOfCrossing = 2, HopsAtEnd = 2 * HopsOfCrossing;
 
     /// <summary>Probes leave every 10 s, and one may get lost.</summary>
     private const int PatienceSeconds = 25;
@@ -61,7 +64,13 @@ internal sealed class NeighbourProbes(FastPathMaps maps, Uplink uplink, TimeProv
         program.If(uplink.IsOwn(frame.Source), () =>
         {
             NoteSender(frame.Destination);
-            program.Store(maps.Answers, [frame.Destination], frame.Sender, probe.Word(1), frame.TimeToLive);
+            program.If(frame.TimeToLive.IsBelow(HopsAtEnd + HopsWithout), () =>
+            {
+                frame.SwapAddresses();
+                frame.SetTimeToLive(frame.TimeToLive + HopsOfCrossing);
+                frame.SendTo(frame.Sender);
+            });
+            program.Store(maps.Answers, [frame.Destination], frame.Sender, probe.Word(1), frame.TimeToLive - HopsAtEnd);
             program.Drop();
         });
         program.PassUnless(uplink.IsOwn(frame.Destination));

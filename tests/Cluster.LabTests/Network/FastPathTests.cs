@@ -80,6 +80,17 @@ public sealed class FastPathTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Connections_outlast_a_moment_without_the_address()
+    {
+        using Socket socket = (await Sockets.VisitAsync(Client, SocketType.Stream, Entry.Address, Port)).Socket;
+        await Entry.Thread.RunScriptAsync($"ip address delete {Entry.Address}/24 dev eth0");
+        await Entry.MaintainAsync();
+        await Entry.Thread.RunScriptAsync($"ip address add {Entry.Address}/24 dev eth0");
+        await Entry.MaintainAsync();
+        await DriverContract.IsStillConnectedAsync(socket);
+    }
+
+    [Fact]
     public async Task A_node_with_an_unsuited_device_says_so_and_serves()
     {
         await Entry.Thread.RunScriptAsync("ip link set eth0 mtu 1400");
@@ -112,13 +123,21 @@ public sealed class FastPathTests : IAsyncLifetime
     [Fact]
     public async Task Ports_take_the_usual_path_where_the_network_filters_addresses()
     {
-        TestNode third = _cluster.Nodes[2];
-        await _cluster.Switch.RunAsync(() => Nftables.Apply(
-            $"table netdev cloud {{ chain leave {{ type filter hook ingress device host3 priority 0; ip saddr != {third.Address} drop; }}; }}\n"));
+        TestNode third = await FilterThirdNodeAsync();
         await _cluster.RemoveTaskAsync(_server);
         await _cluster.StartTaskAsync(_web, third, 12);
         Assert.Equal("node3 192.0.2.100", await Sockets.AskAsync(Client, SocketType.Stream, Entry.Address, Port));
         Assert.StartsWith("in the way: ports with a task on 192.0.2.3", Assert.Single(await VerifyAsync()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_whose_own_addresses_are_filtered_passes_no_packets_on()
+    {
+        TestNode third = await FilterThirdNodeAsync();
+        await RestartAsync(third, usesFastPath: false); // it forgets its neighbours
+        await RestartAsync(third, usesFastPath: true);
+        for (int round = 0; round < 3; round++) await third.MaintainAsync();
+        Assert.Equal(ToClient, await Sockets.AskAsync(Client, SocketType.Stream, third.Address, Port));
     }
 
     [Fact]
@@ -177,6 +196,14 @@ public sealed class FastPathTests : IAsyncLifetime
         await routed.Thread.RunScriptAsync($"ip route add default via {_cluster.Client.Address}");
         foreach (TestNode node in (TestNode[])[Home, Entry]) await node.MaintainAsync();
         return far;
+    }
+
+    private async Task<TestNode> FilterThirdNodeAsync()
+    {
+        TestNode third = _cluster.Nodes[2];
+        await _cluster.Switch.RunAsync(() => Nftables.Apply(
+            $"table netdev cloud {{ chain leave {{ type filter hook ingress device host3 priority 0; ip saddr != {third.Address} drop; }}; }}\n"));
+        return third;
     }
 
     private Task CloseUsualPathAsync() => Task.WhenAll(_cluster.Nodes.Select(static node => DropAsync(node, "prerouting", "")));

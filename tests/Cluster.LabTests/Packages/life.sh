@@ -31,8 +31,9 @@ processes() { pgrep -fa 'clusterd|containerd' || true; }
 
 # soon COMMAND…: until it succeeds. The limit only ends a broken test.
 soon() { for _ in {1..1000}; do ! "$@" || return 0; sleep 0.3; done; fail "in vain for five minutes: $*"; }
-start() { setsid -f clusterd >>clusterd.log 2>&1 </dev/null; soon test -S /run/cluster/clusterd.sock; }
+start() { setsid -f clusterd "$@" >>clusterd.log 2>&1 </dev/null; soon test -S /run/cluster/clusterd.sock; }
 runs() { [[ $(cluster service ls --filter name=web --format '{{.Replicas}}' 2>/dev/null) == 2/2 ]]; }
+has_fast_path() { [[ $(tc filter show dev eth0 ingress) == *cluster-fast-path* ]]; }
 
 apt install ./cluster.deb
 zcat /usr/share/man/man1/cluster-service-create.1.gz | grep -qxF '.B \-\-replicas <replicas>' || fail "the manual has no --replicas"
@@ -53,7 +54,7 @@ ip link set cable up
 ip address add 192.0.2.1/24 dev eth0
 ip link set eth0 up
 ip route add default dev eth0
-start
+start --fast-path
 cluster node init --advertise-addr 192.0.2.1
 useradd --groups cluster ann
 useradd ben
@@ -69,7 +70,9 @@ before=$(pgrep -f containerd-shim)
 apt install --reinstall ./cluster.deb
 [[ $(pgrep -f containerd-shim) == "$before" ]] || fail "an upgrade touched containers"
 
+soon has_fast_path
 apt remove cluster
+! has_fast_path || fail "removal left the fast path on eth0"
 [[ -z $(processes) ]] || fail "still runs after removal: $(processes)"
 [[ ! -e /usr/bin/clusterd && ! -e /lib/systemd/system/clusterd.service && ! -e /run/cluster ]] || fail "removal left files"
 left=$(nft list tables; ip -br link | grep -vE '^(lo|eth0@cable|cable@eth0) ') && fail "removal left $left"

@@ -33,6 +33,21 @@ public sealed class NodeHeartbeatsTests
     }
 
     [Fact]
+    public void New_leader_waits_for_unheard_nodes_while_a_crowd_comes_back()
+    {
+        ControlScene scene = new();
+        NodeId last = scene.AddNode(), died = scene.AddNode();
+        NodeId[] crowd = [.. Enumerable.Range(0, NodeHeartbeats.ReturningCrowd).Select(_ => scene.AddNode())];
+        NodeHeartbeats liveness = new(Period);
+        liveness.Begin(scene.State, _now);
+        liveness.Heard(died, 1, Period, _now);
+        foreach (NodeId node in crowd) liveness.Heard(node, 1, Period, _now + Period * 2.5);
+        Assert.Equal([died], liveness.Expired(_now + Period * 3));
+        foreach (NodeId node in crowd) liveness.Heard(node, 1, Period, _now + Period * 3.2);
+        Assert.Equal([last], liveness.Expired(_now + Period * 3.5));
+    }
+
+    [Fact]
     public void Node_that_is_heard_of_again_must_be_marked_ready_and_old_sessions_do_not_count()
     {
         ControlScene scene = new();

@@ -89,7 +89,7 @@ public sealed partial class AgentSessions
             _changes.Clear();
 
             // Each manager has its own rounds, so a task could be stopped while the nodes of another still send to it.
-            if (!_burst.Holds || _assignments.TakesTrafficAway) WakeConcerned();
+            if (!_burst.Holds || _burst.IsFirstRoundDue || _assignments.TakesTrafficAway) WakeConcerned();
             foreach (NodeId node in _burst.Passing.Where(_concerned.Remove)) Find(node)?.Stream.ChangeAssignments();
             _burst.Passing.Clear();
         }

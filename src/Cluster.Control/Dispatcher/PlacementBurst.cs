@@ -43,6 +43,9 @@ internal sealed class PlacementBurst
     /// <summary>Whether agents are not told of changed assignments at the moment.</summary>
     public bool Holds { get; private set; }
 
+    /// <summary>Whether the first round need not wait for the next tick.</summary>
+    public bool IsFirstRoundDue => _isWorthRound && !_hadRound;
+
     /// <summary>The nodes that must be told nevertheless. The caller clears it.</summary>
     public List<NodeId> Passing { get; } = [];
 
@@ -74,7 +77,7 @@ internal sealed class PlacementBurst
         Holds &= now - _busyAt < Quiet * patience;
         (_tasks, _passed) = (0, 0);
         TimeSpan waited = (now - _releasedAt) / patience;
-        bool isDue = waited >= WaitForEachSession * sessions || waited >= LongestFirstWait || (_isWorthRound && !_hadRound);
+        bool isDue = waited >= WaitForEachSession * sessions || waited >= LongestFirstWait || IsFirstRoundDue;
         if (Holds && !isDue) return false;
         (_releasedAt, _hadRound, _isWorthRound) = (now, Holds, false);
         return held;

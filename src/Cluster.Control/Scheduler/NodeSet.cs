@@ -29,6 +29,9 @@ internal sealed class NodeSet
     /// <summary>The nodes that have a locally loaded image, by image name.</summary>
     private readonly Dictionary<string, HashSet<NodeInfo>> _holders = new(StringComparer.Ordinal);
 
+    /// <summary>Grows whenever a node, or the number of its tasks, changes.</summary>
+    public long Version { get; private set; }
+
     /// <summary>All nodes, unordered, including removed nodes that tasks still refer to.</summary>
     public IReadOnlyCollection<NodeInfo> Nodes => _nodes.Values;
 
@@ -98,6 +101,7 @@ internal sealed class NodeSet
 
     public void Apply(NodeRecord? before, NodeRecord? after)
     {
+        Version++;
         NodeInfo load = GetOrAdd((after ?? before)!.Id);
         foreach (NodesByLabel branches in _branches.Values) branches.Remove(load);
         load.Node = after;
@@ -127,6 +131,7 @@ internal sealed class NodeSet
 
     public void Clear()
     {
+        Version++;
         _nodes.Clear();
         _services.Clear();
         _names.Clear();
@@ -172,6 +177,7 @@ internal sealed class NodeSet
         bool live = task.IsLive(), failed = HasFailed(task), active = IsActive(task);
         if (!live && !failed) return;
 
+        Version++;
         if (active || failed) CountShare(task, task.NodeId, active ? sign : 0, failed ? sign : 0);
         if (!live) return;
 

@@ -15,12 +15,16 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private readonly Dictionary<TaskId, (GroupKey Key, PendingTask Task)> _groupOf = [];
     private readonly NodeOrdinals _ordinals = new();
 
+    /// <summary>A large service takes many passes, and ranking all nodes for each would be a quarter of their work.</summary>
+    private KeptCandidates? _kept;
+
     /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
     public void Reset()
     {
         _groups.Clear();
         _groupOf.Clear();
         _ordinals.Clear();
+        _kept = null;
     }
 
     public void OnEvent(Change change, WorkQueue queue)
@@ -238,14 +242,16 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         VolumeLocality? homes = filters.OnlyNode.IsNone && !filters.Volumes.IsEmpty
             ? new(transaction, service, filters.Volumes, caches.Load, ranking, Spread)
             : null;
-        ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode)) : homes ?? Spread();
+        ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode))
+            : homes ?? _kept?.FindFor(service, caches.Load) ?? Spread();
+        SpreadByPreference? lasting = source is SpreadByPreference { IsLasting: true } spread ? spread : null;
         TaskStatus assigned = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
-        while (group.Queue.Count > 0)
+        bool hasRoom = true;
+        while (group.Queue.Count > 0 && (hasRoom = context.HasRoom(1 + filters.Ports.Count)) && source.TryTake(out NodeInfo node))
         {
-            if (!context.HasRoom(1 + filters.Ports.Count)) return true;
-            if (!source.TryTake(out NodeInfo node)) break;
             if (filters.Check(transaction, node, ActiveOn(group, node.Id), out ValueList<HostPort> ports) != FilterResult.Fits)
             {
+                lasting = null; // the node may fit in a later pass
                 if (homes?.IsSoonFree(node, filters, ActiveOn(group, node.Id)) == true) break;
                 continue;
             }
@@ -258,7 +264,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             source.Return(node);
         }
 
-        if (group.Queue.Count > 0) Refuse(transaction, group);
+        _kept = lasting is null ? null : new(lasting, service, caches.Load.Version);
+        if (group.Queue.Count > 0 && hasRoom) Refuse(transaction, group);
         return true;
 
         ICandidateSource Spread()
@@ -329,4 +336,11 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     }
 
     private int ActiveOn(PlacementGroup group, NodeId node) => caches.Load.ActiveOn(group.Key.ServiceId, node);
+
+    /// <summary>They equal those of a new ranking until the service, a node or its tasks change.</summary>
+    private sealed record KeptCandidates(ICandidateSource Source, ServiceRecord Service, long LoadVersion)
+    {
+        public ICandidateSource? FindFor(ServiceRecord service, NodeSet load) =>
+            ReferenceEquals(service, Service) && load.Version == LoadVersion ? Source : null;
+    }
 }

@@ -32,10 +32,14 @@ internal sealed class SpreadByPreference : ICandidateSource
             leaf.Nodes!.AddWithShare(node, rank);
         }
 
+        IsLasting = near is null && ranking.Leaving.Count == 0 && branches.All.All(branch => LeafOf(branch).Nodes!.HasAll) && !ranking.HasFailures;
         if (near is null) return;
         foreach (NodeId id in near)
             if (!ranking.HasShare(id) && branches.Find(id) is { } branch) LeafOf(branch).Nodes!.Add(load.Find(id)!);
     }
+
+    /// <summary>Whether it offers every available node, in an order that neither time nor the state of a pass affects.</summary>
+    public bool IsLasting { get; }
 
     public bool TryTake(out NodeInfo node)
     {
@@ -123,6 +127,12 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
     /// <summary>The number of nodes that the next scan looks for. It grows, because each scan must find its place in the tree.</summary>
     private int _step = FirstStep;
 
+    /// <summary>Null once no scan is needed, because it refers to the state of a pass.</summary>
+    private Func<NodeInfo, bool>? _fits = fits;
+
+    /// <summary>Whether all ordered nodes were added with a share.</summary>
+    public bool HasAll => _fits is null;
+
     public bool IsEmpty
     {
         get
@@ -151,7 +161,7 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
     public void AddWithShare(NodeInfo node, Candidate rank)
     {
         _queue.Enqueue(node, rank);
-        if (_queue.Count == ordered?.Count) _place = null; // a scan would find no other
+        if (_queue.Count == ordered?.Count) (_place, _fits) = (null, null); // a scan would find no other
     }
 
     private void Look()
@@ -162,7 +172,7 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
         {
             // Skip the last node, which is already queued or was taken and has a task now. Nodes that moved behind it
             // have a task, too.
-            if (node.Id == _place.Id || ranking.HasShare(node.Id) || !fits(node)) continue;
+            if (node.Id == _place.Id || ranking.HasShare(node.Id) || !_fits!(node)) continue;
             Add(node);
             if (_fresh < _step) continue;
             last = node;

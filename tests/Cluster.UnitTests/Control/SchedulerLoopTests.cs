@@ -309,4 +309,33 @@ public sealed class SchedulerLoopTests
         scene.Settle();
         Assert.Equal(100, scene.CurrentOf(web).Count(t => t.Status.State == TaskState.Assigned));
     }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("a node joins")]
+    [InlineData("a node is drained")]
+    [InlineData("tasks fail")]
+    [InlineData("a constraint")]
+    public void Ranking_that_is_kept_between_passes_places_as_a_new_one_does(string meanwhile)
+    {
+        Assert.Equal(Place(ranksAnew: true), Place(ranksAnew: false));
+
+        List<(int, NodeId)> Place(bool ranksAnew)
+        {
+            ControlScene scene = new(options: new ControlLoopOptions { MaxRows = 20 });
+            NodeId[] nodes = [scene.AddNode("a"), scene.AddNode("b"), scene.AddNode("c")];
+            ServiceId web = scene.AddService("web", 100);
+            for (int pass = 0; scene.Pass(); pass++)
+            {
+                if (ranksAnew) scene.SetNode(nodes[0], node => node with { Status = node.Status with { Message = $"pass {pass}" } });
+                if (pass != 3) continue;
+                if (meanwhile == "a node joins") scene.AddNode("d");
+                if (meanwhile == "a node is drained") scene.Drain(nodes[1]);
+                if (meanwhile == "tasks fail") foreach (TaskRecord task in scene.State.TasksOfNode(nodes[1])) scene.Report(task, TaskState.Failed);
+                if (meanwhile == "a constraint") scene.Update(web, spec => spec with { Placement = new() { Constraints = ["node.hostname!=b"] } });
+            }
+
+            return [.. scene.TasksOf(web).Select(static task => (task.Slot, task.NodeId))];
+        }
+    }
 }

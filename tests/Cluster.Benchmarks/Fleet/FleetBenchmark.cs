@@ -85,22 +85,24 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         ulong term = await TermAsync(local, ct);
         Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | processor seconds: managers; agents "
             + "| MB of managers | sessions ended |\n|---|---|---|---|---|---|---|");
-        await StepAsync(Invariant($"{nodes} nodes join"), nodes, control, () => JoinAsync(control, ct), ct);
-        await StepAsync("rest", 0, control, () => Task.Delay(Rest, Time, ct), ct);
+        await StepAsync(Invariant($"{nodes} nodes join"), nodes, Managers[0], () => JoinAsync(control, ct));
+        await StepAsync("rest", 0, Managers[0], () => Task.Delay(Rest, Time, ct));
         await PlaceAsync(control, 1, largest, ct);
         await PlaceAsync(control, services, replicas, ct);
 
         await using LeaderKill kill = new(BenchmarkLab.Running, Managers);
+        await using RpcChannel other = BenchmarkLab.ChannelTo(Managers[1]); // the first one has led so far
+        ControlClient survivor = new(other);
         TimeSpan missed = default;
-        await StepAsync("the leader is killed amid a tenth more, until all agents are back and all run", 0, control, async () =>
+        await StepAsync("the leader is killed amid a tenth more, until all agents are back and all run", 0, Managers[1], async () =>
         {
             int all = _counts.Running + (services / 10 * replicas);
-            Task creating = CreateAsync(control, services / 10, replicas, ct);
+            Task creating = CreateAsync(survivor, services / 10, replicas, ct);
             missed = await kill.RunAsync(ct);
             await creating;
             await UntilAsync(() => _counts.Sessions == nodes && _counts.Running >= all, ct);
-        }, ct);
-        await StepAsync("rest", 0, control, () => Task.Delay(Rest, Time, ct), ct);
+        });
+        await StepAsync("rest", 0, Managers[0], () => Task.Delay(Rest, Time, ct));
         ListServicesResponse listed = await ListAsync(control, ct);
         int lost = _created.Except(listed.Services.Select(static service => service.Id)).Count();
         Console.WriteLine(Invariant($"\nThe first write after the kill took {missed.TotalSeconds:0.0} s. {lost} services are lost."));
@@ -146,12 +148,12 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
     private async Task PlaceAsync(ControlClient control, int count, int each, CancellationToken ct)
     {
         int tasks = count * each, all = _counts.Assigned + tasks;
-        await StepAsync(Invariant($"{count} × {each} tasks are assigned"), tasks, control, async () =>
+        await StepAsync(Invariant($"{count} × {each} tasks are assigned"), tasks, Managers[0], async () =>
         {
             await CreateAsync(control, count, each, ct);
             await UntilAsync(() => _counts.Assigned >= all, ct);
-        }, ct);
-        await StepAsync("all are stored as running", 0, control, () => UntilAsync(() => _counts.Running >= all, ct), ct);
+        });
+        await StepAsync("all are stored as running", 0, Managers[0], () => UntilAsync(() => _counts.Running >= all, ct));
     }
 
     private Task CreateAsync(ControlClient control, int count, int each, CancellationToken ct) => Parallel.ForAsync(
@@ -171,7 +173,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         lock (_created) _created.Add(created.Service.Id);
     }
 
-    private async Task StepAsync(string name, int amount, ControlClient control, Func<Task> stepAsync, CancellationToken ct)
+    private async Task StepAsync(string name, int amount, string listedOn, Func<Task> stepAsync)
     {
         (long began, Dictionary<int, double> before, List<double> lists) = (Time.GetTimestamp(), Seconds(), []);
         Task<double> step = TimedAsync(stepAsync);
@@ -179,7 +181,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         {
             do
             {
-                lists.Add(1000 * await TimedAsync(() => ListAsync(control, ct)));
+                lists.Add(await TimeServiceLsAsync(listedOn));
             }
             while (await Task.WhenAny(step, Task.Delay(TimeSpan.FromSeconds(1), Time, CancellationToken.None)) != step);
             await step;
@@ -200,6 +202,23 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
             ]));
         }
     }
+
+    /// <summary>Returns the milliseconds of the real command. It has a thread of its own, because the agents fill the pool.</summary>
+    private static Task<double> TimeServiceLsAsync(string manager) => Task.Factory.StartNew(
+        () =>
+        {
+            long began = Time.GetTimestamp();
+            using Process command = Process.Start(new ProcessStartInfo(Path.Combine(BenchmarkLab.Programs, "cluster"), ["service", "ls"])
+            {
+                Environment = { ["CLUSTER_SOCKET"] = BenchmarkLab.SocketOf(manager), [YoungHeap] = null },
+                RedirectStandardOutput = true,
+            })!;
+            command.StandardOutput.BaseStream.CopyTo(Stream.Null);
+            double milliseconds = Time.GetElapsedTime(began).TotalMilliseconds;
+            command.WaitForExit();
+            return command.ExitCode == 0 ? milliseconds : double.PositiveInfinity;
+        },
+        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>The processor time of the managers and of this process, by process id.</summary>
     private static Dictionary<int, double> Seconds() => Managers.Select(BenchmarkLab.DaemonOf).Append(Process.GetCurrentProcess())

@@ -1,3 +1,5 @@
+using System.Runtime;
+
 namespace Cluster.Daemon;
 
 /// <summary>
@@ -20,10 +22,10 @@ internal sealed class HeapTrimmer(TimeProvider time)
     private const long LeastBytesToGain = 4 << 20;
 
     /// <summary>
-    /// An idle daemon makes garbage too, and the runtime would let tens of megabytes of it pile up. A larger heap may
-    /// have a quarter of its size, since its collections take longer.
+    /// An idle daemon makes garbage too, and the runtime would let tens of megabytes of it pile up. A heap larger than an
+    /// idle worker's may have more, or a quarter of its size, since its collections take longer.
     /// </summary>
-    private const long MostGarbageAtRest = 4 << 20;
+    private const long SmallHeap = 14 << 20, GarbageOfSmallHeap = 4 << 20, GarbageOfLargeHeap = 7 << 20;
 
     /// <summary>Some of them are full ones, because the log and the pools of buffers let go only a while after the work.</summary>
     private const int CollectionsAfterWork = 32, FullCollectionEvery = 10;
@@ -43,6 +45,8 @@ internal sealed class HeapTrimmer(TimeProvider time)
 
     public async Task RunAsync(CancellationToken ct)
     {
+        // Otherwise the runtime now and then stops a manager for a full collection: for a second with a million tasks.
+        GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         using PeriodicTimer timer = new(Period, time);
         (int due, int forgetting, long before, long collectAt) = (0, 0, 0, 0);
         while (await timer.WaitForNextTickAsync(ct))
@@ -59,9 +63,11 @@ internal sealed class HeapTrimmer(TimeProvider time)
             before = allocated;
             if (!rests) due = CollectionsAfterWork;
             else if (due > 0) due = Continue(due);
-            else if (allocated >= collectAt) collectAt = allocated + Math.Max(MostGarbageAtRest, CollectAtRest() / 4);
+            else if (allocated >= collectAt) collectAt = allocated + MostGarbageAtRest(CollectAtRest());
         }
     }
+
+    private static long MostGarbageAtRest(long heap) => heap <= SmallHeap ? GarbageOfSmallHeap : Math.Max(GarbageOfLargeHeap, heap / 4);
 
     /// <summary>Compacts the live objects, and returns the remaining memory with its contents to the system.</summary>
     private static void Compact() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);

@@ -15,8 +15,10 @@ public sealed partial class RaftCore
     /// <summary>The ticks at rest since the last heartbeat.</summary>
     private int _restElapsed;
 
-    /// <summary>While this is true, a host may collect up to half of <see cref="RaftOptions.RestHeartbeatTicks"/> and tick them at once.</summary>
     public bool IsResting { get; private set; }
+
+    /// <summary>A host may collect so many ticks and deliver them at once, as far as the rest lasts.</summary>
+    public int TicksAtOnce => !IsResting ? 1 : _role == RaftRole.Leader ? _options.RestHeartbeatTicks : Math.Max(1, _options.RestHeartbeatTicks / 2);
 
     private bool OffersRest => _quietTicks >= _options.TicksBeforeRest;
 

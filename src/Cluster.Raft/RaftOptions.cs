@@ -17,7 +17,7 @@ public sealed record RaftOptions
     public int TicksBeforeRest { get; init; } = 100;
 
     /// <summary>The time between heartbeats at rest. A follower wakes after twice as long without one.</summary>
-    public int RestHeartbeatTicks { get; init; } = 40;
+    public int RestHeartbeatTicks { get; init; } = 60;
 
     /// <summary>
     /// A leader whose storage has not completed a batch for this long steps down if another voter has stored more. It

@@ -4,12 +4,13 @@ namespace Cluster.Raft;
 /// Makes reads of a state machine linearizable: a read waits until everything acknowledged before it was requested has
 /// been applied. All reads of one event loop iteration share one <see cref="RaftCore.ReadIndex"/>. One thread owns it.
 /// </summary>
-public sealed class ReadBarrier
+/// <param name="tokensAfter">Separates the tokens of two barriers that ask one member.</param>
+public sealed class ReadBarrier(ulong tokensAfter = 0)
 {
     private readonly Dictionary<ulong, List<Action<bool>>> _asked = [];
     private readonly PriorityQueue<List<Action<bool>>, ulong> _confirmed = new();
     private List<Action<bool>> _fresh = [];
-    private ulong _lastToken;
+    private ulong _lastToken = tokensAfter;
 
     /// <summary>
     /// Queues a read. The callback receives false if no leader confirmed the read, which may then be retried.

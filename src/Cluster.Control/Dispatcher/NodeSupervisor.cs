@@ -22,6 +22,9 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     /// </summary>
     public Volumes.VolumeSupervisor Volumes { get; private set; } = new();
 
+    /// <summary>When the next node is down unless it is heard before.</summary>
+    public ClusterTime? NextExpiry => _liveness?.NextExpiry;
+
     public void LeadershipChanged(bool leads, StoreView committed, ClusterTime now)
     {
         (_liveness, _skews, Volumes) = (null, new(), new());

@@ -87,6 +87,9 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
     /// <summary>Raised after each publication of committed batches.</summary>
     public event Action<AppliedState>? Applied;
 
+    /// <summary>Raised in each iteration, once all observers know the committed state.</summary>
+    public event Action<AppliedState>? Readable;
+
     /// <summary>
     /// Raised after a snapshot from the leader has replaced the state and was published. Any record may have changed.
     /// </summary>
@@ -227,6 +230,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         foreach (ChangeBatch batch in _committedBatches) BatchCommitted?.Invoke(Replica.Committed, batch.Changes);
         if (_committedBatches.Count > 0) Applied?.Invoke(State);
         _committedBatches.Clear();
+        Readable?.Invoke(State);
         _reads.Applied(_appliedIndex);
         foreach (Action answer in _answers) answer();
         _answers.Clear();

@@ -89,7 +89,7 @@ internal sealed partial class ControlService(
     /// Performs a linearizable read, which sees everything that any manager acknowledged before the call.
     /// </summary>
     private Task<T> ReadAsync<T>(ServerCallContext context, Func<StoreSnapshot, T> read) =>
-        Replies.Of(async () => read(await control.ReadAsync(context.CancellationToken)));
+        Replies.Of(async () => read(await control.ReadForUserAsync(context.CancellationToken)));
 
     private static IEnumerable<TaskRecord> Select(StoreSnapshot view, ListTasksRequest request)
     {

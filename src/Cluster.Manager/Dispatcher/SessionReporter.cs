@@ -26,6 +26,9 @@ internal sealed partial class SessionReporter(
         Channel.CreateBounded<(IReadOnlyList<SessionReport>, DiskSpace)>(1);
     private volatile bool _isReporting, _wasFull;
 
+    /// <summary>Whether a tick would have nothing to report. Must be used on the event loop.</summary>
+    public bool IsIdle => raft.IsResting && sessions.IsIdle && !_wasFull && raft.Room.Current.Obstacle is null;
+
     /// <summary>Runs on the event loop, and returns the time until it must run again.</summary>
     public TimeSpan Tick()
     {

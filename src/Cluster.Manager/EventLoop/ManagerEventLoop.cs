@@ -14,7 +14,11 @@ namespace Cluster.Manager.EventLoop;
 /// </summary>
 internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
 {
+    /// <summary>A little more than the usual time between an agent's heartbeats.</summary>
+    private static readonly TimeSpan LongestRest = TimeSpan.FromSeconds(6);
+
     private readonly EventLoopQueue _work;
+    private readonly UserReads _userReads;
     private readonly TimeProvider _timeProvider;
     private readonly ILogger _logger;
     private readonly long _startedAt;
@@ -30,6 +34,8 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
         _work = new(timeProvider);
         Committed = new Observed<StoreSnapshot>(start);
         Core = new EventLoopCore(start, appliedIndex, sequencerOptions, new ControlLoopOptions(), ids, random, this);
+        _userReads = new(Core.State);
+        Core.Readable += _userReads.Published;
         Core.LeadershipChanged += leads => LogLeadership(_logger, leads, Leadership.Current.Term);
         Core.Restored += restored => LogRestored(_logger, restored.Index, restored.State.Version);
     }
@@ -61,14 +67,15 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     /// </summary>
     /// <param name="raft">Takes the proposals.</param>
     /// <param name="tick">Runs on the loop, and returns how often it must.</param>
+    /// <param name="rest">Runs on the loop, and returns how long no tick is worth waking for.</param>
     /// <param name="ct">Ends the loop.</param>
-    public Task RunAsync(RaftHost raft, Func<TimeSpan> tick, CancellationToken ct)
+    public Task RunAsync(RaftHost raft, Func<TimeSpan> tick, Func<TimeSpan> rest, CancellationToken ct)
     {
         _raft = raft;
-        return Task.Factory.StartNew(() => Run(tick, ct), ct, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return Task.Factory.StartNew(() => Run(tick, rest, ct), ct, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    private void Run(Func<TimeSpan> tick, CancellationToken ct)
+    private void Run(Func<TimeSpan> tick, Func<TimeSpan> rest, CancellationToken ct)
     {
         (TimeSpan tickedAt, TimeSpan period) = (TimeSpan.Zero, TimeSpan.Zero);
         while (true)
@@ -85,13 +92,17 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
             // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
             if (!_handedOver.IsCompleted) WaitHandle.WaitAny([((IAsyncResult)_handedOver).AsyncWaitHandle, ct.WaitHandle]);
             TimeSpan untilTick = tickedAt + period - _timeProvider.GetElapsedTime(_startedAt);
+            untilTick = new(Math.Max(untilTick.Ticks, Math.Min(rest().Ticks, LongestRest.Ticks)));
             _work.Wait(next < untilTick ? next.Value : untilTick, ct);
         }
     }
 
     /// <summary>Called on Raft's loop.</summary>
-    public void RaftProgressed(Ready ready, Stream? snapshot) =>
+    public void RaftProgressed(Ready ready, Stream? snapshot)
+    {
         _work.AddFromRaft(() => Core.Take(ready, snapshot), ready.Committed.Sum(static entry => (long)entry.Size));
+        _userReads.Take(ready.Reads);
+    }
 
     public void Dispose() => _work.Complete();
 
@@ -139,7 +150,15 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     /// Returns a committed state with everything that any manager acknowledged before this call. Throws if no leader
     /// confirms that, because this manager's state may then be stale.
     /// </summary>
-    public async Task<StoreSnapshot> ReadAsync(CancellationToken ct)
+    public Task<StoreSnapshot> ReadAsync(CancellationToken ct) => ReadAsync(
+        (answer, giveUp) => _work.AddOfUserAsync(() => Core.Read(confirmed => answer(confirmed ? Committed.Current : null)), giveUp), ct);
+
+    /// <summary>The same as one of the <see cref="UserReads"/>.</summary>
+    public Task<StoreSnapshot> ReadForUserAsync(CancellationToken ct) => _raft is not { } raft
+        ? ReadAsync(ct)
+        : ReadAsync((answer, giveUp) => raft.PostAsync(core => core.ReadIndex(_userReads.Begin(answer)), giveUp), ct);
+
+    private async Task<StoreSnapshot> ReadAsync(Func<Action<StoreSnapshot?>, CancellationToken, ValueTask> askAsync, CancellationToken ct)
     {
         using CancellationTokenSource timeout = new(ReadTimeout, _timeProvider);
         using CancellationTokenSource giveUp = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
@@ -149,7 +168,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
             {
                 Task moved = Leadership.Next;
                 TaskCompletionSource<StoreSnapshot?> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-                await _work.AddOfUserAsync(() => Core.Read(confirmed => answer.TrySetResult(confirmed ? Committed.Current : null)), giveUp.Token);
+                await askAsync(found => answer.TrySetResult(found), giveUp.Token);
                 if (await answer.Task.WaitAsync(giveUp.Token) is { } state)
                 {
                     _hasCaughtUp = true;

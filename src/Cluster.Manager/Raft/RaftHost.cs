@@ -19,9 +19,6 @@ internal sealed class RaftHost
     /// <summary>The election timeout is at least ten ticks (500-1,000 ms); heartbeats go out every 100 ms.</summary>
     public static readonly TimeSpan TickLength = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>At rest, the ticker wakes once for so many ticks.</summary>
-    private const int TicksAtRest = 20;
-
     private const int MaxQueuedInputs = 65_536;
 
     private readonly RaftCore _core;
@@ -43,7 +40,7 @@ internal sealed class RaftHost
     private readonly List<(ulong Batch, TaskCompletionSource Synced)> _awaited = [];
     private int _turnIsTaken = 1;
     private Ticker? _ticker;
-    private volatile bool _isStopping;
+    private volatile bool _isStopping, _isResting;
     private ulong _leader;
     private int _ticksDue;
     private volatile RaftMembership _membership;
@@ -87,6 +84,9 @@ internal sealed class RaftHost
 
     /// <summary>The newest configuration that is known to be committed. Safe on any thread.</summary>
     public RaftMembership CommittedMembership => _committedMembership;
+
+    /// <summary>Whether the group rests, or this leader has no other member. Its end counts as progress. Safe on any thread.</summary>
+    public bool IsResting => _isResting;
 
     /// <summary>The leader, as far as this member knows. Safe on any thread.</summary>
     public MemberId Leader => new(Volatile.Read(ref _leader));
@@ -258,7 +258,7 @@ internal sealed class RaftHost
         int due = Math.Min(Interlocked.Exchange(ref _ticksDue, 0), 5);
         if (core.IsResting)
         {
-            for (int i = 0; i < TicksAtRest && core.IsResting; i++) core.Tick();
+            for (int i = core.TicksAtOnce; i > 0 && core.IsResting; i--) core.Tick();
             return;
         }
 
@@ -336,9 +336,11 @@ internal sealed class RaftHost
 
         // A leader without other members has no heartbeats to send, and cannot lose its office.
         bool isAlone = _core.Role == RaftRole.Leader && _membership.Members.Length == 1 && _committedMembership.Members.Length == 1;
-        _ticker!.Period = isAlone ? Timeout.InfiniteTimeSpan : _core.IsResting ? TickLength * TicksAtRest : TickLength;
+        _ticker!.Period = isAlone ? Timeout.InfiniteTimeSpan : TickLength * _core.TicksAtOnce;
+        bool hasWoken = _isResting && !isAlone && !_core.IsResting;
+        _isResting = isAlone || _core.IsResting;
         if (ready.Messages.Count > 0) _transport.Send(ready.Messages);
-        if (ready.HasNews) _progressed(ready, snapshot);
+        if (ready.HasNews || hasWoken) _progressed(ready, snapshot);
     }
 
     private void FollowMembership()

@@ -34,6 +34,18 @@ public sealed class RaftRestTests
     }
 
     [Fact]
+    public void Goes_on_when_hosts_deliver_the_ticks_in_bunches()
+    {
+        for (int now = 1; now <= 10 * Options.RestHeartbeatTicks; now++)
+        {
+            foreach (ulong id in All.Reverse().Where(id => now % _group[id].TicksAtOnce == 0))
+                for (int due = _group[id].TicksAtOnce; due > 0; due--) _group[id].Tick();
+            _group.Deliver();
+            Assert.All(All, id => Assert.True(_group[id].IsResting));
+        }
+    }
+
+    [Fact]
     public void Commits_without_waiting_for_a_tick_and_rests_again()
     {
         _group.Propose(1, "a");

@@ -32,11 +32,12 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     private ulong _reportedTerm;
     private TimeSpan _heartbeatPeriod;
     private TimeSpan _leaderSeenAt;
+    private bool _hadLeader;
     private int _endedWithoutLeader;
 
     public int Count => _sessions.Count;
 
-    /// <summary>How often <see cref="Tick"/> must be called. The end of a burst should be noticed soon.</summary>
+    /// <summary>How often <see cref="Tick"/> must be called, except at rest. The end of a burst should be noticed soon.</summary>
     public TimeSpan TickPeriod => TimeSpan.FromSeconds(_burst.Holds ? 0.25 : Math.Clamp(_heartbeatPeriod.TotalSeconds / 5, 0.1, 1));
 
     /// <summary>Whether a tick would only look for timeouts.</summary>
@@ -116,9 +117,8 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     }
 
     /// <summary>
-    /// Must be called once in each <see cref="TickPeriod"/>. Ends sessions that have timed out. Ends all sessions
-    /// after some time without a leader, so that their agents move to better-informed managers. Returns the number
-    /// ended for each reason.
+    /// Ends sessions that have timed out. Ends all sessions after some time without a leader, so that their agents move
+    /// to better-informed managers. Returns the number ended for each reason.
     /// </summary>
     public (int Silent, int Leaderless) Tick(StoreView committed, bool hasLeader, TimeSpan now)
     {
@@ -127,6 +127,8 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
         int silent = 0;
         for (; _deadlines.Count > 0 && _deadlines.Min.At <= now; silent++) End(_sessions[_deadlines.Min.Node]);
         if (hasLeader) (_leaderSeenAt, _endedWithoutLeader) = (now, 0);
+        else if (_hadLeader && _leaderSeenAt < now - TickPeriod) _leaderSeenAt = now - TickPeriod; // a rest has a leader, but few ticks
+        _hadLeader = hasLeader;
         TimeSpan overdue = now - _leaderSeenAt - TimeoutWithoutLeader;
         return (silent, overdue < TimeSpan.Zero || Count == 0 ? 0 : EndSome(overdue / _heartbeatPeriod));
     }

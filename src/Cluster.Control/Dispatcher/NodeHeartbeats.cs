@@ -1,7 +1,7 @@
 namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// Tracks node liveness on the leader. It holds only deadlines: a new leader gives every node a full timeout and writes
+/// Tracks node liveness on the leader. It holds only deadlines: a new leader gives every node at least a full timeout and writes
 /// no record, so a leader change does not affect the workers. One owner calls it on one thread, and submits
 /// <see cref="NodeStatusUpdates"/> for the nodes that it returns.
 /// </summary>
@@ -67,7 +67,8 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
         if (!_nodes.TryGetValue(node, out Entry? entry)) return false;
         if (epoch < entry.Epoch) return true;
         entry.Epoch = epoch;
-        if (_awaited.Remove(node) && ++_returned % ReturningCrowd == 0) _patientUntil = at + HeartbeatPeriod;
+        if (_awaited.Remove(node) && ++_returned % ReturningCrowd == 0 && at + HeartbeatPeriod > _patientUntil)
+            _patientUntil = at + HeartbeatPeriod;
         ClusterTime deadline = at + Heartbeats.TimeoutFor(period);
 
         // Only a newer heartbeat with a shorter period may move the deadline earlier; an old heartbeat may arrive late.

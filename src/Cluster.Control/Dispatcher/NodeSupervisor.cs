@@ -43,7 +43,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         }
     }
 
-    /// <summary>Marks silent nodes as down. Must be called several times per shortest heartbeat period.</summary>
+    /// <summary>Marks silent nodes as down. Must be called soon after <see cref="NextExpiry"/>.</summary>
     public void Tick(StoreView committed, ClusterTime now)
     {
         if (_liveness is null) return;

@@ -243,7 +243,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             ? new(transaction, service, filters.Volumes, caches.Load, ranking, Spread)
             : null;
         ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode))
-            : homes ?? _kept?.FindFor(service, caches.Load) ?? Spread();
+            : homes ?? (ranking.Leaving.Count == 0 ? _kept?.FindFor(service, caches.Load) : null) ?? Spread();
         SpreadByPreference? lasting = source is SpreadByPreference { IsLasting: true } spread ? spread : null;
         TaskStatus assigned = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
         bool hasRoom = true;

@@ -40,7 +40,7 @@ internal sealed partial class NodeReports
 
     public void Committed(IReadOnlyList<Change> changes) => _supervisor.Committed(changes, _control.Core.Now);
 
-    /// <summary>Runs on the event loop, several times per shortest heartbeat period.</summary>
+    /// <summary>Runs on the event loop.</summary>
     public void Tick() => _supervisor.Tick(_control.Committed.Current, _control.Core.Now);
 
     public Task<MarkNodeReadyResponse> MarkReadyAsync(MarkNodeReadyRequest request, CancellationToken ct) => Replies.Of(async () =>

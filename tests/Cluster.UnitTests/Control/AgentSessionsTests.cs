@@ -120,6 +120,7 @@ public sealed class AgentSessionsTests
     {
         AgentSession session = Welcome();
         Tick();
+        Tick(hasLeader: false);
         _now += TimeSpan.FromSeconds(2.9);
         Assert.Equal((0, 0), Tick(hasLeader: false));
         _now += TimeSpan.FromSeconds(0.1);
@@ -129,14 +130,27 @@ public sealed class AgentSessionsTests
     }
 
     [Fact]
+    public void A_rest_without_ticks_does_not_count_as_time_without_a_leader()
+    {
+        Welcome();
+        Tick();
+        _now += TimeSpan.FromSeconds(5);
+        Assert.Equal((0, 0), Tick(hasLeader: false));
+        _now += TimeSpan.FromSeconds(2);
+        Assert.Equal((0, 1), Tick(hasLeader: false));
+    }
+
+    [Fact]
     public void Without_a_leader_many_sessions_end_in_the_course_of_a_period()
     {
         WelcomeMany(400);
+        Tick(hasLeader: false);
         _now += TimeSpan.FromSeconds(3);
         Assert.Equal((0, 100), Tick(hasLeader: false));
         _now += Period / 4;
         Assert.Equal((0, 100), Tick(hasLeader: false));
         Assert.Equal((0, 0), Tick());
+        Tick(hasLeader: false);
         _now += TimeSpan.FromSeconds(3) + Period;
         Assert.Equal((0, 200), Tick(hasLeader: false));
     }

@@ -38,8 +38,7 @@ public sealed class RaftRestTests
     {
         for (int now = 1; now <= 10 * Options.RestHeartbeatTicks; now++)
         {
-            foreach (ulong id in All.Reverse().Where(id => now % _group[id].TicksAtOnce == 0))
-                for (int due = _group[id].TicksAtOnce; due > 0; due--) _group[id].Tick();
+            foreach (ulong id in All.Where(id => now % _group[id].TicksAtOnce == 0)) _group.Tick(id, _group[id].TicksAtOnce);
             _group.Deliver();
             Assert.All(All, id => Assert.True(_group[id].IsResting));
         }

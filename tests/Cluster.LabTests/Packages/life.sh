@@ -70,6 +70,7 @@ before=$(pgrep -f containerd-shim)
 apt install --reinstall ./cluster.deb
 [[ $(pgrep -f containerd-shim) == "$before" ]] || fail "an upgrade touched containers"
 
+cluster service create --detach --name door --replicas 0 --publish 8080:80 lab/busybox:1
 soon has_fast_path
 apt remove cluster
 ! has_fast_path || fail "removal left the fast path on eth0"

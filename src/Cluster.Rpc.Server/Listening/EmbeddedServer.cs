@@ -50,9 +50,22 @@ public static class EmbeddedServer
         await server.StopAsync(CancellationToken.None);
     }
 
-    private sealed class SharedBuffers : IMemoryPoolFactory<byte>
+    /// <summary>
+    /// The pool of the process. Kestrel counts on its own pool's blocks: it asks for no bytes where any number will do.
+    /// </summary>
+    private sealed class SharedBuffers : MemoryPool<byte>, IMemoryPoolFactory<byte>
     {
-        public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => MemoryPool<byte>.Shared;
+        private const int BlockBytes = 4096;
+
+        public override int MaxBufferSize => Shared.MaxBufferSize;
+
+        public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
+
+        public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Shared.Rent(Math.Max(minBufferSize, BlockBytes));
+
+        protected override void Dispose(bool disposing)
+        {
+        }
     }
 }
 

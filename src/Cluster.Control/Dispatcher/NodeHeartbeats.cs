@@ -7,8 +7,8 @@ namespace Cluster.Control.Dispatcher;
 /// </summary>
 public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
 {
-    /// <summary>While so many nodes come back in each period, a new leader waits for the others: they queue for their handshakes.</summary>
-    public const int ReturningCrowd = 100;
+    /// <summary>Whenever so many nodes have come back, a new leader gives the others a grace period: they queue for their handshakes.</summary>
+    public const int ReturnsPerGracePeriod = 100;
 
     private readonly Dictionary<NodeId, Entry> _nodes = [];
     private readonly SortedSet<(ClusterTime At, NodeId Node)> _deadlines = [];
@@ -17,7 +17,7 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
     private readonly HashSet<NodeId> _awaited = [];
 
     private int _returned;
-    private ClusterTime _patientUntil;
+    private ClusterTime _graceEnds;
 
     /// <summary>The period for nodes without a session; a session reports its own.</summary>
     public TimeSpan HeartbeatPeriod { get; set; } = heartbeatPeriod;
@@ -36,7 +36,7 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
         foreach (NodeRecord node in view.Nodes) Add(node, now);
         _awaited.Clear();
         _awaited.UnionWith(_nodes.Keys);
-        (_returned, _patientUntil) = (0, now);
+        (_returned, _graceEnds) = (0, now);
     }
 
     /// <summary>Applies changes of node records and ignores all others.</summary>
@@ -67,8 +67,7 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
         if (!_nodes.TryGetValue(node, out Entry? entry)) return false;
         if (epoch < entry.Epoch) return true;
         entry.Epoch = epoch;
-        if (_awaited.Remove(node) && ++_returned % ReturningCrowd == 0 && at + HeartbeatPeriod > _patientUntil)
-            _patientUntil = at + HeartbeatPeriod;
+        if (_awaited.Remove(node) && ++_returned % ReturnsPerGracePeriod == 0 && at + HeartbeatPeriod > _graceEnds) _graceEnds = at + HeartbeatPeriod;
         ClusterTime deadline = at + Heartbeats.TimeoutFor(period);
 
         // Only a newer heartbeat with a shorter period may move the deadline earlier; an old heartbeat may arrive late.
@@ -88,9 +87,9 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
         while (_deadlines.Count > 0 && _deadlines.Min.At <= now)
         {
             NodeId node = _deadlines.Min.Node;
-            bool mayQueue = now < _patientUntil && _awaited.Contains(node);
+            bool mayQueue = now < _graceEnds && _awaited.Contains(node);
             if (!mayQueue) expired.Add(node);
-            SetDeadline(node, _nodes[node], mayQueue ? _patientUntil : now + HeartbeatPeriod);
+            SetDeadline(node, _nodes[node], mayQueue ? _graceEnds : now + HeartbeatPeriod);
         }
 
         return expired;

@@ -14,9 +14,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private readonly SortedDictionary<GroupKey, PlacementGroup> _groups = [];
     private readonly Dictionary<TaskId, (GroupKey Key, PendingTask Task)> _groupOf = [];
     private readonly NodeOrdinals _ordinals = new();
-
-    /// <summary>A large service takes many passes, and ranking all nodes for each would be a quarter of their work.</summary>
-    private KeptCandidates? _kept;
+    private readonly RankingCache _rankings = new(caches.Load);
 
     /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
     public void Reset()
@@ -24,7 +22,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         _groups.Clear();
         _groupOf.Clear();
         _ordinals.Clear();
-        _kept = null;
+        _rankings.Clear();
     }
 
     public void OnEvent(Change change, WorkQueue queue)
@@ -243,15 +241,14 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             ? new(transaction, service, filters.Volumes, caches.Load, ranking, Spread)
             : null;
         ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode))
-            : homes ?? (ranking.Leaving.Count == 0 ? _kept?.FindFor(service, caches.Load) : null) ?? Spread();
-        SpreadByPreference? lasting = source is SpreadByPreference { IsLasting: true } spread ? spread : null;
+            : homes ?? _rankings.Find(service, ranking) ?? Spread();
         TaskStatus assigned = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
-        bool hasRoom = true;
-        while (group.Queue.Count > 0 && (hasRoom = context.HasRoom(1 + filters.Ports.Count)) && source.TryTake(out NodeInfo node))
+        bool hasSkipped = false;
+        while (CanGoOn() && source.TryTake(out NodeInfo node))
         {
             if (filters.Check(transaction, node, ActiveOn(group, node.Id), out ValueList<HostPort> ports) != FilterResult.Fits)
             {
-                lasting = null; // the node may fit in a later pass
+                hasSkipped = true;
                 if (homes?.IsSoonFree(node, filters, ActiveOn(group, node.Id)) == true) break;
                 continue;
             }
@@ -264,9 +261,11 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             source.Return(node);
         }
 
-        _kept = lasting is null ? null : new(lasting, service, caches.Load.Version);
-        if (group.Queue.Count > 0 && hasRoom) Refuse(transaction, group);
+        _rankings.Keep(service, ranking, source, hasSkipped);
+        if (CanGoOn()) Refuse(transaction, group);
         return true;
+
+        bool CanGoOn() => group.Queue.Count > 0 && context.HasRoom(1 + filters.Ports.Count);
 
         ICandidateSource Spread()
         {
@@ -336,11 +335,4 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     }
 
     private int ActiveOn(PlacementGroup group, NodeId node) => caches.Load.ActiveOn(group.Key.ServiceId, node);
-
-    /// <summary>They equal those of a new ranking until the service, a node or its tasks change.</summary>
-    private sealed record KeptCandidates(ICandidateSource Source, ServiceRecord Service, long LoadVersion)
-    {
-        public ICandidateSource? FindFor(ServiceRecord service, NodeSet load) =>
-            ReferenceEquals(service, Service) && load.Version == LoadVersion ? Source : null;
-    }
 }

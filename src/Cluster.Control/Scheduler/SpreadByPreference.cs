@@ -32,14 +32,14 @@ internal sealed class SpreadByPreference : ICandidateSource
             leaf.Nodes!.AddWithShare(node, rank);
         }
 
-        IsLasting = near is null && ranking.Leaving.Count == 0 && branches.All.All(branch => LeafOf(branch).Nodes!.HasAll) && !ranking.HasFailures;
+        OffersAll = near is null && branches.All.All(branch => LeafOf(branch).Nodes!.HasAll);
         if (near is null) return;
         foreach (NodeId id in near)
             if (!ranking.HasShare(id) && branches.Find(id) is { } branch) LeafOf(branch).Nodes!.Add(load.Find(id)!);
     }
 
-    /// <summary>Whether it offers every available node, in an order that neither time nor the state of a pass affects.</summary>
-    public bool IsLasting { get; }
+    /// <summary>Whether it has ranked every available node already, and so never asks the filter.</summary>
+    public bool OffersAll { get; }
 
     public bool TryTake(out NodeInfo node)
     {
@@ -131,7 +131,7 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
     private Func<NodeInfo, bool>? _fits = fits;
 
     /// <summary>Whether all ordered nodes were added with a share.</summary>
-    public bool HasAll => _fits is null;
+    public bool HasAll { get; private set; }
 
     public bool IsEmpty
     {
@@ -161,7 +161,7 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
     public void AddWithShare(NodeInfo node, Candidate rank)
     {
         _queue.Enqueue(node, rank);
-        if (_queue.Count == ordered?.Count) (_place, _fits) = (null, null); // a scan would find no other
+        if (_queue.Count == ordered?.Count) (HasAll, _place, _fits) = (true, null, null); // a scan would find no other
     }
 
     private void Look()

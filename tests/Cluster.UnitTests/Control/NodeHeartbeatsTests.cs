@@ -37,13 +37,27 @@ public sealed class NodeHeartbeatsTests
     {
         ControlScene scene = new();
         NodeId last = scene.AddNode(), died = scene.AddNode();
-        NodeId[] crowd = [.. Enumerable.Range(0, NodeHeartbeats.ReturningCrowd).Select(_ => scene.AddNode())];
+        NodeId[] crowd = [.. Enumerable.Range(0, NodeHeartbeats.ReturnsPerGracePeriod).Select(_ => scene.AddNode())];
         NodeHeartbeats liveness = new(Period);
         liveness.Begin(scene.State, _now);
         liveness.Heard(died, 1, Period, _now);
         foreach (NodeId node in crowd) liveness.Heard(node, 1, Period, _now + Period * 2.5);
         Assert.Equal([died], liveness.Expired(_now + Period * 3));
         foreach (NodeId node in crowd) liveness.Heard(node, 1, Period, _now + Period * 3.2);
+        Assert.Equal([last], liveness.Expired(_now + Period * 3.5));
+    }
+
+    [Fact]
+    public void Heartbeats_that_arrive_late_do_not_shorten_the_grace_period()
+    {
+        ControlScene scene = new();
+        NodeId last = scene.AddNode();
+        NodeId[] nodes = [.. Enumerable.Range(0, 2 * NodeHeartbeats.ReturnsPerGracePeriod).Select(_ => scene.AddNode())];
+        NodeHeartbeats liveness = new(Period);
+        liveness.Begin(scene.State, _now);
+        foreach (NodeId node in nodes[..(nodes.Length / 2)]) liveness.Heard(node, 1, Period, _now + Period * 2.5);
+        foreach (NodeId node in nodes[(nodes.Length / 2)..]) liveness.Heard(node, 1, Period, _now + Period * 1.5);
+        Assert.Empty(liveness.Expired(_now + Period * 3));
         Assert.Equal([last], liveness.Expired(_now + Period * 3.5));
     }
 

@@ -316,6 +316,7 @@ public sealed class SchedulerLoopTests
     [InlineData("a node is drained")]
     [InlineData("tasks fail")]
     [InlineData("a constraint")]
+    [InlineData("a new image")]
     public void Ranking_that_is_kept_between_passes_places_as_a_new_one_does(string meanwhile)
     {
         Assert.Equal(Place(ranksAnew: true), Place(ranksAnew: false));
@@ -333,6 +334,8 @@ public sealed class SchedulerLoopTests
                 if (meanwhile == "a node is drained") scene.Drain(nodes[1]);
                 if (meanwhile == "tasks fail") foreach (TaskRecord task in scene.State.TasksOfNode(nodes[1])) scene.Report(task, TaskState.Failed);
                 if (meanwhile == "a constraint") scene.Update(web, spec => spec with { Placement = new() { Constraints = ["node.hostname!=b"] } });
+                if (meanwhile == "a new image")
+                    scene.Update(web, spec => spec with { Container = spec.Container with { Image = "web:2" }, Update = new() { Parallelism = 0 } });
             }
 
             return [.. scene.TasksOf(web).Select(static task => (task.Slot, task.NodeId))];

@@ -59,7 +59,7 @@ internal static class ObjectJson
         json["mode"] = PolicyNames.Of(service.Spec.Mode);
         json["replicas"] = service.Spec.Replicas;
         json["image"] = service.Spec.Container.Image;
-        json["portList"] = new JsonArray([.. ServiceJson.PortsOf(service).Select(Of)]);
+        json["portList"] = new JsonArray([.. service.AllPorts().Select(Of)]);
         json["hasRoutes"] = !service.Spec.Routes.IsEmpty;
         json["revision"] = service.Revision.Number;
         json["schedule"] = service.Spec.Schedule is { } schedule
@@ -88,7 +88,7 @@ internal static class ObjectJson
         json["job"] = service.Job is { } job ? Of(job) : null;
 
         // A page of the last release needs these, if it stays open across an upgrade.
-        json["ports"] = JsonText.Of(ServiceJson.PortsOf(service).Select(PortSyntax.Format));
+        json["ports"] = JsonText.Of(service.AllPorts().Select(PortSyntax.Format));
         json["constraints"] = JsonText.Of(service.Spec.Placement.Constraints);
         json["hasHealthCheck"] = service.Spec.Container.HealthCheck is not null;
         return json;

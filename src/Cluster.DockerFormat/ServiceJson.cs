@@ -161,7 +161,7 @@ public static class ServiceJson
     private static JsonObject Endpoint(ServiceRecord service, IReadOnlyDictionary<NetworkId, NetworkRecord>? networks) => new()
     {
         ["Spec"] = EndpointSpec(service.Spec),
-        ["Ports"] = new JsonArray([.. PortsOf(service).Select(Of)]),
+        ["Ports"] = new JsonArray([.. service.AllPorts().Select(Of)]),
         ["VirtualIPs"] = new JsonArray([.. service.Addresses.Select(
             address => new JsonObject
             {
@@ -171,14 +171,6 @@ public static class ServiceJson
                     : address.Address.ToString(),
             })]),
     };
-
-    /// <summary>
-    /// Returns the allocated ports where the managers have assigned numbers, and otherwise the requested ones.
-    /// </summary>
-    public static IEnumerable<PortSpec> PortsOf(ServiceRecord service) =>
-        service.PublishedPorts.IsEmpty
-            ? service.Spec.Ports
-            : service.PublishedPorts.Concat(service.Spec.Ports.Where(port => port.Mode == PublishMode.Host));
 
     private static JsonObject Of(PortSpec port)
     {

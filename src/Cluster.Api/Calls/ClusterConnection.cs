@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Model.Naming;
 using Grpc.Core;
+using ServiceSummary = Cluster.Model.Objects.ServiceSummary;
 using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Api.Calls;
@@ -70,6 +71,13 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
     public Task<List<(Service Service, ServiceCounts Counts)>> ListServicesAsync(CancellationToken ct) => Pages.ReadAllAsync(
         after => CallAsync(() => Control.ListServicesAsync(new ListServicesRequest { AfterServiceId = after }, Soon(ct))),
         page => (page.Services.Zip(page.Counts), page.NextAfterServiceId));
+
+    /// <summary>The same with less of each service. An older manager sends whole ones.</summary>
+    public Task<List<(ServiceSummary Service, ServiceCounts Counts)>> ListServiceSummariesAsync(CancellationToken ct) => Pages.ReadAllAsync(
+        after => CallAsync(() => Control.ListServicesAsync(new ListServicesRequest { AfterServiceId = after, Summaries = true }, Soon(ct))),
+        page => (
+            page.Summaries.Select(ServiceCodec.ToModel).Concat(page.Services.Select(whole => ServiceSummary.Of(whole.ToModel()))).Zip(page.Counts),
+            page.NextAfterServiceId));
 
     /// <summary>Reads all pages of the tasks of a service or a node.</summary>
     public Task<List<TaskRecord>> ListTasksAsync(string serviceId, string nodeId, CancellationToken ct) => Pages.ReadAllAsync(

@@ -39,6 +39,23 @@ public static class ServiceCodec
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
     };
 
+    public static V1.ServiceSummary ToProto(this ServiceSummary model) => new()
+    {
+        Id = model.Id.ToString(),
+        Name = model.Name,
+        Labels = { model.Labels.Items },
+        Mode = model.Mode.ToProto(),
+        Replicas = model.Replicas,
+        Scaling = model.Scaling?.ToProto(),
+        MaxReplicasPerNode = model.MaxReplicasPerNode,
+        Image = model.Image,
+        Ports = { model.Ports.Select(PolicyCodec.ToProto) },
+    };
+
+    public static ServiceSummary ToModel(this V1.ServiceSummary proto) => new(
+        FieldReader.RequiredId<ServiceId>(proto.Id, "id"), proto.Name, FieldReader.Map(proto.Labels), proto.Mode.ToModel("mode"), proto.Replicas,
+        proto.Scaling?.ToModel(), proto.MaxReplicasPerNode, proto.Image, FieldReader.List(proto.Ports, "ports", PolicyCodec.ToModel));
+
     public static V1.TaskTemplate ToProto(this TaskTemplate model) => new()
     {
         Id = model.Id.ToString(),

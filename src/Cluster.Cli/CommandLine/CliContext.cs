@@ -90,7 +90,8 @@ internal sealed class CliContext
 
     public static CliContext ForProcess() => new()
     {
-        RawOutput = Console.Out,
+        // Console.Out would pass a long text on in pieces of 256 characters.
+        RawOutput = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Console.OutputEncoding, 16 << 10) { AutoFlush = true }),
         RawError = Console.Error,
         IsTerminal = !Console.IsErrorRedirected && System.Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"),
         Width = static () => Console.WindowWidth,

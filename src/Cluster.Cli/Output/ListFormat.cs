@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Cluster.Cli.Output;
 
 /// <summary>A column of a list: the placeholder's name and the table's header.</summary>
@@ -23,12 +25,13 @@ internal sealed class ListFormat
     public async Task WriteAsync(TextWriter output, string? format, bool quiet, IEnumerable<JsonObject> rows)
     {
         if (quiet && string.IsNullOrEmpty(format)) format = "{{.ID}}";
-        if (format == "json")
-        {
-            foreach (JsonObject row in rows) await output.WriteLineAsync(JsonText.Compact(row));
-            return;
-        }
+        StringBuilder text = new(); // a write for each line would wake the reader as often
+        foreach (string line in format == "json" ? rows.Select(JsonText.Compact) : Render(format, rows)) text.Append(line).Append(output.NewLine);
+        await output.WriteAsync(text.ToString());
+    }
 
+    private IEnumerable<string> Render(string? format, IEnumerable<JsonObject> rows)
+    {
         bool isTable = IsTable(format);
         string text = isTable ? (format ?? "")[Math.Min(format?.Length ?? 0, TablePrefix.Length)..].Trim(' ') : format!;
         if (text.Length == 0) text = _defaultTemplate;
@@ -36,8 +39,7 @@ internal sealed class ListFormat
             FormatTemplate.Parse(text.Replace("\\t", "\t", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal));
         CheckFields(template);
         IEnumerable<string> lines = rows.Select(template.Render);
-        if (isTable) lines = TextTable.Align([template.Render(Headers()), .. lines]);
-        foreach (string line in lines) await output.WriteLineAsync(line);
+        return isTable ? TextTable.Align([template.Render(Headers()), .. lines]) : lines;
     }
 
     private void CheckFields(FormatTemplate template)

@@ -16,7 +16,7 @@ internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)
 
     /// <summary>Lists the nodes only if a service has routing mesh ports.</summary>
     public static async Task<ClosedPorts> ReadAsync(DaemonConnection daemon, IEnumerable<ServiceRecord> services, CancellationToken ct) =>
-        services.Any(service => ServiceJson.PortsOf(service).Any(IsOnEveryNode))
+        services.Any(service => service.AllPorts().Any(IsOnEveryNode))
             ? new([.. (await daemon.ListNodesAsync(ct)).Select(node => node.ToModel())])
             : None;
 
@@ -41,7 +41,7 @@ internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)
 
     /// <summary>Returns a line, with advice, for each port that does not reach the service on every node.</summary>
     public IEnumerable<string> Describe(ServiceRecord service) =>
-        from port in ServiceJson.PortsOf(service)
+        from port in service.AllPorts()
         from place in NodesWith(port).ToLookup(node => IsOfManager(node, port), static node => node.Spec.Name)
         let name = port.Protocol == PortProtocol.Tcp ? $"{port.PublishedPort}" : $"{port.PublishedPort}/{PortSyntax.Name(port.Protocol)}"
         let answer = place.Key ? "clusterd itself: publish another port" : "another program: stop that program, or publish another port"
@@ -62,7 +62,7 @@ internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)
 
     private JsonArray Of(ServiceRecord service) =>
     [
-        .. from port in ServiceJson.PortsOf(service)
+        .. from port in service.AllPorts()
            let closed = NodesOf(port).ToArray()
            where closed.Length > 0
            select (JsonNode)new JsonObject

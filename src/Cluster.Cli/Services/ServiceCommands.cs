@@ -23,7 +23,8 @@ internal sealed class ServiceListCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         ListFilter filter = ServiceTable.Filter(flags.GetValue(_filter) ?? []);
-        await ServiceTable.WriteAsync(Output, await daemon.ListServicesAsync(ct), filter, flags.GetValue(_format), flags.GetValue(_quiet));
+        await ServiceTable.WriteAsync(
+            Output, await daemon.ListServiceSummariesAsync(ct), filter, flags.GetValue(_format), flags.GetValue(_quiet));
     }
 }
 

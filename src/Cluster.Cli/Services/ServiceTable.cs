@@ -1,7 +1,6 @@
-using Cluster.Api.V1;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
-using ServiceMode = Cluster.Model.States.ServiceMode;
+using ServiceCounts = Cluster.Api.V1.ServiceCounts;
 
 namespace Cluster.Cli.Services;
 
@@ -17,40 +16,39 @@ internal static class ServiceTable
 
     /// <summary>Prints the services that match the filter, sorted by name.</summary>
     public static async Task WriteAsync(
-        TextWriter output, IEnumerable<(Service Service, ServiceCounts Counts)> services, ListFilter filter, string? format, bool isQuiet) =>
+        TextWriter output, IEnumerable<(ServiceSummary Service, ServiceCounts Counts)> services, ListFilter filter, string? format, bool isQuiet) =>
         await Format.WriteAsync(
             output,
             format,
             isQuiet,
-            services.Select(row => (Service: row.Service.ToModel(), row.Counts))
-                .Where(row => IsWanted(row.Service, filter))
-                .OrderBy(row => row.Service.Spec.Name, StringComparer.Ordinal)
+            services.Where(row => IsWanted(row.Service, filter))
+                .OrderBy(row => row.Service.Name, StringComparer.Ordinal)
                 .Select(row => Row(row.Service, row.Counts)));
 
-    private static bool IsWanted(ServiceRecord service, ListFilter filter) =>
+    private static bool IsWanted(ServiceSummary service, ListFilter filter) =>
         filter.Allows("id", prefix => service.Id.ToString().StartsWith(prefix, StringComparison.Ordinal))
-        && filter.Allows("name", prefix => service.Spec.Name.StartsWith(prefix, StringComparison.Ordinal))
-        && filter.Allows("mode", mode => string.Equals(PolicyNames.Of(service.Spec.Mode), mode, StringComparison.Ordinal))
-        && filter.AllowsLabels("label", service.Spec.Labels);
+        && filter.Allows("name", prefix => service.Name.StartsWith(prefix, StringComparison.Ordinal))
+        && filter.Allows("mode", mode => string.Equals(PolicyNames.Of(service.Mode), mode, StringComparison.Ordinal))
+        && filter.AllowsLabels("label", service.Labels);
 
-    private static string Completed(ServiceRecord service, ServiceCounts counts) => service.Spec.Mode switch
+    private static string Completed(ServiceSummary service, ServiceCounts counts) => service.Mode switch
     {
-        ServiceMode.ReplicatedJob => $" ({counts.Completed}/{service.Spec.Replicas} completed)",
+        ServiceMode.ReplicatedJob => $" ({counts.Completed}/{service.Replicas} completed)",
         ServiceMode.GlobalJob => $" ({counts.Completed}/{counts.Desired} completed)",
-        _ => service.Spec.Scaling is { } policy ? $" ({Model.Scaling.ScalingSyntax.FormatRange(policy)})" : "",
+        _ => service.Scaling is { } policy ? $" ({Model.Scaling.ScalingSyntax.FormatRange(policy)})" : "",
     };
 
-    private static JsonObject Row(ServiceRecord service, ServiceCounts counts)
+    private static JsonObject Row(ServiceSummary service, ServiceCounts counts)
     {
-        int perNode = service.Spec.Placement.MaxReplicasPerNode;
+        int perNode = service.MaxReplicasPerNode;
         return new JsonObject
         {
             ["ID"] = HumanText.ShortId(service.Id.ToString()),
-            ["Name"] = service.Spec.Name,
-            ["Mode"] = PolicyNames.Of(service.Spec.Mode).Replace('-', ' '),
+            ["Name"] = service.Name,
+            ["Mode"] = PolicyNames.Of(service.Mode).Replace('-', ' '),
             ["Replicas"] = $"{counts.Running}/{counts.Desired}{Completed(service, counts)}{(perNode > 0 ? $" (max {perNode} per node)" : "")}",
-            ["Image"] = HumanText.ImageName(service.Spec.Container.Image),
-            ["Ports"] = string.Join(", ", ServiceJson.PortsOf(service).Select(PortSyntax.Format)),
+            ["Image"] = HumanText.ImageName(service.Image),
+            ["Ports"] = string.Join(", ", service.Ports.Select(PortSyntax.Format)),
         };
     }
 }

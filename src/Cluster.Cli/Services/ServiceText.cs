@@ -38,7 +38,7 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         Write(spec.Resources);
         if (!spec.Networks.IsEmpty) Line("", "Networks", string.Join(' ', spec.Networks.Select(network => network.Name)));
         Line("", "Endpoint Mode", PolicyNames.Of(spec.EndpointMode));
-        foreach (PortSpec port in ServiceJson.PortsOf(service)) Write(port);
+        foreach (PortSpec port in service.AllPorts()) Write(port);
     }
 
     private void Write(ScalingPolicy policy)

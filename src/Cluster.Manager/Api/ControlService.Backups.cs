@@ -21,7 +21,7 @@ internal sealed partial class ControlService
         CreateBackupRequest request, IServerStreamWriter<CreateBackupResponse> responseStream, ServerCallContext context)
     {
         CancellationToken ct = context.CancellationToken;
-        StoreSnapshot state = await Replies.Of(() => control.ReadAsync(ct));
+        StoreSnapshot state = await Replies.Of(() => control.ReadForUserAsync(ct));
         ClusterTime taken = ClusterTime.FromUtc(timeProvider.GetUtcNow());
         await WrittenContent.PassAsync(content => Task.Run(() => StateWriter.Write(state, content, ct, taken), CancellationToken.None), SendAsync);
 

@@ -21,14 +21,20 @@ internal sealed partial class ControlService
     public override Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) => ReadAsync(context, view =>
     {
         ServiceId after = new(ReadOptionalId(request.AfterServiceId, "after_service_id"));
-        ListPage<ServiceRecord, Service> page = ListPage.Of(
-            view.Services.SkipWhile(service => service.Id.CompareTo(after) <= 0 && !after.IsNone),
-            request.Limit,
-            MaxListedServices,
-            service => service.ToProto());
-        ListServicesResponse response = new() { Services = { page.Items }, NextAfterServiceId = page.HasMore ? page.Items[^1].Id : "" };
-        response.Counts.Add(page.Rows.Select(service => Count(view, service)));
+        ListServicesResponse response = new();
+        if (request.Summaries) response.Summaries.Add(Page(static service => Model.Objects.ServiceSummary.Of(service).ToProto()));
+        else response.Services.Add(Page(ServiceCodec.ToProto));
         return response;
+
+        IReadOnlyList<T> Page<T>(Func<ServiceRecord, T> toProto)
+            where T : Google.Protobuf.IMessage
+        {
+            ListPage<ServiceRecord, T> page = ListPage.Of(
+                view.Services.SkipWhile(service => service.Id.CompareTo(after) <= 0 && !after.IsNone), request.Limit, MaxListedServices, toProto);
+            response.Counts.Add(page.Rows.Select(service => Count(view, service)));
+            response.NextAfterServiceId = page.HasMore ? page.Rows[^1].Id.ToString() : "";
+            return page.Items;
+        }
     });
 
     public override Task<CreateServiceResponse> CreateService(CreateServiceRequest request, ServerCallContext context) => Replies.Of(async () =>
@@ -66,7 +72,7 @@ internal sealed partial class ControlService
             : Replies.Of(async () =>
             {
                 RequestId requestId = ReadRequestId(request.RequestId);
-                HashSet<ServiceId>? services = FindServices(await control.ReadAsync(context.CancellationToken), request);
+                HashSet<ServiceId>? services = FindServices(await control.ReadForUserAsync(context.CancellationToken), request);
                 (await control.SubmitAsync(
                     ActorOf(context), requestId, RebalanceCommands.Request, tx => RebalanceCommands.Begin(tx, services),
                     context.CancellationToken)).OrThrow();
@@ -181,7 +187,7 @@ internal sealed partial class ControlService
     {
         if (request.References.Count > MaxResolvedImages)
             throw Replies.Refused(ErrorKind.Invalid, $"references: {request.References.Count} are too many, at most {MaxResolvedImages} at once");
-        StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+        StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
         ResolvedImage[] images = await Task.WhenAll(request.References.Select(
             reference => resolver.ResolveAsync(view, reference, request.PreferKnown, context.CancellationToken)));
         return new ResolveImagesResponse { Images = { images } };

@@ -28,7 +28,7 @@ internal sealed partial class ControlService
     /// <summary>Runs the deployment as a dry run on a transaction that is discarded.</summary>
     private async Task<DeployStackResponse> PlanAsync(Model.Specs.StackSpec spec, bool prune, CancellationToken ct)
     {
-        StoreSnapshot view = await control.ReadAsync(ct);
+        StoreSnapshot view = await control.ReadForUserAsync(ct);
         WorkingTransaction transaction = new(view, view.Time);
         StackDeployment plan = StackCommands.Deploy(transaction, spec, prune, ids).OrThrow();
         Model.Objects.Revision after = RevisionHistory.Present(transaction, plan.Stack);

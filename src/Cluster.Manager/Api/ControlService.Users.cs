@@ -22,7 +22,7 @@ internal sealed partial class ControlService
     public override Task<IssueUserCertificateResponse> IssueUserCertificate(IssueUserCertificateRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
         {
-            StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+            StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
             ClusterRecord cluster = ClusterOf(view);
             SigningRequest signing = SigningRequest.Read(request.CsrDer.Span).OrThrow();
             if (UserIdentity.CheckName(request.Name) is { } unfit) throw unfit.ToRpcException();

@@ -19,7 +19,7 @@ internal sealed partial class ControlService
         ListManagedVolumesRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
         {
-            StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+            StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
             NodeId node = FindHome(view, request.Node);
             VolumeRecord[] volumes =
             [
@@ -47,7 +47,7 @@ internal sealed partial class ControlService
         MoveManagedVolumeRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
         {
-            NodeId target = Lookup.Node(await control.ReadAsync(context.CancellationToken), request.TargetNode, self)
+            NodeId target = Lookup.Node(await control.ReadForUserAsync(context.CancellationToken), request.TargetNode, self)
                 .OrThrow().Id;
             return new MoveManagedVolumeResponse
             {
@@ -67,7 +67,7 @@ internal sealed partial class ControlService
     private async Task<ManagedVolume> ChangeVolumeAsync(
         string node, ServerCallContext context, Func<WorkingTransaction, NodeId, Result<VolumeRecord>> change)
     {
-        NodeId home = FindHome(await control.ReadAsync(context.CancellationToken), node);
+        NodeId home = FindHome(await control.ReadForUserAsync(context.CancellationToken), node);
         return (await control.SubmitAsync(ActorOf(context), tx => change(tx, home), context.CancellationToken))
             .OrThrow().ToProto();
     }

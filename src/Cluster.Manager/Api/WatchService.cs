@@ -64,7 +64,7 @@ internal sealed class WatchService(ManagerEventLoop control, TimeProvider timePr
 
         // Changes acknowledged before the call are not new events, and a watch since a given time needs them applied
         // here first.
-        ulong now = (await Replies.Of(() => control.ReadAsync(ct))).Version;
+        ulong now = (await Replies.Of(() => control.ReadForUserAsync(ct))).Version;
         if (since.IsNone) return new WatchBatch { Version = now };
         ulong start = control.Core.Replica.VersionBefore(since, out bool isComplete);
         return new WatchBatch { Version = start, Incomplete = !isComplete };
@@ -77,7 +77,7 @@ internal sealed class WatchService(ManagerEventLoop control, TimeProvider timePr
     private async Task<ulong> ReachedAsync(ulong version, CancellationToken ct)
     {
         if (version <= control.Committed.Current.Version) return version;
-        ulong now = (await Replies.Of(() => control.ReadAsync(ct))).Version;
+        ulong now = (await Replies.Of(() => control.ReadForUserAsync(ct))).Version;
         return version <= now
             ? version
             : throw new RpcException(new Status(

@@ -17,13 +17,13 @@ internal sealed class CsiVolumesService(ManagerEventLoop control, Authorizer aut
     private const int MaxListed = 1_000;
 
     public override Task<V1.CsiVolume> GetCsiVolume(V1.GetCsiVolumeRequest request, ServerCallContext context) => Replies.Of(async () =>
-        CsiVolumeCommands.Find(await control.ReadAsync(context.CancellationToken), request.Volume).OrThrow().ToProto());
+        CsiVolumeCommands.Find(await control.ReadForUserAsync(context.CancellationToken), request.Volume).OrThrow().ToProto());
 
     public override Task<V1.ListCsiVolumesResponse> ListCsiVolumes(V1.ListCsiVolumesRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
         {
             CsiVolumeId after = request.AfterVolumeId.Length == 0 ? default : IdOf(request.AfterVolumeId);
-            StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+            StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
             ListPage<CsiVolume, V1.CsiVolume> page = ListPage.Of(
                 view.CsiVolumes.SkipWhile(volume => volume.Id.CompareTo(after) <= 0), 0, MaxListed, static volume => volume.ToProto());
             return new V1.ListCsiVolumesResponse { Volumes = { page.Items }, NextAfterVolumeId = page.HasMore ? page.Items[^1].Id : "" };

@@ -20,7 +20,7 @@ internal sealed class RouteControlService(
     public override Task<V1.ListRoutesResponse> ListRoutes(V1.ListRoutesRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
     {
-        StoreSnapshot view = await control.ReadAsync(context.CancellationToken);
+        StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
         RouteTable table = RouteCommands.TableOf(view);
         V1.ListRoutesResponse response = new()
         {

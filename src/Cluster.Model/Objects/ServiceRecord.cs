@@ -43,4 +43,8 @@ public sealed record ServiceRecord
 
     /// <summary>Null before the first update.</summary>
     public UpdateStatus? Update { get; init; }
+
+    /// <summary>Returns the allocated ports where the managers have assigned numbers, and otherwise the requested ones.</summary>
+    public ValueList<PortSpec> AllPorts() =>
+        PublishedPorts.IsEmpty ? Spec.Ports : [.. PublishedPorts, .. Spec.Ports.Where(static port => port.Mode == States.PublishMode.Host)];
 }

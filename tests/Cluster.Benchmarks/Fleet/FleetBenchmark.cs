@@ -203,12 +203,16 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         }
     }
 
-    /// <summary>Returns the milliseconds of the real command. It has a thread of its own, because the agents fill the pool.</summary>
+    /// <summary>
+    /// Returns the milliseconds of the real command. It has a thread of its own, because the agents fill the pool, and a session
+    /// of its own, as in a person's shell: the kernel shares the processors among sessions first.
+    /// </summary>
     private static Task<double> TimeServiceLsAsync(string manager) => Task.Factory.StartNew(
         () =>
         {
             long began = Time.GetTimestamp();
-            using Process command = Process.Start(new ProcessStartInfo(Path.Combine(BenchmarkLab.Programs, "cluster"), ["service", "ls"])
+            string[] line = [Path.Combine(BenchmarkLab.Programs, "cluster"), "service", "ls"];
+            using Process command = Process.Start(new ProcessStartInfo("setsid", line)
             {
                 Environment = { ["CLUSTER_SOCKET"] = BenchmarkLab.SocketOf(manager), [YoungHeap] = null },
                 RedirectStandardOutput = true,

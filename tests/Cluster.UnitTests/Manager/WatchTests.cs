@@ -1,3 +1,4 @@
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Model.Ids;
 using Cluster.Model.Time;
@@ -98,6 +99,32 @@ public sealed class WatchTests : IAsyncLifetime
         RpcException error = await Assert.ThrowsAsync<RpcException>(
             async () => await new ControlClient(_channel).ListNodesAsync(new ListNodesRequest { AfterNodeId = "?" }));
         Assert.Contains("after_node_id", error.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Summaries_come_in_pages_and_say_what_the_whole_services_say()
+    {
+        ControlClient control = new(_channel);
+        ServiceSpec[] specs =
+        [
+            new() { Replicas = 3, Labels = { ["tier"] = "front" }, Ports = { new PortSpec { TargetPort = 80 } } },
+            new() { Mode = ServiceMode.Global, Ports = { new PortSpec { TargetPort = 53, PublishedPort = 5353, Mode = PublishMode.Host } } },
+            new() { Replicas = 0, Placement = new() { MaxReplicasPerNode = 2 } },
+        ];
+        foreach ((int i, ServiceSpec spec) in specs.Index())
+        {
+            (spec.Name, spec.Container) = ($"s{i}", new() { Image = $"lab/web:{i}" });
+            await control.CreateServiceAsync(new CreateServiceRequest { RequestId = Id(i + 1), Spec = spec });
+        }
+
+        ListServicesResponse whole = await control.ListServicesAsync(new());
+        ListServicesResponse first = await control.ListServicesAsync(new() { Summaries = true, Limit = 2 });
+        ListServicesResponse last = await control.ListServicesAsync(new() { Summaries = true, AfterServiceId = first.NextAfterServiceId });
+
+        Assert.Equal(
+            whole.Services.Select(service => global::Cluster.Model.Objects.ServiceSummary.Of(service.ToModel())),
+            first.Summaries.Concat(last.Summaries).Select(ServiceCodec.ToModel));
+        Assert.Equal((0, 2, 1, ""), (first.Services.Count, first.Counts.Count, last.Counts.Count, last.NextAfterServiceId));
     }
 
     [Fact]

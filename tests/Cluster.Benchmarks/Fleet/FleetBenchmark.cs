@@ -83,8 +83,8 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         await using RpcChannel local = BenchmarkLab.ChannelTo(Managers[0]);
         ControlClient control = new(local);
         ulong term = await TermAsync(local, ct);
-        Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | processor seconds: managers; agents "
-            + "| MB of managers | sessions ended |\n|---|---|---|---|---|---|---|");
+        Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | `--version`, which asks nobody "
+            + "| processor seconds: managers; agents | MB of managers | sessions ended |\n|---|---|---|---|---|---|---|---|");
         await StepAsync(Invariant($"{nodes} nodes join"), nodes, Managers[0], () => JoinAsync(control, ct));
         await StepAsync("rest", 0, Managers[0], () => Task.Delay(Rest, Time, ct));
         await PlaceAsync(control, 1, largest, ct);
@@ -175,13 +175,14 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 
     private async Task StepAsync(string name, int amount, string listedOn, Func<Task> stepAsync)
     {
-        (long began, Dictionary<int, double> before, List<double> lists) = (Time.GetTimestamp(), Seconds(), []);
+        (long began, Dictionary<int, double> before, List<double> lists, List<double> versions) = (Time.GetTimestamp(), Seconds(), [], []);
         Task<double> step = TimedAsync(stepAsync);
         try
         {
             do
             {
-                lists.Add(await TimeServiceLsAsync(listedOn));
+                lists.Add(await TimeCommandAsync(listedOn, "service", "ls"));
+                versions.Add(await TimeCommandAsync(listedOn, "--version"));
             }
             while (await Task.WhenAny(step, Task.Delay(TimeSpan.FromSeconds(1), Time, CancellationToken.None)) != step);
             await step;
@@ -190,12 +191,11 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         {
             double seconds = step.IsCompletedSuccessfully ? await step : Time.GetElapsedTime(began).TotalSeconds;
             string[] used = [.. Seconds().Select(one => Invariant($"{one.Value - before.GetValueOrDefault(one.Key):0.0}"))];
-            lists.Sort();
             Console.WriteLine(string.Join(" | ", [
                 step.IsCompletedSuccessfully ? $"| {name}" : Invariant(
                     $"| {name}: ended with {_counts.Sessions} sessions, {_counts.Assigned} assigned, {_counts.Running} running"),
                 Invariant($"{seconds:0.0}"), amount > 0 && step.IsCompletedSuccessfully ? Invariant($"{amount / seconds:0}") : "",
-                lists.Count > 0 ? Invariant($"{lists[lists.Count / 2]:0} ms, {lists[^1]:0} ms") : "",
+                MedianAndLongest(lists), MedianAndLongest(versions),
                 $"{string.Join(", ", used[..^1])}; {used[^1]}",
                 string.Join(", ", Managers.Select(static host => BenchmarkLab.DaemonOf(host).WorkingSet64 >> 20)),
                 _counts.TakeFailures() + " |",
@@ -203,15 +203,18 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         }
     }
 
+    private static string MedianAndLongest(List<double> times) =>
+        times.Count > 0 ? Invariant($"{times.Order().ElementAt(times.Count / 2):0} ms, {times.Max():0} ms") : "";
+
     /// <summary>
     /// Returns the milliseconds of the real command. It has a thread of its own, because the agents fill the pool, and a session
     /// of its own, as in a person's shell: the kernel shares the processors among sessions first.
     /// </summary>
-    private static Task<double> TimeServiceLsAsync(string manager) => Task.Factory.StartNew(
+    private static Task<double> TimeCommandAsync(string manager, params string[] arguments) => Task.Factory.StartNew(
         () =>
         {
             long began = Time.GetTimestamp();
-            string[] line = [Path.Combine(BenchmarkLab.Programs, "cluster"), "service", "ls"];
+            string[] line = [Path.Combine(BenchmarkLab.Programs, "cluster"), .. arguments];
             using Process command = Process.Start(new ProcessStartInfo("setsid", line)
             {
                 Environment = { ["CLUSTER_SOCKET"] = BenchmarkLab.SocketOf(manager), [YoungHeap] = null },

@@ -7,7 +7,8 @@ namespace Cluster.Rpc.Server;
 /// </summary>
 public static class LowPriority
 {
-    private static readonly SemaphoreSlim Places = new(2 * Environment.ProcessorCount);
+    /// <summary>A place is held only until its work begins, so few keep all processors busy. Each more delays every other call.</summary>
+    private static readonly SemaphoreSlim Places = new(Math.Max(1, Environment.ProcessorCount / 2));
 
     /// <summary>Completes when the work that was queued earlier has begun. The caller goes on in the pool.</summary>
     public static async Task WaitAsync(CancellationToken ct)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Benchmarks.Labs;
 using Cluster.Rpc;
@@ -207,23 +208,21 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         times.Count > 0 ? Invariant($"{times.Order().ElementAt(times.Count / 2):0} ms, {times.Max():0} ms") : "";
 
     /// <summary>
-    /// Returns the milliseconds of the real command. It has a thread of its own, because the agents fill the pool, and a session
-    /// of its own, as in a person's shell: the kernel shares the processors among sessions first.
+    /// Returns the milliseconds of the real command, as a person's shell times it. The shell has a session of its own, because
+    /// the kernel shares the processors among sessions first. A thread of its own waits for it, because the agents fill the pool.
     /// </summary>
     private static Task<double> TimeCommandAsync(string manager, params string[] arguments) => Task.Factory.StartNew(
         () =>
         {
-            long began = Time.GetTimestamp();
-            string[] line = [Path.Combine(BenchmarkLab.Programs, "cluster"), .. arguments];
-            using Process command = Process.Start(new ProcessStartInfo("setsid", line)
+            string[] line = ["bash", "-c", "time \"$0\" \"$@\" &>/dev/null", Path.Combine(BenchmarkLab.Programs, "cluster"), .. arguments];
+            using Process shell = Process.Start(new ProcessStartInfo("setsid", line)
             {
-                Environment = { ["CLUSTER_SOCKET"] = BenchmarkLab.SocketOf(manager), [YoungHeap] = null },
-                RedirectStandardOutput = true,
+                Environment = { ["CLUSTER_SOCKET"] = BenchmarkLab.SocketOf(manager), [YoungHeap] = null, ["TIMEFORMAT"] = "%R", ["LC_ALL"] = "C" },
+                RedirectStandardError = true,
             })!;
-            command.StandardOutput.BaseStream.CopyTo(Stream.Null);
-            double milliseconds = Time.GetElapsedTime(began).TotalMilliseconds;
-            command.WaitForExit();
-            return command.ExitCode == 0 ? milliseconds : double.PositiveInfinity;
+            string seconds = shell.StandardError.ReadToEnd();
+            shell.WaitForExit();
+            return shell.ExitCode == 0 ? 1000 * double.Parse(seconds, CultureInfo.InvariantCulture) : double.PositiveInfinity;
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

@@ -26,7 +26,7 @@ public static class ServicesBenchmark
     private const int AtOnce = 10, FirstPort = 10_000;
 
     /// <summary>Memory is given back slowly.</summary>
-    private static readonly TimeSpan Calm = TimeSpan.FromMinutes(3), Measured = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CalmAfterStart = TimeSpan.FromMinutes(1), CalmAfterWork = TimeSpan.FromMinutes(3);
 
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
@@ -38,7 +38,7 @@ public static class ServicesBenchmark
         await control.CreateNetworkAsync(
             new CreateNetworkRequest { RequestId = MeasuredService.NewRequestId(), Spec = network.ToProto() }, cancellationToken: ct);
         using Process daemon = BenchmarkLab.DaemonOf("m1");
-        await output.WriteLineAsync("| one clusterd | processor | memory |\n|---|---|---|");
+        await output.WriteLineAsync(RestBenchmark.Header);
         await RestAsync(0);
         long begin = TimeProvider.System.GetTimestamp();
         TimeSpan before = ProcessorTime.Of(daemon.Id);
@@ -46,24 +46,16 @@ public static class ServicesBenchmark
             await Task.WhenAll(some.Select(number => new MeasuredService(control, Service(number)).CreateAsync(1, ct)));
         (double taken, double seconds) =
             ((ProcessorTime.Of(daemon.Id) - before).TotalSeconds, TimeProvider.System.GetElapsedTime(begin).TotalSeconds);
+        daemon.Refresh();
         await output.WriteLineAsync(string.Create(
-            CultureInfo.InvariantCulture, $"| while they start | {taken:F1} s in {seconds:F0} s | {Memory()} |"));
+            CultureInfo.InvariantCulture, $"| while they start | {taken:F1} s in {seconds:F0} s | | {daemon.WorkingSet64 >> 20} MB |"));
         await RestAsync(count);
 
         async Task RestAsync(int services)
         {
-            await Task.Delay(services == 0 ? Measured : Calm, TimeProvider.System, ct);
-            TimeSpan idle = ProcessorTime.Of(daemon.Id);
-            await Task.Delay(Measured, TimeProvider.System, ct);
-            double part = (ProcessorTime.Of(daemon.Id) - idle) / Measured;
-            await output.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"| at rest with {services} services | {part:P2} of a core | {Memory()} |"));
-        }
-
-        string Memory()
-        {
-            daemon.Refresh();
-            return string.Create(CultureInfo.InvariantCulture, $"{daemon.WorkingSet64 >> 20} MB");
+            await Task.Delay(services == 0 ? CalmAfterStart : CalmAfterWork, TimeProvider.System, ct);
+            await output.WriteLineAsync(
+                await RestBenchmark.MeasureAsync("m1", string.Create(CultureInfo.InvariantCulture, $"at rest with {services} services"), ct));
         }
     }
 

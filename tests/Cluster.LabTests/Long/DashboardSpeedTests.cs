@@ -9,11 +9,11 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Long;
 
 /// <summary>
-/// Measures the dashboard, first with an empty cluster and then with 5,000 tasks that change. The tasks fit on no node,
-/// so they need no containers. Times are printed and not asserted.
+/// Measures the dashboard: on the lab that a newcomer gets, and on one node with 5,000 tasks that change. These tasks fit on
+/// no node, so they need no containers. Times are printed and not asserted.
 /// </summary>
-public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, ITestOutputHelper output)
-    : IClassFixture<OneNodeLabFixture>
+public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, QuorumLabFixture usual, ITestOutputHelper output)
+    : IClassFixture<OneNodeLabFixture>, IClassFixture<QuorumLabFixture>
 {
     private const int Services = 10, Replicas = 500, MaxBytes = 300_000;
 
@@ -36,14 +36,34 @@ public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, ITestOutputHe
         """;
 
     [Fact]
+    public async Task Shows_the_example_in_a_new_browser() => await usual.RunAsync(output, async (lab, ct) =>
+    {
+        var example = await File.ReadAllTextAsync(Path.Combine(Path.GetDirectoryName(Lab.Script)!, "stacks/hello.yml"), ct);
+        (await lab.ClusterWithInputAsync(lab.Managers[0], "token", ["secret", "create", "counter_token", "-"], ct)).OrThrow();
+        (await lab.ClusterWithInputAsync(lab.Managers[0], example, ["stack", "deploy", "-c", "-", "hello"], ct)).OrThrow();
+        using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
+        await using var dashboard = await StartDashboardAsync(lab, place, ct);
+        List<int> times = [];
+        while (times.Count < 15)
+        {
+            await using var browser = await Browser.StartAsync(place, ct);
+            await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, ct); // the browser is busy with its own start
+            await browser.VisitAsync(dashboard.Greeting, "hello_", ct);
+            times.Add(int.Parse(await browser.RunAsync(FirstPaint, ct), null));
+        }
+
+        output.WriteLine($"first paint (the example): {string.Join(", ", times.Order())} ms");
+        (await lab.ClusterAsync(["stack", "rm", "hello"], ct)).OrThrow();
+        await lab.RemoveSecretAsync("counter_token", ct);
+    });
+
+    [Fact]
     public async Task Stays_small_and_smooth_with_5000_changing_tasks() =>
         await fixture.RunAsync(output, async (lab, ct) =>
     {
         var manager = lab.Managers[0];
-        var program = (await lab.ExecuteAsync(manager, ["which", "cluster"], ct)).OrThrow().Output;
         using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
-        await using var dashboard = await RunningProgram.StartAsync(
-            place, program, ["--socket", $"{lab.RunDirectory}/{manager}/clusterd.sock", "dashboard"], "http://", ct);
+        await using var dashboard = await StartDashboardAsync(lab, place, ct);
         await using var browser = await Browser.StartAsync(place, ct);
         await LoadAsync("of 0 services");
 
@@ -89,6 +109,13 @@ public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, ITestOutputHe
             output.WriteLine($"first paint ({shown}): {string.Join(", ", times)} ms");
         }
     });
+
+    private static async Task<RunningProgram> StartDashboardAsync(Lab lab, NamespaceThread place, CancellationToken ct)
+    {
+        var program = (await lab.ExecuteAsync(lab.Managers[0], ["which", "cluster"], ct)).OrThrow().Output;
+        return await RunningProgram.StartAsync(
+            place, program, ["--socket", $"{lab.RunDirectory}/{lab.Managers[0]}/clusterd.sock", "dashboard"], "http://", ct);
+    }
 
     /// <summary>Returns the bytes of the live stream up to the end of its first state.</summary>
     private static async Task<long> MeasureStateAsync(NamespaceThread place, string address, CancellationToken ct)

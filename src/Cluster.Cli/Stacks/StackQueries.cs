@@ -17,6 +17,11 @@ internal static class StackQueries
         this DaemonConnection daemon, Stack stack, CancellationToken ct) =>
         [.. (await daemon.ListServicesAsync(ct)).Where(row => StackOf(row.Service.Spec) == stack.Name)];
 
+    /// <summary>The same with less of each service.</summary>
+    public static async Task<IEnumerable<(Model.Objects.ServiceSummary Service, ServiceCounts Counts)>> ListStackSummariesAsync(
+        this DaemonConnection daemon, Stack stack, CancellationToken ct) =>
+        (await daemon.ListServiceSummariesAsync(ct)).Where(row => row.Service.Labels.Match($"{StackRecord.Label}={stack.Name}"));
+
     /// <summary>
     /// The error for a name that is no service's, but a stack's, or one that a service has in its Compose file. Null if
     /// it is neither.

@@ -1,5 +1,4 @@
 using Cluster.Cli.Services;
-using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Stacks;
 
@@ -25,8 +24,6 @@ internal sealed class StackServicesCommand : CliCommand
         ListFilter filter = ServiceTable.Filter(flags.GetValue(_filter) ?? []);
         Api.V1.Stack stack = await daemon.GetStackAsync(flags.GetRequiredValue(_stack), ct);
         await ServiceTable.WriteAsync(
-            Output,
-            (await daemon.ListServiceSummariesAsync(ct)).Where(row => row.Service.Labels.Match($"{StackRecord.Label}={stack.Name}")),
-            filter, flags.GetValue(_format), flags.GetValue(_quiet));
+            Output, await daemon.ListStackSummariesAsync(stack, ct), filter, flags.GetValue(_format), flags.GetValue(_quiet));
     }
 }

@@ -133,6 +133,23 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         Assert.Equal("000000000000\n", await _daemon.OkAsync("service", "list", "-q", "-f", "mode=replicated"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Lists_the_same_whether_or_not_the_manager_knows_summaries(bool knows)
+    {
+        Service web = Records.Web();
+        web.Spec.Labels["tier"] = "front";
+        (web.Spec.Scaling, web.Spec.Placement) = (new() { MinReplicas = 2, MaxReplicas = 9, CpuPercent = 60 }, new() { MaxReplicasPerNode = 3 });
+        _daemon.Control.Services.Add(web);
+        _daemon.Control.Counts.Add(new() { Desired = 2, Running = 1 });
+        _daemon.Control.KnowsSummaries = knows;
+
+        Assert.Equal(
+            "web 1/2 (2..9) (max 3 per node) lab/web:1\n",
+            await _daemon.OkAsync("service", "ls", "-f", "label=tier=front", "--format", "{{.Name}} {{.Replicas}} {{.Image}}"));
+    }
+
     [Fact]
     public async Task Lists_tasks_with_their_history_below()
     {

@@ -1,3 +1,4 @@
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;
@@ -110,8 +111,17 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
             await responseStream.WriteAsync(new CreateBackupResponse { Data = Google.Protobuf.ByteString.CopyFrom(part) });
     }
 
-    public override Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) =>
-        Task.FromResult(new ListServicesResponse { Services = { Services }, Counts = { Counts } });
+    /// <summary>Released managers do not.</summary>
+    public bool KnowsSummaries { get; set; } = true;
+
+    public override Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) => Task.FromResult(
+        request.Summaries && KnowsSummaries
+            ? new ListServicesResponse
+            {
+                Summaries = { Services.Select(service => global::Cluster.Model.Objects.ServiceSummary.Of(service.ToModel()).ToProto()) },
+                Counts = { Counts },
+            }
+            : new ListServicesResponse { Services = { Services }, Counts = { Counts } });
 
     /// <summary>How often a removed service is still found; null: for ever.</summary>
     public int? ServiceLingers { get; set; }

@@ -15,7 +15,7 @@ internal sealed class ServiceListCommand : CliCommand
     public ServiceListCommand(CliContext context)
         : base(context, "ls", "List services and their numbers of running tasks", "list")
     {
-        _filter = Texts("--filter", "Show only services with key=value: id, name, label, mode", "-f");
+        _filter = Texts("--filter", "Show only services with key=value: id or name (their beginning), label, mode", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Replicas}}'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
     }

@@ -34,7 +34,8 @@ internal static class ServiceTable
     private static string Completed(ServiceSummary service, ServiceCounts counts) => service.Mode switch
     {
         ServiceMode.ReplicatedJob => $" ({counts.Completed}/{service.Replicas} completed)",
-        ServiceMode.GlobalJob => $" ({counts.Completed}/{counts.Desired} completed)",
+        // A node that has gone down since it completed its task is no longer desired.
+        ServiceMode.GlobalJob => $" ({counts.Completed}/{Math.Max(counts.Completed, counts.Desired)} completed)",
         _ => service.Scaling is { } policy ? $" ({Model.Scaling.ScalingSyntax.FormatRange(policy)})" : "",
     };
 

@@ -41,6 +41,14 @@ public sealed class JobCommandTests : IAsyncLifetime
         Assert.Contains(error, await _daemon.FailAsync(["service", "create", "--name", "x", .. flags, "lab/web:1"]), StringComparison.Ordinal);
 
     [Fact]
+    public async Task Global_job_completes_no_more_than_its_total_when_a_node_is_lost()
+    {
+        _daemon.Control.Services[0].Spec.Mode = ServiceMode.GlobalJob;
+        _daemon.Control.Counts[0].Running = 0;
+        Assert.Equal("0/2 (3/3 completed)\n", await _daemon.OkAsync("service", "ls", "--format", "{{.Replicas}}"));
+    }
+
+    [Fact]
     public async Task Says_how_much_is_done_and_when_it_runs_next()
     {
         Assert.Equal(

@@ -149,32 +149,6 @@ build_next_programs() {
     mv "$staging" "$next_programs"
 }
 
-# The release whose data and programs must go on: upgrades are tried from there.
-release=2c7373d7
-
-# Native programs of the release, out of git's history: what people run. Sets $released_programs, to nothing where the history is missing.
-build_released_programs() {
-    local tree=$out/released/source staging=$out/released/$release.new compiled
-    released_programs=
-    as_caller git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || return 0
-    released_programs=$out/released/$release
-    lock_builds
-    if [[ ! -x $released_programs/clusterd || -e $released_programs/clusterd.dll ]]; then
-        install_packages "${compiler_packages[@]}"
-        step "compiling the programs of the release $release to native code: takes about 4 minutes on two processors, once"
-        as_caller rm -rf "$out/released"
-        as_caller mkdir -p "$tree" "$staging"
-        as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
-        dotnet_as_caller build "$tree/src/Native.proj" -v q -nologo "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:NativeOutput=$tree/native" \
-            </dev/null >"$out/released/log" 2>&1 ||
-            { cat "$out/released/log" >&2; die "building the release $release failed: see the compiler's messages above"; }
-        for compiled in "$tree"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller cp "$compiled" "$staging/"; done
-        as_caller rm -rf "$tree"
-        as_caller mv "$staging" "$released_programs"
-    fi
-    exec {build_lock}>&-
-}
-
 # One build at a time, since they share the projects' directories.
 lock_builds() {
     as_caller mkdir -p "$out/programs"

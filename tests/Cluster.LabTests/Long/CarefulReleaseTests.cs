@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
+using Cluster.LabTests.Routes;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Cluster.LabTests.Dashboard;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
+using Cluster.LabTests.Routes;
 using Xunit;
 using Xunit.Abstractions;
 

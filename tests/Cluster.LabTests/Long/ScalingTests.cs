@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
+using Cluster.LabTests.Routes;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Quorum;
+using Cluster.LabTests.Volumes;
 using Xunit;
 using Xunit.Abstractions;
 

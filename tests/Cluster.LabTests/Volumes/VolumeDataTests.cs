@@ -2,7 +2,7 @@ using Cluster.LabTests.Labs;
 using Xunit;
 using Xunit.Abstractions;
 
-namespace Cluster.LabTests.Long;
+namespace Cluster.LabTests.Volumes;
 
 public sealed class TwoMachinesFixture() : LabFixture(managers: 1, workers: 1);
 

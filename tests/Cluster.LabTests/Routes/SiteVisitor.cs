@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 
-namespace Cluster.LabTests.Long;
+namespace Cluster.LabTests.Routes;
 
 /// <summary>Visits sites from the machine beside the hosts, through one host whatever the name is.</summary>
 internal static class SiteVisitor

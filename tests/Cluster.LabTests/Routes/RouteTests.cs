@@ -4,7 +4,7 @@ using Cluster.LabTests.Network.Hosts;
 using Xunit;
 using Xunit.Abstractions;
 
-namespace Cluster.LabTests.Long;
+namespace Cluster.LabTests.Routes;
 
 /// <summary>Routes and forwarded ports, with real daemons, proxies and kernels.</summary>
 [Collection(RouteLabCollection.Name)]

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cluster.LabTests.Labs;
 
-namespace Cluster.LabTests.Long;
+namespace Cluster.LabTests.Volumes;
 
 /// <summary>Postgres on a volume, with a writer that remembers when each row was acknowledged.</summary>
 internal sealed class CopiedDatabase(Lab lab)

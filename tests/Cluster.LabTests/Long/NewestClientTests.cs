@@ -19,7 +19,7 @@ public sealed class NewestClientTests(SmallLabFixture fixture, ITestOutputHelper
     [Theory]
     [InlineData("docker")]
     [InlineData("compose")]
-    [InlineData("buildx")]
+    [InlineData("../../Docker/Clients/buildx")]
     [InlineData("node-libraries")]
     [InlineData("docker-py")]
     [InlineData("ansible")]

@@ -1,6 +1,6 @@
 #!/bin/bash
 # act runs a workflow of GitHub in containers: with files, a service, and an action that it builds.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 small_image small
 mkdir -p project/.github/workflows project/greet && cd project
 git init -q

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Ansible's modules of community.docker: the second run of a playbook changes nothing.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 mkdir image
 printf 'FROM lab/web:1\nLABEL tried=yes\nENV OWN=1\nVOLUME /own\n' >image/Dockerfile
 cat >play.yml <<'TEXT'

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Docker Compose: a project's life, with a build.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 small_image small
 mkdir -p shop/app && cd shop
 printf 'FROM small\nVOLUME /data\nCOPY page /page\n' >app/Dockerfile

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The command line of development containers builds an image, mounts the project, and runs commands in it.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 small_image small
 mkdir -p project/.devcontainer
 echo source >project/main

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Docker's library for Python, after a logout has left an empty list of logins.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 small_image small
 echo '{"auths": {}}' >.docker/config.json
 python - <<'TEXT'

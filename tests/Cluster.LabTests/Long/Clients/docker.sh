@@ -1,6 +1,6 @@
 #!/bin/bash
 # Docker's command line: what people do beyond the tutorials, and what once failed.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 small_image small
 says 'API version: +1\.5[4-9]' docker version
 is "$(dirname "$(docker volume inspect -f '{{.Mountpoint}}' "$(docker volume create)")" | sed 's|/volumes.*||')" \

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Programs that read and write images through the daemon: skopeo, dive and syft.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 small_image small
 copy() { skopeo --insecure-policy copy --src-daemon-host "$DOCKER_HOST" --dest-daemon-host "$DOCKER_HOST" "$@"; }
 copy docker-daemon:small:latest oci:layout:latest

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Prometheus finds containers, nodes, services and tasks, with the labels of their networks.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 docker run -d --name blog lab/web:1
 docker network create -d overlay front
 docker service create -d --name shop --replicas 2 --network front --publish 8097:80 lab/web:1

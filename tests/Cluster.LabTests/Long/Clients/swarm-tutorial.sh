@@ -1,6 +1,6 @@
 #!/bin/bash
 # The steps of Docker's tutorial for Swarm, with 'docker' or 'cluster': from three single machines to a drained node.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 cli=$1 swarm=swarm
 [[ $cli == docker ]] || swarm=node
 small_image alpine

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Traefik finds services of the cluster and containers of the machine by their labels.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 docker network create -d overlay --attachable front
 rule() { echo "traefik.http.routers.$1.rule=Host(\`$1.test\`)"; }
 docker service create -d --name shop --replicas 2 --network front --label "$(rule shop)" \

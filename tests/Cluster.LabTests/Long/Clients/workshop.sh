@@ -1,6 +1,6 @@
 #!/bin/bash
 # The steps of Docker's workshop for beginners, with 'docker' or 'cluster'. The application is our own, in Python.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "$0")/../../Docker/Clients/common.sh"
 cli=$1 image=
 [[ $cli == docker ]] || image=image
 small_image alpine

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
-# The start of each script here. A script runs on the manager of a lab, in an empty directory that is also its home.
+# The start of each script here and in Long/Clients.
+# A script runs on the manager of a lab, in an empty directory that is also its home.
 # Each line is shown, and must succeed. All containers, volumes and networks of the manager are removed at the end.
 set -eo pipefail
-scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+scripts=$(cd "$(dirname "$0")" && pwd -P)
 HOME=$(mktemp -d)
 cd "$HOME"
 mkdir .docker

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Traefik;
 
 namespace Cluster.Control.Routes;
 
@@ -61,12 +62,12 @@ public static class RouteCommands
         return true;
     }
 
-    /// <summary>Returns the services that may have routes, oldest first.</summary>
+    /// <summary>Returns the services on which the routes depend, oldest first.</summary>
     internal static List<(ServiceId Id, ServiceSpec Spec)> Candidates(StoreView view, bool readsLabels = false)
     {
         readsLabels |= SettingsOf(view).ReadsTraefikLabels;
         return [.. view.Services.Where(
-            service => !service.Removing && RouteTable.MayHaveRoutes(service.Spec, readsLabels))
+            service => !service.Removing && RouteTable.DependsOn(service.Spec, readsLabels))
             .OrderBy(static service => service.Meta.CreatedVersion)
             .Select(static service => (service.Id, service.Spec))];
     }
@@ -124,9 +125,12 @@ internal static class RouteChecks
         where route.NodePorts.Contains(port.PublishedPort)
         select ClusterError.FailedPrecondition(
             $"service {spec.Name} publishes port {port.PublishedPort}/tcp, which the nodes need for route "
-                + $"'{RouteSyntax.AddressOf(route)}' of service {service.Name}: publish another port, or use only "
-                    + "routes"))
+                + $"'{RouteSyntax.AddressOf(route)}' of service {service.Name}: {AdviceFor(spec)}"))
         .FirstOrDefault();
+
+    private static string AdviceFor(ServiceSpec publisher) => TraefikService.IsTraefik(publisher)
+        ? "deploy it with 'cluster stack deploy --stop-traefik'. Its guards protect routes only while the service exists"
+        : "publish another port, or use only routes";
 
     /// <summary>Refuses to remove a secret that has the certificate or key of a route.</summary>
     public static ClusterError? Removal(StoreView view, SecretRecord secret) => secret.Kind == SecretKind.Secret

@@ -10,9 +10,7 @@ public sealed record ServiceRoutes(ServiceId Id, string Name, ValueList<RouteSpe
     public bool Wakes { get; init; }
 
     /// <summary>The ports of the tasks that the proxies connect to.</summary>
-    public IEnumerable<int> Ports => Routes.Where(static route => !route.IsClosed)
-        .Where(static route => route.Redirect.Length == 0 || route.RedirectFrom.Length > 0)
-        .Select(static route => route.Port).Distinct();
+    public IEnumerable<int> Ports => Routes.Where(RouteProtection.ReachesTasks).Select(static route => route.Port).Distinct();
 }
 
 /// <summary>
@@ -40,11 +38,15 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
     public static bool MayHaveRoutes(ServiceSpec spec, bool readsLabels) =>
         !spec.Routes.IsEmpty || (readsLabels && TraefikLabels.AreOn(spec));
 
+    /// <summary>Whether a service can have routes, or is a Traefik whose configuration applies to those of others.</summary>
+    public static bool DependsOn(ServiceSpec spec, bool readsLabels) =>
+        MayHaveRoutes(spec, readsLabels) || (readsLabels && TraefikService.ConfiguresRoutes(spec));
+
     /// <param name="services">In order of precedence: of two conflicting routes the later one is left out.</param>
     /// <param name="readsLabels">Whether Traefik's labels count.</param>
     public static RouteTable Of(IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels)
     {
-        TraefikRoutes? traefik = readsLabels ? new(services.Select(static service => service.Spec)) : null;
+        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)]) : null;
         List<ServiceRoutes> routed = [];
         List<RouteNote> notes = [];
         Dictionary<string, List<(RouteSpec Route, string Service)>> taken = new(StringComparer.Ordinal);
@@ -56,9 +58,14 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
             foreach (RouteSpec route in spec.Routes.Concat(traefik?.Read(spec, remarks) ?? []))
             {
                 if (!taken.TryGetValue(route.Host, out var others)) taken[route.Host] = others = [];
-                if (others.Find(other => other.Route.ConflictsWith(route)).Service is { } holder)
+                if (others.Find(other => other.Route.ConflictsWith(route)) is ({ } winner, { } holder))
                 {
-                    remarks.Add($"route '{RouteSyntax.AddressOf(route)}' is not used: service {holder} has it already");
+                    bool mustClose = LosesProtection(route, winner);
+                    if (mustClose) routes.Add(route.Closed() with { Port = DefaultPortOf(route) });
+                    remarks.Add(mustClose
+                        ? $"route '{RouteSyntax.AddressOf(route)}' is closed and answers 403: service {holder} has it with "
+                            + "the same priority and different protection"
+                        : $"route '{RouteSyntax.AddressOf(route)}' is not used: service {holder} has it already");
                     continue;
                 }
 
@@ -81,6 +88,17 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
         .Where(static route => route.EndsTls).GroupBy(static route => route.Host, StringComparer.Ordinal)
         .Where(static host => host.All(static route => route.Certificate.Length == 0))
         .Select(static host => host.Key).Order(StringComparer.Ordinal);
+
+    /// <summary>Of two routers with the same priority Traefik may use either, so the one that protects cannot just be dropped.</summary>
+    private static bool LosesProtection(RouteSpec loser, RouteSpec winner)
+    {
+        bool areRouters = loser.Priority > 0 && (winner.Priority > 0 || winner.IsStream);
+        if (!areRouters || !loser.Protects()) return false;
+        bool coversPorts = winner.Tls == loser.Tls || winner.Tls == RouteTls.Optional;
+        bool protectsAlike = (winner.Users, winner.Allow, winner.RedirectFrom) == (loser.Users, loser.Allow, loser.RedirectFrom);
+        bool isAsSafe = !winner.ReachesTasks() || (loser.ReachesTasks() && protectsAlike);
+        return !(coversPorts && isAsSafe);
+    }
 
     private static int DefaultPortOf(RouteSpec route) => route.TcpPort > 0 ? route.TcpPort
         : route.Tls == RouteTls.Passthrough || route.Scheme == RouteScheme.Https ? RouteSpec.HttpsPort

@@ -33,6 +33,7 @@ internal sealed class RouteMap
 
         LiveRoute[] Ranked(params string[] names) => [.. names.Distinct().SelectMany(name => hosts[name])
             .OrderByDescending(static route => RankOf(route.Spec)).ThenByDescending(static route => route.Spec.IsClosed)
+            .ThenByDescending(static route => route.Spec.Priority > 0 && route.Spec.Protects())
             .ThenBy(route => Array.IndexOf(names, route.Spec.Host))
             .ThenByDescending(static route => route.Spec.Path.Length)
             .ThenByDescending(static route => route.Spec.Match == PathMatch.Exact)];
@@ -63,12 +64,14 @@ internal sealed class RouteMap
             if (spec.IsStream || !Matches(spec, path)) continue;
             if (isSecure && spec.Tls == RouteTls.Off)
             {
-                if (IsGuarded(spec)) guardedPlain ??= spec;
+                if (spec.IsGuarded()) guardedPlain ??= spec;
                 continue;
             }
 
             // A wider route must not answer over HTTPS for a path that another route guards over HTTP.
-            if (guardedPlain is not null && IsWider(spec, guardedPlain)) return null;
+            // Nor must a router that Traefik may serve over HTTP alone, where that guard outranks it.
+            bool isPlainRouter = spec is { Priority: > 0, Tls: RouteTls.Optional };
+            if (guardedPlain is not null && (isPlainRouter || IsWider(spec, guardedPlain))) return null;
             if (isSecure || spec.Tls != RouteTls.Required)
                 return secure is null || IsAsNarrow(spec, secure.Spec) ? route : secure;
             secure ??= route;
@@ -84,9 +87,6 @@ internal sealed class RouteMap
     /// <summary>A wider route must not answer plain requests for a path that another route guards over HTTPS.</summary>
     private static bool IsAsNarrow(RouteSpec plain, RouteSpec secure) =>
         plain.Tls == RouteTls.Off && plain.Host == secure.Host && plain.Path == secure.Path;
-
-    private static bool IsGuarded(RouteSpec route) =>
-        route.IsClosed || !route.Users.IsEmpty || !route.Allow.IsEmpty || !route.Deny.IsEmpty;
 
     /// <summary>Compares two routes that match the same request.</summary>
     private static bool IsWider(RouteSpec route, RouteSpec other) =>

@@ -50,7 +50,6 @@ public sealed class TraefikRoutesTests
     [InlineData("routers.admin.middlewares=sso", "middlewares.sso.forwardauth.address=http://sso")]
     [InlineData("routers.admin.middlewares=sso@file")]
     [InlineData("routers.admin.middlewares=missing")]
-    [InlineData("routers.admin.middleware=typo")]
     [InlineData("routers.admin.service=noop@internal")]
     [InlineData("routers.admin.service=noop@internal", "routers.admin.tls=true", "routers.admin.middlewares=m",
         "middlewares.m.redirectscheme.scheme=https")]

@@ -32,7 +32,7 @@ internal static class RouteItems
 
     private static ServiceSpec? RoutedSpec(StoreView view, object? row) =>
         row is ServiceRecord { Removing: false } service
-        && RouteTable.MayHaveRoutes(service.Spec, RouteCommands.SettingsOf(view).ReadsTraefikLabels) ? service.Spec
+        && RouteTable.DependsOn(service.Spec, RouteCommands.SettingsOf(view).ReadsTraefikLabels) ? service.Spec
         : null;
 
     private static AssignmentItem Of(ServiceRoutes service) =>

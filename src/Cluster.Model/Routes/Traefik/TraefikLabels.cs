@@ -17,16 +17,15 @@ internal sealed class TraefikLabels
     private readonly SortedDictionary<string, SortedDictionary<string,
         TraefikObject>> _sections = new(StringComparer.Ordinal);
 
-    /// <summary>
-    /// Reads the service's labels as Traefik does for Swarm, or else the container's as it does for Docker.
-    /// </summary>
-    public TraefikLabels(ServiceSpec spec)
+    public TraefikLabels(Labels labels)
     {
         foreach (string section in Sections) _sections[section] = new(StringComparer.Ordinal);
-        foreach ((string label, string value) in (Has(spec.Labels) ? spec.Labels : spec.Container.Labels).Items)
+        foreach ((string label, string value) in labels.Items)
         {
             if (!IsOwn(label)) continue;
             string key = label[Prefix.Length..];
+            if (!TraefikLabelSchema.IsValid(key, value))
+                Problem ??= $"label {label} is not valid, and Traefik serves no router of a service with such a label";
             if (key.Equals("enable", StringComparison.OrdinalIgnoreCase))
             {
                 IsEnabled = IsTrue(value);
@@ -35,7 +34,9 @@ internal sealed class TraefikLabels
                 && _sections.TryGetValue($"{protocol}.{kind}".ToLowerInvariant(), out var objects))
             {
                 if (!objects.TryGetValue(name, out TraefikObject? found)) objects[name] = found = new(name);
-                found.Values[rest] = value.Trim();
+
+                // The length of a rule is its priority, with any white space around it.
+                found.Values[rest] = rest.Equals("rule", StringComparison.OrdinalIgnoreCase) ? value : value.Trim();
             }
             else if (!Needless.Contains(key, StringComparer.OrdinalIgnoreCase))
             {
@@ -47,6 +48,9 @@ internal sealed class TraefikLabels
     /// <summary>Null without the label <c>traefik.enable</c>.</summary>
     public bool? IsEnabled { get; }
 
+    /// <summary>Why Traefik would reject all these labels, or null.</summary>
+    public string? Problem { get; }
+
     public List<string> Unknown { get; } = [];
 
     /// <param name="section">Such as <c>http.routers</c>.</param>
@@ -56,6 +60,9 @@ internal sealed class TraefikLabels
 
     public static bool IsTrue(string? value) => value?.Trim().ToLowerInvariant() is "true" or "1" or "t";
 
+    /// <summary>Reads the value of a key that has options, such as <c>tls</c>: no value turns it on too.</summary>
+    public static bool EnablesSection(string value) => value.ToLowerInvariant() is "" or "true";
+
     public static string[] ListOf(string? value) =>
         value?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
@@ -64,7 +71,7 @@ internal sealed class TraefikLabels
     /// </summary>
     public static string LocalName(string name) => name.Split('@') is [var own, "docker" or "swarm"] ? own : name;
 
-    private static bool Has(Labels labels) => labels.Items.Keys.Any(IsOwn);
+    public static bool Has(Labels labels) => labels.Items.Keys.Any(IsOwn);
 
     private static bool IsOwn(string label) => label.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 }

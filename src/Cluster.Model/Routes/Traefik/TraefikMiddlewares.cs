@@ -33,7 +33,14 @@ internal sealed class TraefikMiddlewares
     /// <summary>Null for a name that services define in different ways.</summary>
     private readonly Dictionary<string, TraefikObject?> _known = new(StringComparer.Ordinal);
 
-    public void Define(TraefikObject middleware) => _known[middleware.Name] =
+    /// <summary>Adds the middlewares of labels that Traefik accepts.</summary>
+    public void Define(TraefikSource source)
+    {
+        if (source.Labels is not { IsEnabled: true, Problem: null }) return;
+        foreach (TraefikObject middleware in source.Labels["http.middlewares"].Values) Define(middleware);
+    }
+
+    private void Define(TraefikObject middleware) => _known[middleware.Name] =
         !_known.TryGetValue(middleware.Name, out TraefikObject? other)
             || other?.Values.SequenceEqual(middleware.Values) == true
             ? middleware
@@ -48,6 +55,8 @@ internal sealed class TraefikMiddlewares
             if (!_known.TryGetValue(TraefikLabels.LocalName(name), out TraefikObject? middleware))
                 return ClusterError.Invalid($"no label defines middleware {name}");
             if (middleware is null) return ClusterError.Invalid($"services define middleware {name} in different ways");
+            if (middleware.Values.Keys.DistinctBy(static key => key.Split('.')[0].ToLowerInvariant()).Count() > 1)
+                return ClusterError.Invalid($"middleware {name} has several types, which Traefik rejects");
             foreach (string inner in TraefikLabels.ListOf(middleware["chain.middlewares"]).Reverse()) open.Push(inner);
             foreach ((string key, string value) in middleware.Values)
             {
@@ -76,13 +85,16 @@ internal sealed class TraefikMiddlewares
         return key.ToLowerInvariant().Split('.', 3) switch
         {
             ["chain", "middlewares"] or ["stripprefix", "forceslash"] => route,
+            ["redirectscheme", _] when middleware["redirectscheme.scheme"] is null => null,
+            ["redirectregex", _] when middleware["redirectregex.regex"] is null => null,
             ["basicauth", "realm"] when middleware["basicauth.users"] is not null => route,
             ["redirectscheme", "permanent"] or ["redirectregex", "permanent" or "replacement"] => route,
             ["redirectscheme", "port"] when value == "443" => route,
             ["redirectscheme", "scheme"] when value == "https" =>
                 ToHttps(route, TraefikLabels.IsTrue(middleware["redirectscheme.permanent"])),
             ["headers", "sslredirect"] => isOn ? ToHttps(route, isPermanent: true) : route,
-            ["redirectregex", "regex"] when route.Redirect.Length == 0 => route with
+            ["headers", "ssltemporaryredirect"] => isOn ? ToHttps(route, isPermanent: false) : route,
+            ["redirectregex", "regex"] when route.Redirect.Length == 0 && TraefikPatterns.IsPortable(value) => route with
             {
                 RedirectFrom = value,
                 Redirect = middleware["redirectregex.replacement"] ?? "",
@@ -118,7 +130,7 @@ internal sealed class TraefikMiddlewares
 
     private static RouteSpec ToHttps(RouteSpec route, bool isPermanent) => route.Tls == RouteTls.Off
         ? route with { Redirect = RouteSpec.ToHttps, RedirectFrom = "", IsPermanent = isPermanent }
-        : route with { Tls = RouteTls.Required };
+        : route;
 
     private static RouteSpec Answering(RouteSpec route, string header) =>
         route with { ResponseHeaders = [.. route.ResponseHeaders, header] };

@@ -3,134 +3,84 @@ using System.Globalization;
 namespace Cluster.Model.Routes.Traefik;
 
 /// <summary>
-/// Turns Traefik's routers into routes. A router with something that is not understood is never served without it.
-/// Leaving it out is not enough either, because a wider router would then take the requests that it guarded: it
-/// becomes a closed route.
+/// Turns the Traefik labels of all services into routes, under the static configuration of their Traefik. A request
+/// that Traefik would challenge, redirect to HTTPS or not route must not reach a task.
 /// </summary>
 internal sealed class TraefikRoutes
 {
-    private static readonly string[] PlainEntries = ["web", "http", "insecure", "web-insecure"];
-    private static readonly string[] SecureEntries = ["websecure", "web-secure", "web-secured", "https", "secure"];
+    private readonly Dictionary<ServiceSpec, (List<LabelRoute> Routes, List<string> Notes)> _services =
+        new(ReferenceEqualityComparer.Instance);
 
-    private readonly TraefikMiddlewares _middlewares = new();
+    private readonly TraefikPatterns _patterns = new();
+    private readonly TraefikInstance[] _instances;
+    private readonly LabelRouteResolver _resolver;
 
-    public TraefikRoutes(IEnumerable<ServiceSpec> services)
+    public TraefikRoutes(IReadOnlyList<ServiceSpec> services)
     {
-        foreach (TraefikLabels labels in services.Where(TraefikLabels.AreOn)
-            .Select(static spec => new TraefikLabels(spec)))
-        {
-            if (labels.IsEnabled != true) continue;
-            foreach (TraefikObject middleware in labels["http.middlewares"].Values) _middlewares.Define(middleware);
-        }
+        ServiceSpec[] labelled = [.. services.Where(TraefikLabels.AreOn)];
+        foreach (ServiceSpec service in labelled) _services[service] = ([], []);
+        _instances = TraefikInstance.FindAll(services);
+        foreach (TraefikInstance traefik in _instances) ReadBehind(traefik, labelled);
+        _resolver = new(
+            [.. labelled.SelectMany(service => _services[service].Routes)],
+            [.. services.SelectMany(static service => service.Routes)],
+            _patterns);
     }
 
     /// <param name="notes">Receives a sentence for each label that has no effect, or closes a route.</param>
     public List<RouteSpec> Read(ServiceSpec spec, List<string> notes)
     {
-        if (!TraefikLabels.AreOn(spec)) return [];
-        TraefikLabels labels = new(spec);
-        if (labels.IsEnabled is null)
-            notes.Add("its Traefik labels are not read, because traefik.enable=true is missing");
-        if (labels.IsEnabled != true) return [];
-        if (spec.Network != NetworkMode.Bridge)
+        if (!_services.TryGetValue(spec, out var own)) return [];
+        notes.AddRange(own.Notes);
+        return [.. own.Routes.SelectMany(route => _resolver.Resolve(route, notes)).Distinct()];
+    }
+
+    /// <summary>Reads the routers behind one Traefik. They can use the middlewares of every service that it sees.</summary>
+    private void ReadBehind(TraefikInstance traefik, ServiceSpec[] services)
+    {
+        TraefikMiddlewares middlewares = new();
+        List<TraefikSource> sources = [];
+        foreach (ServiceSpec service in services)
         {
-            notes.Add("its Traefik labels are not read, because it is on the host's network or has none");
-            return [];
+            bool isBehind = TraefikInstance.InFrontOf(service, _instances).Contains(traefik);
+            List<string> notes = isBehind ? _services[service].Notes : [];
+            foreach (TraefikSource source in TraefikSource.Of(service, traefik, _patterns, notes))
+            {
+                middlewares.Define(source);
+                if (isBehind) sources.Add(source);
+            }
         }
 
-        notes.AddRange(labels.Unknown.Select(static label => $"label {label} is not understood"));
-        List<RouteSpec> routes = [.. labels["http.routers"].Values.SelectMany(router => Http(router, labels, notes))];
-
-        // A closed router of unknown hosts closes this service's sites, not those of the whole cluster.
-        string[] hosts =
-            [.. routes.Where(static route => !route.IsClosed).Select(static route => route.Host).Distinct()];
-        return
-        [
-            .. routes.SelectMany(route => route is { IsClosed: true, Host: RouteSpec.AnyHost }
-                ? hosts.Select(host => route with { Host = host })
-                : [route]).Distinct(),
-            .. labels["tcp.routers"].Values.SelectMany(router => Tcp(router, labels, notes)),
-        ];
-    }
-
-    private IEnumerable<RouteSpec> Http(TraefikObject router, TraefikLabels labels, List<string> notes)
-    {
-        if (router["rule"] is not { Length: > 0 } text) return LeaveOut(router, "it has no rule", notes);
-        if (router["service"] is { } service && service.EndsWith("@internal", StringComparison.Ordinal)
-            && service != "noop@internal")
-            return LeaveOut(router, $"{service} is a part of Traefik itself", notes);
-        TraefikRule rule = new(text);
-        string[] entries = TraefikLabels.ListOf(router["entrypoints"]?.ToLowerInvariant());
-        bool isPlain = entries.Intersect(PlainEntries).Any(), isSecure = entries.Intersect(SecureEntries).Any();
-        if (entries.Length > 0 && !isPlain && !isSecure)
-            return LeaveOut(
-                router, $"entry point {entries[0]} is not known to be port 80 (web) or 443 (websecure)", notes);
-        bool hasTls = HasTls(router);
-
-        // A router without TLS is for plain requests, unless TLS is set on the entry point, which labels do not tell.
-        // Another router that asks for TLS is a sign that it is not.
-        if (!hasTls && isPlain == isSecure && labels["http.routers"].Values.Any(HasTls))
-            (isPlain, isSecure) = (true, false);
-        RouteSpec basis = new()
+        ILookup<string, TraefikSource> byRouter = sources
+            .SelectMany(static source => source.Labels["http.routers"].Keys, static (source, name) => (source, name))
+            .ToLookup(static pair => pair.name, static pair => pair.source, StringComparer.Ordinal);
+        foreach (TraefikSource source in sources)
         {
-            Host = RouteSpec.AnyHost,
-            Tls = isPlain && !isSecure ? RouteTls.Off : hasTls || (isSecure && !isPlain)
-                ? RouteTls.Required
-                : RouteTls.Optional,
-            Priority = int.TryParse(router["priority"], CultureInfo.InvariantCulture, out int priority) && priority != 0
-                ? Math.Max(1, priority)
-                : text.Length,
-        };
-        if (hasTls && basis.Tls == RouteTls.Off) return LeaveOut(router, "it asks for TLS on port 80", notes);
-        Result<RouteSpec> route = Complete(basis, router, labels, notes);
-        if (rule.Unknown is { } part)
-        {
-            if (route is { IsOk: true,
-                Value: { Users.IsEmpty: true, Allow.IsEmpty: true, Redirect: "" or RouteSpec.ToHttps } })
-                return LeaveOut(router, $"{part} is not understood", notes);
-            route = ClusterError.Invalid($"{part} is not understood");
+            (List<LabelRoute> routes, List<string> notes) = _services[source.Service];
+            foreach (TraefikObject router in source.Labels["http.routers"].Values)
+            {
+                string? namesake = traefik == TraefikInstance.None ? null : FindNamesake(router, source, byRouter[router.Name]);
+                routes.AddRange(new TraefikRouter(router, source, traefik.EntryPoints, middlewares, notes) { Namesake = namesake }.Read());
+            }
+
+            foreach (TraefikObject router in source.Labels["tcp.routers"].Values)
+                routes.AddRange(Tcp(router, source, traefik.EntryPoints, notes));
         }
-
-        if (route.Error is { } error) notes.Add($"router {router.Name} is closed and answers 403: {error.Message}");
-        RouteSpec result = route.IsOk ? route.Value : basis with { IsClosed = true };
-        return rule.Alternatives.Select(one => result with { Host = one.Host, Path = one.Path, Match = one.Match });
     }
 
-    private static bool HasTls(TraefikObject router) => TraefikLabels.IsTrue(router["tls"])
-        || router.Values.Keys.Any(static key => key.StartsWith("tls.", StringComparison.OrdinalIgnoreCase));
-
-    private Result<RouteSpec> Complete(RouteSpec route, TraefikObject router, TraefikLabels labels, List<string> notes)
-    {
-        if (router.Values.Keys.FirstOrDefault(static key => !IsKnown(key.ToLowerInvariant())) is { } unknown)
-            return ClusterError.Invalid($"{unknown} is not understood");
-        Result<RouteSpec> result = _middlewares.Apply(route, TraefikLabels.ListOf(router["middlewares"]), notes);
-        if (result.IsOk && router["service"] == "noop@internal")
-            result = WithoutService(result.Value, route.Tls);
-        else if (result is { IsOk: true, Value: { Redirect: "" } or { RedirectFrom.Length: > 0 } })
-            result = WithService(result.Value, router, labels["http.services"], notes);
-        return result.IsOk && RouteValidator.Validate(result.Value) is { } invalid
-            ? ClusterError.Invalid(invalid.Message.Split(": ", 2)[^1])
-            : result;
-    }
-
-    /// <summary>A router of <c>noop@internal</c> must redirect every request, so that none reaches a task.</summary>
-    /// <param name="entry">The router's TLS before its middlewares were applied.</param>
-    private static Result<RouteSpec> WithoutService(RouteSpec route, RouteTls entry) => route switch
-    {
-        { Redirect: "", Tls: RouteTls.Required } when entry == RouteTls.Optional =>
-            route with { Tls = RouteTls.Off, Redirect = RouteSpec.ToHttps },
-        { Redirect: RouteSpec.ToHttps, Tls: RouteTls.Off } => route,
-        _ => ClusterError.Invalid("noop@internal is understood only with a redirect from HTTP to HTTPS"),
-    };
+    private static string? FindNamesake(TraefikObject router, TraefikSource source, IEnumerable<TraefikSource> owners) => owners
+        .Where(other => other.Provider.ReadsServices == source.Provider.ReadsServices)
+        .FirstOrDefault(other => !other.Labels["http.routers"][router.Name].Values.SequenceEqual(router.Values))
+        ?.Service.Name;
 
     /// <summary><c>tls.options</c> is missing on purpose: it may ask for client certificates.</summary>
-    private static bool IsKnown(string key) =>
+    public static bool IsKnown(string key) =>
         key is "rule" or "rulesyntax" or "entrypoints" or "priority" or "service" or "middlewares" or "tls"
             or "tls.certresolver"
             || key.StartsWith("tls.domains", StringComparison.Ordinal)
             || key.StartsWith("observability.", StringComparison.Ordinal);
 
-    private static Result<RouteSpec> WithService(
+    public static Result<RouteSpec> WithService(
         RouteSpec route, TraefikObject router, SortedDictionary<string, TraefikObject> services, List<string> notes)
     {
         TraefikObject? service = services.Values.FirstOrDefault();
@@ -176,29 +126,27 @@ internal sealed class TraefikRoutes
         }
     }
 
-    /// <summary>
-    /// Only TLS that is passed through by name is understood: labels do not tell the port of an entry point.
-    /// </summary>
-    private static IEnumerable<RouteSpec> Tcp(TraefikObject router, TraefikLabels labels, List<string> notes)
+    /// <summary>Only TLS that is passed through by name on port 443 is understood.</summary>
+    private static IEnumerable<LabelRoute> Tcp(
+        TraefikObject router, TraefikSource source, TraefikEntryPoints entryPoints, List<string> notes)
     {
         TraefikRule rule = new(router["rule"] ?? "");
-        Result<RouteSpec> route =
-            WithService(new() { Tls = RouteTls.Passthrough }, router, labels["tcp.services"], notes);
-        string[] entries = TraefikLabels.ListOf(router["entrypoints"]?.ToLowerInvariant());
-        if (!TraefikLabels.IsTrue(router["tls.passthrough"]) || rule.Unknown is not null || !route.IsOk
-            || router["middlewares"] is not null || (entries.Length > 0 && !entries.Intersect(SecureEntries).Any())
-            || router.Values.Keys.Any(
-                static key => key.ToLowerInvariant() is var own && own != "tls.passthrough" && !IsKnown(own))
-            || rule.Alternatives.Exists(static one => one.Path.Length > 0))
-            return LeaveOut(router,
-                "only HostSNI with tls.passthrough on websecure is understood for TCP; use a route tcp:PORT", notes);
-        return rule.Alternatives.Select(
-            one => new RouteSpec { Host = one.Host, Tls = RouteTls.Passthrough, Port = route.Value.Port });
-    }
+        Result<RouteSpec> route = WithService(new(), router, source.Labels["tcp.services"], notes);
+        RouterPorts ports = entryPoints.PortsOf(TraefikLabels.ListOf(router["entrypoints"]), hasTls: true, serviceHasTls: true);
+        bool mayBeGuarded = router["middlewares"] is not null || router.Values.Keys.Any(
+            static key => key.ToLowerInvariant() is var own && own != "tls.passthrough" && !IsKnown(own));
+        bool isByName = rule.Unknown is null && rule.Alternatives.TrueForAll(static one => one.Path.Length == 0);
+        bool isPassedThrough = TraefikLabels.IsTrue(router["tls.passthrough"]) && ports.Secure is not null;
 
-    private static RouteSpec[] LeaveOut(TraefikObject router, string reason, List<string> notes)
-    {
-        notes.Add($"router {router.Name} is left out: {reason}");
-        return [];
+        string? problem = source.Unserved ?? source.Problem;
+        if (!isByName || !isPassedThrough || mayBeGuarded || !route.IsOk)
+            problem ??= "only HostSNI with tls.passthrough on websecure is understood for TCP; use a route tcp:PORT";
+        IEnumerable<RouteSpec> hosts =
+            rule.Alternatives.Select(static one => new RouteSpec { Host = one.Host, Tls = RouteTls.Passthrough });
+        if (problem is null) return hosts.Select(host => new LabelRoute(host with { Port = route.Value.Port }));
+
+        notes.Add($"router {router.Name} is left out: {problem}");
+        if (!mayBeGuarded || ports.Secure is null) return [];
+        return hosts.Select(static host => new LabelRoute(host.Closed()) { IsBlocker = true });
     }
 }

@@ -6,22 +6,21 @@ namespace Cluster.Model.Routes.Traefik;
 /// </summary>
 internal sealed class TraefikRule
 {
-    private const int MaxDepth = 16;
-
     private static readonly RouteSpec Everything = new() { Host = RouteSpec.AnyHost };
 
     /// <summary>The usual ways to write "any host" in Traefik 2 and 3, after the name of a variable.</summary>
     private static readonly string[] AnyHosts = [".+", ".*", "^.+$", "^.*$", "[a-z-.]+"];
 
-    private readonly string _text;
-    private int _at;
-    private bool _isMalformed;
+    private readonly TraefikScanner _scanner;
+    private readonly Func<string, bool>? _mayMatchHost;
 
-    public TraefikRule(string text)
+    /// <param name="mayMatchHost">For a reading that concerns one host: whether a pattern of <c>HostRegexp</c> may match it.</param>
+    public TraefikRule(string text, Func<string, bool>? mayMatchHost = null)
     {
-        _text = text;
+        _scanner = new(text);
+        _mayMatchHost = mayMatchHost;
         Alternatives = Either(0);
-        if (!_isMalformed && _text.AsSpan(_at).IsWhiteSpace()) return;
+        if (_scanner.IsComplete) return;
         (Unknown, Alternatives) = ($"rule '{text}'", [Everything]);
     }
 
@@ -32,18 +31,18 @@ internal sealed class TraefikRule
     private List<RouteSpec> Either(int depth)
     {
         List<RouteSpec> result = Both(depth);
-        while (Take("||")) result.AddRange(Both(depth));
+        while (_scanner.Take("||")) result.AddRange(Both(depth));
         return result;
     }
 
     private List<RouteSpec> Both(int depth)
     {
         List<RouteSpec> result = One(depth);
-        while (Take("&&"))
+        while (_scanner.Take("&&"))
         {
             List<RouteSpec> right = One(depth);
             result = [.. result.SelectMany(_ => right, Combine).Take(RouteValidator.MaxRoutes + 1)];
-            _isMalformed |= result.Count > RouteValidator.MaxRoutes;
+            _scanner.Require(result.Count <= RouteValidator.MaxRoutes);
         }
 
         return result;
@@ -59,30 +58,25 @@ internal sealed class TraefikRule
 
     private List<RouteSpec> One(int depth)
     {
-        _isMalformed |= depth > MaxDepth;
-        if (_isMalformed) return [];
-        if (Take("!"))
+        _scanner.Require(depth <= TraefikScanner.MaxDepth);
+        if (_scanner.IsMalformed) return [];
+        if (_scanner.Take("!"))
         {
             One(depth + 1);
             return [NotUnderstood("'!' in a rule")];
         }
 
-        if (Take("("))
+        if (_scanner.Take("("))
         {
             List<RouteSpec> inner = Either(depth + 1);
-            _isMalformed |= !Take(")");
+            _scanner.Require(_scanner.Take(")"));
             return inner;
         }
 
-        int start = _at;
-        while (_at < _text.Length && char.IsAsciiLetter(_text[_at])) _at++;
-        string matcher = _text[start.._at];
-        List<RouteSpec> result = [];
-        _isMalformed |= !Take("(");
-        do result.Add(Match(matcher, Quoted()));
-        while (Take(","));
-        _isMalformed |= !Take(")");
-        return result;
+        (string matcher, List<string> values) = _scanner.TakeCall();
+        if (_mayMatchHost is not null && matcher.Equals("hostregexp", StringComparison.OrdinalIgnoreCase))
+            values.RemoveAll(pattern => !_mayMatchHost(pattern));
+        return [.. values.Select(value => Match(matcher, value))];
     }
 
     private RouteSpec Match(string matcher, string value)
@@ -108,23 +102,5 @@ internal sealed class TraefikRule
     {
         Unknown ??= part;
         return Everything;
-    }
-
-    private string Quoted()
-    {
-        int end = Take("`") || Take("\"") ? _text.IndexOf(_text[_at - 1], _at) : -1;
-        _isMalformed |= end < 0;
-        if (end < 0) return "";
-        string value = _text[_at..end];
-        _at = end + 1;
-        return value;
-    }
-
-    private bool Take(string token)
-    {
-        while (_at < _text.Length && char.IsWhiteSpace(_text[_at])) _at++;
-        if (!_text.AsSpan(_at).StartsWith(token, StringComparison.Ordinal)) return false;
-        _at += token.Length;
-        return true;
     }
 }

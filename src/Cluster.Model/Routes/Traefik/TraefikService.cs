@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Model.Specs;
 
 namespace Cluster.Model.Routes.Traefik;
@@ -5,9 +6,74 @@ namespace Cluster.Model.Routes.Traefik;
 /// <summary>Recognizes the Traefik of a stack, whose ports the nodes need once the cluster reads Traefik's labels.</summary>
 public static class TraefikService
 {
-    /// <summary>Returns whether the service runs Traefik's image and publishes port 80 or 443.</summary>
-    public static bool IsTraefik(ServiceSpec service) =>
-        service.Container.Image.Split('@')[0].Split('/')[^1].Split(':')[0] == "traefik" && service.Ports.Any(IsWebPort);
+    /// <summary>
+    /// The owner's label on a Traefik service. <c>files</c> says that the configuration which the cluster cannot read
+    /// protects nothing; <c>all</c> says so of the arguments too.
+    /// </summary>
+    public const string IgnoreLabel = "cluster.traefik.ignore";
+
+    /// <summary>Keeps the public TCP ports of a stopped Traefik, as <c>80:8000,443:8443</c>.</summary>
+    public const string PortsLabel = "cluster.traefik.ports";
+
+    /// <summary>Returns whether the service runs Traefik and publishes port 80 or 443.</summary>
+    public static bool IsTraefik(ServiceSpec service) => service.Ports.Any(IsWebPort) && RunsTraefik(service.Container);
 
     public static bool IsWebPort(PortSpec port) => port.PublishedPort is RouteSpec.HttpPort or RouteSpec.HttpsPort;
+
+    /// <summary>Returns whether the service is a Traefik whose configuration applies to routes from labels.</summary>
+    public static bool ConfiguresRoutes(ServiceSpec service) =>
+        RunsTraefik(service.Container) && service.Labels.Get(IgnoreLabel) != "all";
+
+    /// <summary>Returns whether the service is stopped, and nothing tells which ports it published.</summary>
+    public static bool HasUnknownPorts(ServiceSpec service) =>
+        service is { Mode: ServiceMode.Replicated, Replicas: 0, Ports.IsEmpty: true, Network: NetworkMode.Bridge }
+        && service.Labels.Get(PortsLabel) is null;
+
+    /// <summary>Returns the service without tasks and ports. Its arguments and labels still apply to routes.</summary>
+    public static ServiceSpec Stop(ServiceSpec service)
+    {
+        string ports = string.Join(',', PublicPortsOf(service).Select(static port => $"{port.Published}:{port.Target}"));
+        return service with
+        {
+            Labels = service.Labels.With(PortsLabel, ports),
+            Mode = ServiceMode.Replicated,
+            Replicas = 0,
+            Scaling = null,
+            Ports = [],
+            DependsOn = [],
+        };
+    }
+
+    /// <summary>Returns the TCP ports that other machines reach, or reached before the service was stopped.</summary>
+    internal static List<(int Published, int Target)> PublicPortsOf(ServiceSpec service)
+    {
+        if (service.Network == NetworkMode.Host)
+        {
+            return [(RouteSpec.HttpPort, RouteSpec.HttpPort), (RouteSpec.HttpsPort, RouteSpec.HttpsPort)];
+        }
+
+        if (!service.Ports.IsEmpty)
+        {
+            return service.Ports
+                .Where(static port => port is { Protocol: PortProtocol.Tcp, IsLoopbackOnly: false })
+                .Select(static port => (port.PublishedPort, port.TargetPort))
+                .ToList();
+        }
+
+        List<(int, int)> ports = [];
+        foreach (string pair in TraefikLabels.ListOf(service.Labels.Get(PortsLabel)))
+        {
+            if (pair.Split(':') is [var left, var right]
+                && int.TryParse(left, CultureInfo.InvariantCulture, out int published)
+                && int.TryParse(right, CultureInfo.InvariantCulture, out int target))
+            {
+                ports.Add((published, target));
+            }
+        }
+
+        return ports;
+    }
+
+    private static bool RunsTraefik(ContainerSpec container) =>
+        container.Image.Split('@')[0].Split('/')[^1].Split(':')[0] == "traefik" || TraefikArguments.AreIn(container);
 }

@@ -1,0 +1,50 @@
+namespace Cluster.Model.Routes;
+
+/// <summary>Tells which routes keep requests away from tasks, and which other routes could bypass them.</summary>
+public static class RouteProtection
+{
+    /// <summary>Whether the route refuses or challenges some clients.</summary>
+    public static bool IsGuarded(this RouteSpec route) =>
+        route.IsClosed || !route.Users.IsEmpty || !route.Allow.IsEmpty || !route.Deny.IsEmpty;
+
+    /// <summary>Whether the route refuses, challenges or redirects some requests.</summary>
+    public static bool Protects(this RouteSpec route) => route.IsGuarded() || route.Redirect.Length > 0;
+
+    /// <summary>Whether the route forwards any request to a task.</summary>
+    public static bool ReachesTasks(this RouteSpec route)
+    {
+        bool alwaysRedirects = route.Redirect.Length > 0 && route.RedirectFrom.Length == 0;
+        return !route.IsClosed && !alwaysRedirects;
+    }
+
+    /// <summary>Whether one request may match the hosts and paths of both routes.</summary>
+    public static bool Overlaps(this RouteSpec route, RouteSpec other)
+    {
+        if (route.TcpPort > 0 || other.TcpPort > 0)
+        {
+            return false;
+        }
+
+        bool shareHost = CoversHost(route.Host, other.Host) || CoversHost(other.Host, route.Host);
+        bool sharePath = CoversPath(route, other.Path) || CoversPath(other, route.Path);
+        return shareHost && sharePath;
+    }
+
+    /// <summary>Returns a route that matches the same requests and refuses all of them.</summary>
+    public static RouteSpec Closed(this RouteSpec route) =>
+        new()
+        {
+            Host = route.Host,
+            Path = route.Path,
+            Match = route.Match,
+            Tls = route.Tls,
+            Priority = route.Priority,
+            IsClosed = true,
+        };
+
+    private static bool CoversHost(string pattern, string host) =>
+        pattern is ['*', .. var suffix] ? host.EndsWith(suffix, StringComparison.Ordinal) : pattern == host;
+
+    private static bool CoversPath(RouteSpec route, string path) =>
+        route.Match == PathMatch.Exact ? path == route.Path : path.StartsWith(route.Path, StringComparison.Ordinal);
+}

@@ -1,0 +1,94 @@
+using System.Globalization;
+
+namespace Cluster.Model.Routes.Traefik;
+
+/// <summary>A port on which Traefik listens, and what it applies to all routers there.</summary>
+internal sealed record TraefikEntryPoint(string Name)
+{
+    /// <summary>Options that keep nobody out.</summary>
+    private static readonly string[] Harmless =
+    [
+        "allowacmebypass",
+        "forwardedheaders",
+        "http.encodequerysemicolons",
+        "http.maxheaderbytes",
+        "http.sanitizepath",
+        "http2",
+        "http3",
+        "observability",
+        "proxyprotocol",
+        "reuseport",
+        "transport",
+        "udp",
+    ];
+
+    /// <summary>Such as <c>:80</c>; null if the arguments give none.</summary>
+    public string? Address { get; init; }
+
+    public bool IsDefault { get; init; }
+
+    public bool HasTls { get; init; }
+
+    public ValueList<string> Middlewares { get; init; } = [];
+
+    /// <summary>Requests for routers of at most this priority are redirected; null without a redirect.</summary>
+    public long? RedirectPriority { get; init; }
+
+    /// <summary>Why all routers of the entry point are closed; null if every option is understood.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>The TCP port in the container; null unless Traefik listens on it on all addresses.</summary>
+    public int? Port
+    {
+        get
+        {
+            string address = Address?.Replace("/tcp", "", StringComparison.OrdinalIgnoreCase) ?? "";
+            int colon = address.LastIndexOf(':');
+            if (colon < 0 || address[..colon] is not ("" or "0.0.0.0" or "[::]"))
+            {
+                return null;
+            }
+
+            return int.TryParse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture, out int port) ? port : null;
+        }
+    }
+
+    public static TraefikEntryPoint Read(IGrouping<string, TraefikSetting> settings)
+    {
+        TraefikEntryPoint entry = settings.Aggregate(new TraefikEntryPoint(settings.Key), Apply);
+        string? tls = settings.LastOrDefault(static setting => setting.Key == "http.tls")?.Value;
+        return tls is null ? entry : entry with { HasTls = TraefikLabels.EnablesSection(tls) };
+    }
+
+    private static TraefikEntryPoint Apply(TraefikEntryPoint entry, TraefikSetting setting)
+    {
+        string value = setting.Value;
+        return setting.Key.Split('.', '[') switch
+        {
+            [""] or ["http"] or ["http", "tls"] => entry,
+            ["address"] => entry with { Address = value },
+            ["asdefault"] => entry with { IsDefault = TraefikLabels.IsTrue(value) },
+            ["http", "middlewares", ..] => entry with
+            {
+                Middlewares = [.. entry.Middlewares, .. TraefikLabels.ListOf(value)],
+            },
+            ["http", "tls", "certresolver" or "domains", ..] => entry with { HasTls = true },
+            ["http", "tls", ..] => NotUnderstood(entry, setting) with { HasTls = true },
+            ["http", "redirections", "entrypoint", "priority"]
+                when long.TryParse(value, CultureInfo.InvariantCulture, out long priority) && priority > 0 => entry with
+            {
+                RedirectPriority = priority,
+            },
+            ["http", "redirections", ..] => entry with { RedirectPriority = entry.RedirectPriority ?? long.MaxValue },
+            ["http", "encodedcharacters", _] when TraefikLabels.IsTrue(value) => entry,
+            _ when Harmless.Any(option => setting.Key.StartsWith(option, StringComparison.Ordinal)) => entry,
+            _ => NotUnderstood(entry, setting),
+        };
+    }
+
+    private static TraefikEntryPoint NotUnderstood(TraefikEntryPoint entry, TraefikSetting setting) =>
+        entry with
+        {
+            Problem = $"{setting.Key} of entry point {entry.Name} is not understood",
+        };
+}

@@ -1,0 +1,269 @@
+using System.Globalization;
+using System.Text;
+
+namespace Cluster.Model.Routes.Traefik;
+
+/// <summary>
+/// Turns one HTTP router into routes. A router with something that is not understood is never served without it.
+/// Leaving it out is not enough either, because a wider router would then take the requests that it guarded.
+/// </summary>
+internal sealed class TraefikRouter
+{
+    private readonly TraefikObject _router;
+    private readonly TraefikSource _source;
+    private readonly TraefikMiddlewares _middlewares;
+    private readonly List<string> _notes;
+    private readonly string _ruleText;
+    private readonly TraefikRule _rule;
+    private readonly RouterPorts _ports;
+    private readonly bool _hasTls;
+    private readonly int _priority;
+
+    public TraefikRouter(
+        TraefikObject router,
+        TraefikSource source,
+        TraefikEntryPoints entryPoints,
+        TraefikMiddlewares middlewares,
+        List<string> notes
+    )
+    {
+        _router = router;
+        _source = source;
+        _middlewares = middlewares;
+        _notes = notes;
+        _ruleText = HasRule ? router["rule"]! : source.Provider.DefaultRuleOf(source.Service.Name);
+        _rule = new(_ruleText);
+        _hasTls = HasTls(router, entryPoints.AreExact);
+        bool serviceHasTls = source.Labels["http.routers"].Values.Any(other => HasTls(other, entryPoints.AreExact));
+        _ports = entryPoints.PortsOf(TraefikLabels.ListOf(router["entrypoints"]), _hasTls, serviceHasTls);
+
+        bool hasPriority =
+            long.TryParse(router["priority"], CultureInfo.InvariantCulture, out long priority) && priority != 0;
+        _priority = hasPriority ? (int)Math.Clamp(priority, 1, int.MaxValue) : Encoding.UTF8.GetByteCount(_ruleText);
+    }
+
+    /// <summary>Another service whose router has the same name and differs. Traefik drops both.</summary>
+    public string? Namesake { get; init; }
+
+    private bool HasRule => !string.IsNullOrWhiteSpace(_router["rule"]);
+
+    private bool IsNoop => _router["service"] == "noop@internal";
+
+    private string[] OwnMiddlewares => TraefikLabels.ListOf(_router["middlewares"]);
+
+    public IEnumerable<LabelRoute> Read()
+    {
+        string? unserved = FindWhyUnserved();
+        RouteSpec? plain = unserved is null ? Serve(RouteTls.Off, _ports.Plain) : null;
+        RouteSpec? secure = unserved is null ? Serve(RouteTls.Required, _ports.Secure) : null;
+        List<LabelRoute> routes = [.. Merge(plain, secure).SelectMany(ForEachAlternative)];
+
+        // Where Traefik may use the router and the cluster does not, its protection must still hold.
+        bool mayBePlain = _ports.Plain is not null || (_ports.MayHaveOthers && !_hasTls);
+        bool mayBeSecure = _ports.Secure is not null || _ports.MayHaveOthers;
+        RouteSpec? plainBlocker = plain is null && mayBePlain ? Block(RouteTls.Off) : null;
+        RouteSpec? secureBlocker = secure is null && mayBeSecure ? Block(RouteTls.Required) : null;
+        foreach (LabelRoute route in Merge(plainBlocker, secureBlocker).SelectMany(ForEachAlternative))
+        {
+            routes.Add(route with { IsBlocker = true });
+        }
+
+        string reason = unserved ?? _ports.Reason;
+        if (plainBlocker is { IsClosed: true } || secureBlocker is { IsClosed: true })
+        {
+            _notes.Add($"router {_router.Name} is closed, and no wider route takes its requests: {reason}");
+        }
+        else if (plainBlocker is not null)
+        {
+            _notes.Add($"router {_router.Name} only redirects to HTTPS, wherever it might match: {reason}");
+        }
+        else if (routes.Count == 0 && _source.Unserved is null)
+        {
+            _notes.Add($"router {_router.Name} is left out: {reason}");
+        }
+
+        return routes;
+    }
+
+    private static bool HasTls(TraefikObject router, bool isExact)
+    {
+        bool hasOptions = router.Values.Keys.Any(static key =>
+            key.StartsWith("tls.", StringComparison.OrdinalIgnoreCase)
+        );
+        if (router["tls"] is not { } value)
+        {
+            return hasOptions;
+        }
+
+        // Traefik ignores the options beside tls=false. Without a Traefik to follow, TLS is the safer reading.
+        bool suggestsTls = hasOptions || TraefikLabels.IsTrue(value);
+        return TraefikLabels.EnablesSection(value) || (suggestsTls && !isExact);
+    }
+
+    private string? FindWhyUnserved()
+    {
+        if (_source.Unserved is not null)
+        {
+            return _source.Unserved;
+        }
+
+        if (!HasRule)
+        {
+            return "it has no rule";
+        }
+
+        if (!IsNoop && _router["service"]?.EndsWith("@internal", StringComparison.Ordinal) == true)
+        {
+            return $"{_router["service"]} is a part of Traefik itself";
+        }
+
+        return _rule.Unknown is { } part ? $"{part} is not understood" : null;
+    }
+
+    /// <summary>Returns the route for one port, without host and path.</summary>
+    private RouteSpec? Serve(RouteTls tls, TraefikEntryPoint? entry)
+    {
+        if (entry is null)
+        {
+            return null;
+        }
+
+        RouteSpec basis = BasisOf(tls);
+        if (tls == RouteTls.Off && IsRedirectedBy(entry))
+        {
+            return basis with { Redirect = RouteSpec.ToHttps, IsPermanent = true };
+        }
+
+        if (tls == RouteTls.Required && IsOnlyForRedirects())
+        {
+            return null;
+        }
+
+        Result<RouteSpec> route = Complete(basis, entry);
+        if (route.Error is { } error)
+        {
+            _notes.Add($"router {_router.Name} is closed and answers 403: {error.Message}");
+            return basis.Closed();
+        }
+
+        return route.Value;
+    }
+
+    private Result<RouteSpec> Complete(RouteSpec basis, TraefikEntryPoint entry)
+    {
+        if ((_source.Problem ?? entry.Problem) is { } problem)
+        {
+            return ClusterError.Invalid(problem);
+        }
+
+        if (IsRedirectedBy(entry))
+        {
+            return ClusterError.Invalid($"the redirect of entry point {entry.Name} away from HTTPS is not understood");
+        }
+
+        Result<RouteSpec> route = WithGuards(
+            basis,
+            [.. entry.Middlewares.Except(OwnMiddlewares), .. OwnMiddlewares],
+            _notes
+        );
+        if (route.IsOk && route.Value.ReachesTasks())
+        {
+            route = Namesake is null
+                ? TraefikRoutes.WithService(route.Value, _router, _source.Labels["http.services"], _notes)
+                : ClusterError.Invalid($"service {Namesake} has a different router of the same name");
+        }
+
+        return route.IsOk && RouteValidator.Validate(route.Value) is { } invalid
+            ? ClusterError.Invalid(invalid.Message.Split(": ", 2)[^1])
+            : route;
+    }
+
+    private Result<RouteSpec> WithGuards(RouteSpec basis, string[] middlewares, List<string> notes)
+    {
+        if (
+            _router.Values.Keys.FirstOrDefault(static key => !TraefikRoutes.IsKnown(key.ToLowerInvariant())) is
+            { } unknown
+        )
+        {
+            return ClusterError.Invalid($"{unknown} is not understood");
+        }
+
+        Result<RouteSpec> route = _middlewares.Apply(basis, middlewares, notes);
+        if (IsNoop && route.IsOk && route.Value.ReachesTasks())
+        {
+            return ClusterError.Invalid("noop@internal is understood only with a redirect from HTTP to HTTPS");
+        }
+
+        return route;
+    }
+
+    /// <summary>Returns what stands in for the router on one port, or null if it protects nothing there.</summary>
+    private RouteSpec? Block(RouteTls tls)
+    {
+        if (tls == RouteTls.Required && IsOnlyForRedirects())
+        {
+            return null;
+        }
+
+        RouteSpec basis = BasisOf(tls);
+        Result<RouteSpec> route = WithGuards(basis, OwnMiddlewares, notes: []);
+        if (route is { IsOk: true, Value.Redirect: RouteSpec.ToHttps })
+        {
+            return basis with { Redirect = RouteSpec.ToHttps, IsPermanent = route.Value.IsPermanent };
+        }
+
+        // A Traefik service can have middlewares too.
+        bool hasServiceGuard = _source
+            .Labels["http.services"]
+            .Values.Any(static service => service["middlewares"] is not null);
+        bool mayProtect = !route.IsOk || route.Value.Protects() || hasServiceGuard;
+        return mayProtect ? basis.Closed() : null;
+    }
+
+    /// <summary>Whether the router has no service and only sends HTTP to HTTPS, so it is not meant for HTTPS.</summary>
+    private bool IsOnlyForRedirects()
+    {
+        bool isKnownSecure = _hasTls || (_ports.Secure is not null && !_ports.IsTlsAssumed);
+        return IsNoop && !isKnownSecure && WithGuards(BasisOf(RouteTls.Off), OwnMiddlewares, notes: []).IsOk;
+    }
+
+    private bool IsRedirectedBy(TraefikEntryPoint? entry) => entry?.RedirectPriority >= _priority;
+
+    private RouteSpec BasisOf(RouteTls tls) =>
+        new()
+        {
+            Host = RouteSpec.AnyHost,
+            Tls = tls,
+            Priority = _priority,
+        };
+
+    /// <summary>Returns one route for both ports where that means the same.</summary>
+    private IEnumerable<RouteSpec> Merge(RouteSpec? plain, RouteSpec? secure)
+    {
+        if (plain is null || secure is null)
+        {
+            return new[] { plain, secure }.OfType<RouteSpec>();
+        }
+
+        if (IsRedirectedBy(_ports.Plain))
+        {
+            return [secure];
+        }
+
+        return plain == secure with { Tls = RouteTls.Off } ? [plain with { Tls = RouteTls.Optional }] : [plain, secure];
+    }
+
+    private IEnumerable<LabelRoute> ForEachAlternative(RouteSpec route) =>
+        _rule.Alternatives.Select(alternative => new LabelRoute(
+            route with
+            {
+                Host = alternative.Host,
+                Path = alternative.Path,
+                Match = alternative.Match,
+            }
+        )
+        {
+            InexactRule = _rule.Unknown is null ? null : _ruleText,
+            IsTlsAssumed = _ports.IsTlsAssumed && route.EndsTls,
+        });
+}

@@ -23,6 +23,7 @@ internal static class ServiceChecks
             ?? Scaling.ScalingClock.Validate(view, spec)
             ?? FeatureLevel(view, spec)
             ?? RouteChecks.Check(view, spec)
+            ?? TraefikChecks.Update(view, spec)
             ?? Strategy(view, spec)
             ?? Csi.CsiVolumeCommands.CheckMounts(view, spec)
             ?? Ports(view, spec)) is { } error

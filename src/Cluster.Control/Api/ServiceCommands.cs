@@ -1,5 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Orchestrator;
+using Cluster.Control.Routes;
 using Cluster.Model.Hashing;
 using Cluster.Model.Scaling;
 
@@ -126,6 +127,7 @@ public static class ServiceCommands
     {
         if (transaction.GetService(id) is not { } service) return Lookup.NotFound("service", id.ToString());
         if (service.Removing) return id;
+        if (!isWithOthers && TraefikChecks.Removal(transaction, [service]) is { } exposed) return exposed;
         if (!isWithOthers || !Dependencies.AreOn(transaction, service))
             service = ServiceEndpoints.Release(transaction, service, new TransactionWriter(transaction));
         transaction.Put(service with { Removing = true });

@@ -1,3 +1,4 @@
+using Cluster.Control.Routes;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
 
@@ -85,6 +86,7 @@ public static class StackCommands
     {
         if (transaction.GetStack(id) is not { } stack) return Lookup.NotFound("stack", id.ToString());
         if (OutsideUser(transaction, stack.Name) is { } error) return error;
+        if (TraefikChecks.Removal(transaction, StackMembers.ServicesOf(transaction, stack.Name)) is { } exposed) return exposed;
         if (!stack.Removing) transaction.Put(stack with { Removing = true });
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, stack.Name))
             ServiceCommands.Remove(transaction, service.Id, isWithOthers: true);

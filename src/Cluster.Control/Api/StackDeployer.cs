@@ -1,4 +1,5 @@
 using Cluster.Control.Allocator;
+using Cluster.Control.Routes;
 using Cluster.Model.Csi;
 using Cluster.Model.Parsing;
 
@@ -14,6 +15,7 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
     private readonly List<StackChange> _changes = [];
     private readonly List<SecretRecord> _replaced = [];
     private readonly List<NetworkId> _leaving = [];
+    private readonly List<ServiceRecord> _pruned = [];
 
     public IReadOnlyList<StackChange> Changes => _changes;
 
@@ -26,6 +28,7 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         foreach (CsiVolumeSpec volume in spec.CsiVolumes)
             if (Deploy(volume) is { } error) return error;
         if (((prune ? PruneServices() : null) ?? DeployServices()) is { } refused) return refused;
+        if (TraefikChecks.Pruning(transaction, spec, _pruned) is { } exposed) return exposed;
         if (prune) PruneShared();
 
         // Services in the Compose file already refer to the newest revision. This updates services that are in no
@@ -182,6 +185,7 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
             if (service.Removing || kept.Contains(service.Spec.Name)) continue;
             if (ServiceCommands.Remove(transaction, service.Id, isWithOthers: true).Error is { } error) return error;
             transaction.Put(ServiceEndpoints.ReleasePorts(transaction, transaction.GetService(service.Id)!, new TransactionWriter(transaction)));
+            _pruned.Add(service);
             Note(StackAction.Removed, StackMember.Service, service.Spec.Name);
         }
 

@@ -1,0 +1,95 @@
+using Cluster.Model.Routes;
+using Cluster.Model.Routes.Traefik;
+
+namespace Cluster.Control.Routes;
+
+/// <summary>
+/// Keeps the configuration of a Traefik service while it protects sites. Removing a real Traefik takes its sites down,
+/// but the proxy would keep serving them, without their guards.
+/// </summary>
+internal static class TraefikChecks
+{
+    /// <summary>Checks services that are removed together.</summary>
+    public static ClusterError? Removal(StoreView view, IEnumerable<ServiceRecord> removed)
+    {
+        ServiceRecord[] leaving = [.. removed.Where(static service => !service.Removing)];
+        ServiceSpec[] traefiks =
+        [
+            .. leaving.Select(static service => service.Spec).Where(TraefikService.ConfiguresRoutes),
+        ];
+        if (traefiks.Length == 0 || !RouteCommands.SettingsOf(view).ReadsTraefikLabels)
+        {
+            return null;
+        }
+
+        ServiceSpec[] others = ServicesExcept(view, leaving);
+        return Compare(traefiks[0].Name, before: [.. others, .. traefiks], after: others);
+    }
+
+    /// <summary>Checks a deployment that has pruned services. A Traefik in the new file replaces the old one.</summary>
+    public static ClusterError? Pruning(StoreView view, StackSpec stack, IEnumerable<ServiceRecord> pruned) =>
+        stack.Services.Any(TraefikService.ConfiguresRoutes) ? null : Removal(view, pruned);
+
+    /// <summary>Checks an update after which the service is no Traefik, or no longer tells its ports.</summary>
+    public static ClusterError? Update(StoreView view, ServiceSpec spec)
+    {
+        if (!RouteCommands.SettingsOf(view).ReadsTraefikLabels || spec.Labels.Get(TraefikService.IgnoreLabel) == "all")
+        {
+            return null;
+        }
+
+        if (view.FindServiceByName(spec.Name) is not { } present || !TraefikService.ConfiguresRoutes(present.Spec))
+        {
+            return null;
+        }
+
+        bool losesPorts = TraefikService.HasUnknownPorts(spec) && !TraefikService.HasUnknownPorts(present.Spec);
+        if (TraefikService.ConfiguresRoutes(spec) && !losesPorts)
+        {
+            return null;
+        }
+
+        ServiceSpec[] others = ServicesExcept(view, [present]);
+        return Compare(spec.Name, before: [.. others, present.Spec], after: [.. others, spec]);
+    }
+
+    private static ServiceSpec[] ServicesExcept(StoreView view, ServiceRecord[] excluded) =>
+        RouteCommands
+            .Candidates(view)
+            .Where(service => excluded.All(other => other.Id != service.Id))
+            .Select(static service => service.Spec)
+            .ToArray();
+
+    private static ClusterError? Compare(string traefik, ServiceSpec[] before, ServiceSpec[] after)
+    {
+        HashSet<RouteSpec> oldRoutes = [.. RoutesOf(before)];
+        RouteSpec[] newRoutes = RoutesOf(after);
+        RouteSpec[] lostGuards = [.. oldRoutes.Except(newRoutes).Where(IsLostGuard)];
+        RouteSpec? exposed = newRoutes
+            .Where(RouteProtection.ReachesTasks)
+            .FirstOrDefault(route => !WasServed(route) || lostGuards.Any(route.Overlaps));
+        if (exposed is null)
+        {
+            return null;
+        }
+
+        return ClusterError.FailedPrecondition(
+            $"service {traefik} has the Traefik configuration that protects route '{RouteSyntax.AddressOf(exposed)}', "
+                + "which would be served without it: remove that site first, or move the protection into its labels and "
+                + $"run 'cluster service update --label-add {TraefikService.IgnoreLabel}=all {traefik}'"
+        );
+
+        // A site that only gains HTTPS is open to nobody new.
+        bool WasServed(RouteSpec route) =>
+            oldRoutes.Contains(route) || oldRoutes.Contains(route with { Tls = RouteTls.Off });
+
+        bool IsLostGuard(RouteSpec route) =>
+            route.Protects() && !newRoutes.Contains(route with { Tls = RouteTls.Optional });
+    }
+
+    private static RouteSpec[] RoutesOf(ServiceSpec[] services) =>
+        RouteTable
+            .Of([.. services.Select(static spec => (default(ServiceId), spec))], readsLabels: true)
+            .Services.SelectMany(static service => service.Routes)
+            .ToArray();
+}

@@ -39,6 +39,7 @@ internal sealed class RouteConfigCommand : CliCommand
             ? await daemon.ChangeAsync(
                 _ => daemon.Routes.UpdateRouteSettingsAsync(new() { Config = change }, daemon.Soon(ct)), ct)
             : (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct)))).Config;
+        if (change.TraefikLabels) await TraefikStacks.WarnOfAllAsync(daemon, Context, ct);
         if (flags.GetValue(_root))
         {
             if (config.SiteRoot.Length == 0)

@@ -11,57 +11,89 @@ namespace Cluster.Cli.Routes;
 /// </summary>
 internal static class TraefikStacks
 {
+    /// <summary>Managers of this version read Traefik's labels, but not its arguments.</summary>
+    private const string LabelsOnlyVersion = "0.1.0";
+
     /// <summary>
     /// Returns the stack with its Traefik switched off, because the nodes need its ports. The service stays, without
-    /// tasks, since its labels may define middlewares for the others.
+    /// tasks, since its arguments and labels apply to the routes of the others.
     /// </summary>
+    /// <param name="isRequested">Whether to stop it even if the cluster does not read labels yet.</param>
     public static async Task<StackSpec> WithoutTraefikAsync(
-        DaemonConnection daemon, CliContext context, StackSpec stack, CancellationToken ct)
+        DaemonConnection daemon, CliContext context, StackSpec stack, bool isRequested, CancellationToken ct)
     {
-        if (!stack.Services.Any(IsTraefik) || await TryListAsync(daemon, ct) is not { Config.TraefikLabels: true })
-            return stack;
-        foreach (ServiceSpec traefik in stack.Services.Where(IsTraefik))
+        ServiceSpec[] traefiks = [.. stack.Services.Where(IsTraefik)];
+        if (traefiks.Length == 0 && isRequested)
+            throw new CliException($"--stop-traefik: no service of stack {stack.Name} runs Traefik and publishes port 80 or 443");
+        if (traefiks.Length == 0) return stack;
+        bool readsLabels = await TryListAsync(daemon, ct) is { Config.TraefikLabels: true };
+        if (!readsLabels && !isRequested) return stack;
+
+        bool hasOldManager = (await daemon.ListNodesAsync(ct))
+            .Any(static node => node is { Manager: not null, Description.EngineVersion: LabelsOnlyVersion });
+        HashSet<string> idle = [];
+        foreach (ServiceSpec traefik in traefiks)
         {
-            CheckReplaceable(traefik);
-            await context.Error.WriteLineAsync(
-                $"note: service {traefik.Name} gets no tasks, because the cluster reads Traefik's labels itself; "
-                    + "Traefik's arguments and configuration files have no effect");
+            if (hasOldManager) CheckReplaceable(traefik);
+
+            // Routes answer on all addresses, so they cannot take the place of a Traefik on 127.0.0.1.
+            if (!isRequested && traefik.Ports.Where(IsWebPort).All(static port => port.IsLoopbackOnly)) continue;
+            idle.Add(traefik.Name);
+            await context.Error.WriteLineAsync(readsLabels
+                ? $"note: service {traefik.Name} gets no tasks, because the cluster reads Traefik's labels itself"
+                : $"note: service {traefik.Name} gets no tasks; its sites are down until 'cluster route config --traefik-labels'");
         }
 
-        HashSet<string> idle = [.. stack.Services.Where(IsTraefik).Select(static service => service.Name)];
+        if (hasOldManager)
+            await context.Error.WriteLineAsync(
+                $"warning: managers of version {LabelsOnlyVersion} ignore Traefik's arguments and configuration files: upgrade them");
         return stack with
         {
             Services = [.. stack.Services.Select(service => idle.Contains(service.Name)
-                ? service with { Mode = ServiceMode.Replicated, Replicas = 0, Scaling = null, Ports = [],
-                    DependsOn = [] }
+                ? Stop(service)
                 : service with { DependsOn = [.. service.DependsOn.Where(other => !idle.Contains(other.Service))] })],
         };
     }
 
     /// <summary>
-    /// Warns of the labels of these services that are not understood. It says nothing while labels are not read.
+    /// Warns of the labels of these services that are not understood, and with a Traefik among them, of those of all
+    /// services. It says nothing while labels are not read.
     /// </summary>
     public static async Task WarnAsync(
         DaemonConnection daemon, CliContext context, IReadOnlyList<ServiceSpec> services, CancellationToken ct)
     {
-        if (!services.Any(static service => RouteTable.MayHaveRoutes(service with { Routes = [] }, readsLabels: true))
+        if (!services.Any(static service => RouteTable.DependsOn(service with { Routes = [] }, readsLabels: true))
             || await TryListAsync(daemon, ct) is not { } all) return;
+        bool hasTraefik = services.Any(ConfiguresRoutes);
         foreach (Api.V1.RouteRemark note in all.Notes.Where(
-            note => services.Any(service => service.Name == note.Service)))
+            note => hasTraefik || services.Any(service => service.Name == note.Service)))
             await context.Error.WriteLineAsync($"warning: service {note.Service}: {note.Text}");
     }
 
-    /// <summary>Refuses a Traefik whose sites would be open to more clients if the nodes served them.</summary>
+    /// <summary>Tells what became of the existing services when the cluster began to read their labels.</summary>
+    public static async Task WarnOfAllAsync(DaemonConnection daemon, CliContext context, CancellationToken ct)
+    {
+        ServiceSpec[] services = [.. (await daemon.ListServicesAsync(ct))
+            .Where(static row => !row.Service.Removing).Select(static row => row.Service.Spec.ToModel())];
+        await WarnAsync(daemon, context, services, ct);
+        bool hasLabels = services.Any(static service => RouteTable.MayHaveRoutes(service with { Routes = [] }, readsLabels: true));
+        if (hasLabels && !services.Any(ConfiguresRoutes))
+            await context.Error.WriteLineAsync(
+                "warning: the cluster has no Traefik service, so only their own labels protect the sites. If Traefik's "
+                + "arguments had middlewares, redirects or constraints, deploy its stack now");
+    }
+
+    /// <summary>Refuses a Traefik whose sites older managers would open to more clients.</summary>
     internal static void CheckReplaceable(ServiceSpec traefik)
     {
         if (traefik.Container.Args.Concat(traefik.Container.Env).FirstOrDefault(GuardsEntryPoint) is { } guard)
             throw new CliException(
-                $"service {traefik.Name} guards all sites with '{guard}', which the cluster cannot take over: "
-                + "name these middlewares in the labels of each router");
+                $"service {traefik.Name} guards all sites with '{guard}', which managers of version {LabelsOnlyVersion} ignore: "
+                + "upgrade all managers first");
         if (traefik.Ports.FirstOrDefault(static port => port.IsLoopbackOnly && IsWebPort(port)) is { } local)
             throw new CliException(
-                $"service {traefik.Name} publishes port {local.PublishedPort} on 127.0.0.1 only, but the cluster would "
-                + "serve its sites on all addresses: guard each router with ipallowlist, and remove the address");
+                $"service {traefik.Name} publishes port {local.PublishedPort} on 127.0.0.1 only, but managers of version "
+                + $"{LabelsOnlyVersion} would serve its sites on all addresses: upgrade all managers first");
     }
 
     private static bool GuardsEntryPoint(string setting) =>

@@ -17,6 +17,7 @@ internal sealed class StackDeployCommand : CliCommand
     private readonly Option<string[]> _profiles;
     private readonly Option<bool> _build;
     private readonly Option<bool> _prune;
+    private readonly Option<bool> _stopTraefik;
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _detach;
     private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
@@ -31,6 +32,7 @@ internal sealed class StackDeployCommand : CliCommand
         _profiles = Texts("--profile", "Deploy services of this profile too (also: COMPOSE_PROFILES)");
         _build = Switch("--build", "Build the images of all services with 'build' on this manager first");
         _prune = Switch("--prune", "Also remove what is no longer in the file");
+        _stopTraefik = Switch("--stop-traefik", "Deploy the stack's Traefik without tasks and ports, before 'route config --traefik-labels'");
         _dryRun = Switch("--dry-run", "Show what would change, and change nothing");
         _detach = Switch("--detach", "Do not wait until the services run", "-d");
         Add(_timeout);
@@ -46,7 +48,7 @@ internal sealed class StackDeployCommand : CliCommand
     {
         ComposeResult file =
             StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? []);
-        file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, ct) };
+        file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
         (Dictionary<string, string> built, bool hasBuilt) = await BuildAsync(file, flags, daemon, ct);
         StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = flags.GetValue(_prune), DryRun = flags.GetValue(_dryRun) };

@@ -1,0 +1,101 @@
+using System.Net.Http.Headers;
+using Cluster.LabTests.Labs;
+using Cluster.LabTests.Network.Hosts;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Routes;
+
+/// <summary>Follows the manual's steps for replacing Traefik, and visits the sites that it protected.</summary>
+[Collection(RouteLabCollection.Name)]
+public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper output)
+{
+    private const string Page = "guarded.test/cgi-bin/ready.cgi";
+
+    /// <summary>The hash is that of "password".</summary>
+    private const string Proxy = """
+        services:
+          traefik:
+            image: traefik:v3
+            ports: ["80:8000", "443:8443"]
+            command:
+              - --providers.swarm.constraints=!Label(`zone`, `inner`)
+              - --entrypoints.plain.address=:8000
+              - --entrypoints.plain.http.redirections.entrypoint.to=:443
+              - --entrypoints.public.address=:8443
+              - --entrypoints.public.http.tls=true
+              - --entrypoints.public.http.middlewares=login@swarm
+            deploy:
+              labels:
+                - traefik.enable=true
+                - traefik.http.middlewares.login.basicauth.users=ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=
+                - traefik.http.middlewares.sso.forwardauth.address=http://sso
+                - traefik.http.routers.admin.rule=PathPrefix(`/cgi-bin/index`)
+                - traefik.http.routers.admin.priority=1000
+                - traefik.http.routers.admin.middlewares=sso
+        """;
+
+    private const string Sites = """
+        services:
+          web:
+            image: lab/web:1
+            deploy:
+              labels: [traefik.enable=true, "traefik.http.routers.web.rule=Host(`guarded.test`)"]
+          inner:
+            image: lab/web:1
+            deploy:
+              labels: [traefik.enable=true, zone=inner, "traefik.http.routers.inner.rule=Host(`inner.test`)"]
+        """;
+
+    [Fact]
+    public Task Sites_keep_the_protection_of_the_traefik_that_is_replaced() =>
+        fixture.RunAsync(output, ReplaceTraefikAsync);
+
+    private static async Task ReplaceTraefikAsync(Lab lab, CancellationToken ct)
+    {
+        string[] deploy = ["stack", "deploy", "--resolve-image", "never", "-c", "-"];
+        (await lab.ClusterWithInputAsync("m1", Sites, [.. deploy, "sites"], ct)).OrThrow();
+        (await lab.ClusterWithInputAsync("m1", Proxy, [.. deploy, "--stop-traefik", "proxy"], ct)).OrThrow();
+        CommandResult switched = (await lab.ClusterAsync(["route", "config", "--traefik-labels"], ct)).OrThrow();
+        Assert.Contains("router admin is closed", switched.Errors, StringComparison.Ordinal);
+
+        using NamespaceThread lan = await NamespaceThread.StartAsync("visitor", lab.LanNamespace);
+        string root = await ReadSiteRootAsync(lab, ct);
+        using HttpClient stranger = SiteVisitor.Create(lan, lab.Hosts[^1], root);
+        using HttpClient ann = SiteVisitor.Create(lan, lab.Hosts[^1], root);
+        ann.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
+            "Basic",
+            Convert.ToBase64String("ann:password"u8)
+        );
+        await ann.GetsAsync($"https://{Page}", ["200 ready"], ct);
+
+        CommandResult removal = await lab.ClusterAsync(["stack", "rm", "proxy"], ct);
+        Assert.Contains("which would be served without it", removal.Errors, StringComparison.Ordinal);
+        await AssertStatusAsync("401", stranger, $"https://{Page}");
+        await AssertStatusAsync("301", ann, $"http://{Page}");
+        await AssertStatusAsync("403", ann, "https://guarded.test/cgi-bin/index.cgi");
+        await AssertStatusAsync("404", ann, "http://inner.test/cgi-bin/ready.cgi");
+
+        (await lab.ClusterAsync(["stack", "rm", "sites", "proxy"], ct)).OrThrow();
+        (await lab.ClusterAsync(["route", "config", "--traefik-labels=false"], ct)).OrThrow();
+
+        async Task AssertStatusAsync(string status, HttpClient visitor, string url) =>
+            Assert.StartsWith(status, await visitor.VisitAsync(url, ct), StringComparison.Ordinal);
+    }
+
+    private static async Task<string> ReadSiteRootAsync(Lab lab, CancellationToken ct)
+    {
+        string root = "";
+        await Eventually.HoldsAsync(
+            "the cluster has a root for sites",
+            TimeSpan.FromMinutes(1),
+            async token =>
+            {
+                root = (await lab.ClusterAsync(["route", "config", "--print-root"], token)).Output;
+                return root.Length > 0 ? null : "it has none";
+            },
+            ct
+        );
+        return root;
+    }
+}

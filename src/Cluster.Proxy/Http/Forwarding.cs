@@ -16,6 +16,7 @@ internal sealed class Forwarding(
     private const int MaxAttempts = 3;
     private const string Hsts = "Strict-Transport-Security";
 
+    /// <summary>Safe only together with <see cref="OutgoingRequestCheck"/>.</summary>
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     /// <summary>WebSockets, gRPC and server-sent events may be silent for long.</summary>
@@ -77,6 +78,7 @@ internal sealed class Forwarding(
 
             Exception? failure = context.Features.Get<IForwarderErrorFeature>()?.Exception;
             status = RefusalIn(failure) ?? context.Response.StatusCode;
+            if (failure is BadHttpRequestException) break;
             if (status >= StatusCodes.Status500InternalServerError) task.Counters.Error();
             bool isUnsent = failure is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
             if (error != ForwarderError.Request
@@ -151,7 +153,7 @@ internal sealed class Forwarding(
         else if (request.Content?.Headers.NonValidated.Contains(name) == true) request.Content.Headers.Remove(name);
     }
 
-    /// <summary>Returns the status with which Kestrel refused the client's body, such as 413.</summary>
+    /// <summary>Returns the status with which the request or its body was refused, such as 413.</summary>
     private static int? RefusalIn(Exception? failure) => failure switch
     {
         null => null,

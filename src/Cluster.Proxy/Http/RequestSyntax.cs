@@ -1,5 +1,5 @@
-using System.Buffers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Cluster.Proxy.Http;
 
@@ -9,15 +9,12 @@ namespace Cluster.Proxy.Http;
 /// </summary>
 internal static class RequestSyntax
 {
-    private static readonly SearchValues<char> Controls =
-        SearchValues.Create([.. Enumerable.Range(0, ' ').Select(static code => (char)code), '\x7f']);
-
     /// <summary>Returns the status of the refusal, or null for a request that may go on.</summary>
     public static int? Refusal(HttpRequest request, string target)
     {
         if (HttpMethods.IsTrace(request.Method)) return StatusCodes.Status405MethodNotAllowed;
-        if (target.AsSpan().ContainsAny(Controls) || !IsPath(RequestTarget.PathOf(target)))
-            return StatusCodes.Status400BadRequest;
+        if (IsTunnel(request)) return StatusCodes.Status405MethodNotAllowed;
+        if (!IsTarget(target)) return StatusCodes.Status400BadRequest;
         if (request.Headers.TransferEncoding is not { Count: > 0 } encoding) return null;
         if (!encoding.ToString().Equals("chunked", StringComparison.OrdinalIgnoreCase))
             return StatusCodes.Status501NotImplemented;
@@ -26,6 +23,22 @@ internal static class RequestSyntax
         return request.Headers.ContainsKey("X-Content-Length") || HttpProtocol.IsHttp10(request.Protocol)
             ? StatusCodes.Status400BadRequest
             : null;
+    }
+
+    /// <summary>
+    /// Whether the text is a path with an optional query that fits into a request line. Over HTTP/2, Kestrel also
+    /// accepts spaces and bytes above 127.
+    /// </summary>
+    public static bool IsTarget(string target)
+    {
+        if (!target.StartsWith('/') || target.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        {
+            return false;
+        }
+
+        // Many servers end the path at '#', so /admin#x would avoid the guard of /admin.
+        ReadOnlySpan<char> path = RequestTarget.PathOf(target);
+        return !path.Contains('#') && IsPath(path);
     }
 
     /// <summary>Removes headers such as X_Forwarded_For, which CGI and its heirs take for those of the proxy.</summary>
@@ -38,6 +51,18 @@ internal static class RequestSyntax
         }
 
         imitations?.ForEach(name => headers.Remove(name));
+    }
+
+    /// <summary>Whether the request is a CONNECT other than a WebSocket over HTTP/2 (RFC 8441).</summary>
+    private static bool IsTunnel(HttpRequest request)
+    {
+        if (!HttpMethods.IsConnect(request.Method))
+        {
+            return false;
+        }
+
+        string? protocol = request.HttpContext.Features.Get<IHttpExtendedConnectFeature>()?.Protocol;
+        return !string.Equals(protocol, "websocket", StringComparison.OrdinalIgnoreCase);
     }
 
     private static bool Imitates(string header) =>

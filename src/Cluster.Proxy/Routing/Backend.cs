@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using Cluster.Proxy.Http;
 
 namespace Cluster.Proxy.Routing;
 
@@ -104,7 +105,7 @@ internal sealed class Backend
         }
     }
 
-    private HttpMessageInvoker CreateClient(bool isSmall) => new(new SocketsHttpHandler
+    private HttpMessageInvoker CreateClient(bool isSmall) => new(new OutgoingRequestCheck(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
@@ -119,5 +120,5 @@ internal sealed class Backend
 
         // The managers vouch for the address, and no certificate names it.
         SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
-    });
+    }));
 }

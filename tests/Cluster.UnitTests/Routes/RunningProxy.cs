@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Security.Cryptography.X509Certificates;
@@ -77,14 +78,11 @@ public abstract class RunningProxy : IAsyncLifetime
         _tasks = builder.Build();
         _tasks.UseWebSockets().Run(AnswerAsync);
         await _tasks.StartAsync();
-        X509ChainPolicy trust =
-            new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPem(_root.SiteRoot);
         Client = new(new SocketsHttpHandler
         {
             UseProxy = false,
             AllowAutoRedirect = false,
-            SslOptions = { CertificateChainPolicy = trust },
+            SslOptions = { CertificateChainPolicy = TrustSiteRoot() },
             ConnectCallback = async (context, _) => await ConnectAsync(context.DnsEndPoint.Port),
         });
     }
@@ -125,6 +123,18 @@ public abstract class RunningProxy : IAsyncLifetime
         return new NetworkStream(socket, ownsSocket: true);
     }
 
+    protected async Task<SslStream> ConnectHttp2Async(string host)
+    {
+        SslStream stream = new(await ConnectAsync(443));
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            ApplicationProtocols = [SslApplicationProtocol.Http2],
+            CertificateChainPolicy = TrustSiteRoot(),
+        });
+        return stream;
+    }
+
     /// <summary>Sends the pieces as they are, and returns all that comes back until the connection ends.</summary>
     protected async Task<string> SendAsync(int port, params string[] pieces)
     {
@@ -141,6 +151,14 @@ public abstract class RunningProxy : IAsyncLifetime
         }
 
         return Encoding.Latin1.GetString(answer.ToArray());
+    }
+
+    private X509ChainPolicy TrustSiteRoot()
+    {
+        X509ChainPolicy trust =
+            new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPem(_root.SiteRoot);
+        return trust;
     }
 
     private async Task AnswerAsync(HttpContext context)

@@ -37,7 +37,11 @@ internal static class RegistryAddress
     /// </summary>
     public static Uri Follow(Uri registry, string path)
     {
-        Uri next = new(registry, path);
+        if (!Uri.TryCreate(registry, path, out Uri? next) || next.Scheme is not ("http" or "https"))
+        {
+            throw new RegistryException($"{registry.Host} sent a location that is not an HTTP URL", IsTemporary: false);
+        }
+
         if (registry.Scheme != Uri.UriSchemeHttps || next.Scheme == Uri.UriSchemeHttps) return next;
         return next.Host == registry.Host
             ? new UriBuilder(next) { Scheme = registry.Scheme, Port = registry.Port }.Uri

@@ -117,6 +117,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
     {
         ConnectTimeout = ConnectTimeout,
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        Proxy = new AsciiHostProxy(HttpClient.DefaultProxy),
         SslOptions = { CertificateChainPolicy = HandshakeChainPolicy.Create(roots) },
     };
 

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Containers.Archives;
+using Cluster.Containers.Registries;
 
 namespace Cluster.Containers.Build.Files;
 
@@ -28,7 +29,8 @@ internal static class Download
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(ct, silent.Token);
         try
         {
-            using HttpClient client = new() { Timeout = Timeout.InfiniteTimeSpan };
+            using SocketsHttpHandler handler = new() { Proxy = new AsciiHostProxy(HttpClient.DefaultProxy) };
+            using HttpClient client = new(handler) { Timeout = Timeout.InfiniteTimeSpan };
             client.DefaultRequestHeaders.UserAgent.ParseAdd("cluster");
             if (address.UserInfo.Length > 0)
             {

@@ -115,7 +115,7 @@ public sealed record ContainerSpec
     public IEnumerable<string> Templates() => [Hostname ?? "", .. Env, .. Mounts.SelectMany(static mount => mount.Texts())];
 
     /// <summary>
-    /// Returns the system calls that the container's profile allows and the default one blocks. Allowing any counts as
+    /// Returns the <see cref="PrivilegedCalls"/> that the container's profile allows. Allowing any counts as
     /// running unconfined.
     /// </summary>
     public IReadOnlyList<string> ExtraSystemCalls() =>

@@ -1,31 +1,34 @@
 namespace Cluster.Model.SystemCalls;
 
 /// <summary>
-/// The default seccomp filter: a deny list of the calls that Docker's documentation lists as blocked. Docker uses an
-/// allow list of some 374 names, which costs about 25 ms at each container start. The two differ only in calls that
-/// neither list knows (those of newer kernels), which are allowed here. As in Docker, adding a capability allows the
-/// calls that it governs.
+/// The default seccomp filter. It allows what Docker's default profile of May 2026 allows, and is stricter about
+/// creating sockets. It is an allow list, because a deny list cannot name calls that are newer than the node's
+/// libseccomp. runc makes those fail with ENOSYS, so programs fall back to older calls.
 /// </summary>
 public static class DefaultFilter
 {
-    private const string Errno = FilterAction.Errno;
-    private const uint NotPermitted = 1, NoSuchCall = 38;
-    private const uint AddressFamilyVsock = 40;
+    private const uint NotPermitted = 1;
+    private const uint NoSuchCall = 38;
+
+    /// <summary>AF_ALG, the kernel's crypto API.</summary>
+    private const ulong CryptoFamily = 38;
+
+    /// <summary>AF_VSOCK, which reaches the hypervisor from any network namespace.</summary>
+    private const ulong VsockFamily = 40;
+
+    /// <summary>AF_MCTP, the highest address family.</summary>
+    private const ulong MaxFamily = 45;
+
+    /// <summary>SYS_SOCKET, the operation of socketcall that creates a socket.</summary>
+    private const ulong CreateSocket = 1;
 
     /// <summary>CLONE_NEW{NS,CGROUP,UTS,IPC,USER,PID,NET}.</summary>
-    private static readonly ulong[] CloneNamespaceFlags = [0x00020000, 0x02000000, 0x04000000, 0x08000000, 0x10000000, 0x20000000, 0x40000000];
+    private const ulong CloneNamespaceFlags = 0x7e020000;
 
-    /// <summary>The personality bits (linux/personality.h) that a container may set: UNAME26 and PER_LINUX32.</summary>
-    private static readonly int[] FreePersonalityBits = [3, 17];
+    /// <summary>Any combination of PER_LINUX32 and UNAME26, and the value that only queries.</summary>
+    private static readonly ulong[] Personalities = [0, 0x8, 0x20000, 0x20008, 0xffffffff];
 
-    private static readonly string[] DeniedAlways =
-    [
-        "_sysctl", "add_key", "create_module", "get_kernel_syms", "io_uring_enter", "io_uring_register", "io_uring_setup", "keyctl",
-        "nfsservctl", "pivot_root", "query_module", "request_key", "swapoff", "swapon", "sysfs", "uselib", "userfaultfd", "ustat",
-        "vm86", "vm86old",
-    ];
-
-    private static readonly (string Capability, string[] Calls)[] DeniedWithout =
+    private static readonly (string Capability, string[] Calls)[] AllowedWith =
     [
         ("CAP_BPF", ["bpf"]),
         ("CAP_DAC_READ_SEARCH", ["open_by_handle_at"]),
@@ -33,12 +36,15 @@ public static class DefaultFilter
         ("CAP_SYSLOG", ["syslog"]),
         ("CAP_SYS_ADMIN",
         [
-            "fanotify_init", "fsconfig", "fsmount", "fsopen", "fspick", "lookup_dcookie", "mount", "mount_setattr", "move_mount", "open_tree",
-            "quotactl", "quotactl_fd", "setdomainname", "sethostname", "setns", "umount", "umount2", "unshare",
+            "bpf", "clone", "clone3", "fanotify_init", "fsconfig", "fsmount", "fsopen", "fspick", "lookup_dcookie",
+            "lsm_get_self_attr", "lsm_list_modules", "lsm_set_self_attr", "mount", "mount_setattr", "move_mount",
+            "open_tree", "perf_event_open", "quotactl", "quotactl_fd", "setdomainname", "sethostname", "setns",
+            "syslog", "umount", "umount2", "unshare",
         ]),
-        ("CAP_SYS_BOOT", ["kexec_file_load", "kexec_load", "reboot"]),
+        ("CAP_SYS_BOOT", ["reboot"]),
+        ("CAP_SYS_CHROOT", ["chroot"]),
         ("CAP_SYS_MODULE", ["delete_module", "finit_module", "init_module"]),
-        ("CAP_SYS_NICE", ["get_mempolicy", "mbind", "move_pages", "set_mempolicy", "set_mempolicy_home_node"]),
+        ("CAP_SYS_NICE", ["get_mempolicy", "mbind", "set_mempolicy", "set_mempolicy_home_node"]),
         ("CAP_SYS_PACCT", ["acct"]),
         ("CAP_SYS_PTRACE", ["kcmp", "pidfd_getfd", "process_madvise"]),
         ("CAP_SYS_RAWIO", ["ioperm", "iopl"]),
@@ -48,46 +54,49 @@ public static class DefaultFilter
 
     public static SystemCallFilter For(FilterTarget target)
     {
-        List<string> denied = [.. DeniedAlways];
-        foreach ((string capability, string[] calls) in DeniedWithout)
+        SortedSet<string> allowed = new(OrdinaryCalls.On(target.Architecture), StringComparer.Ordinal);
+        foreach ((string capability, string[] calls) in AllowedWith)
         {
-            // As in Docker, SYS_ADMIN includes the capabilities that were split off from it.
-            bool isOpened = target.Has(capability) || capability is "CAP_BPF" or "CAP_PERFMON" or "CAP_SYSLOG" && target.Has("CAP_SYS_ADMIN");
-            if (!isOpened) denied.AddRange(calls);
+            if (target.Has(capability))
+            {
+                allowed.UnionWith(calls);
+            }
         }
 
-        denied.Sort(StringComparer.Ordinal);
-        List<SystemCallRule> rules = [new(denied, Errno, NotPermitted, [])];
+        List<SystemCallRule> rules = [.. SocketRules(), new([.. allowed], FilterAction.Allow, null, [])];
+        rules.AddRange(Personalities.Select(static value => AllowIf("personality", ArgumentCondition.Equal, value)));
         if (!target.Has("CAP_SYS_ADMIN"))
         {
             // clone3 passes its flags in memory. ENOSYS makes C libraries fall back to clone, whose flags can be
             // checked.
-            rules.Add(new SystemCallRule(["clone3"], Errno, NoSuchCall, []));
-            foreach (ulong flag in CloneNamespaceFlags)
+            rules.Add(new SystemCallRule(["clone3"], FilterAction.Errno, NoSuchCall, []));
+            ArgumentCondition createsNoNamespace = new(0, CloneNamespaceFlags, 0, ArgumentCondition.MaskedEqual);
+            rules.Add(new SystemCallRule(["clone"], FilterAction.Allow, null, [createsNoNamespace]));
+        }
+
+        return new SystemCallFilter(FilterAction.Errno, NotPermitted, target.NativeArchitectures, [], rules);
+    }
+
+    private static IEnumerable<SystemCallRule> SocketRules()
+    {
+        // socketcall of 32-bit x86 passes the family in memory, so libseccomp turns any rule that allows socket into
+        // one that allows all families there. This rule must come first to override that. It needs a mask, or
+        // libseccomp reports a conflict, and an error other than the default one, or runc drops it.
+        ArgumentCondition createsSocket = new(0, byte.MaxValue, CreateSocket, ArgumentCondition.MaskedEqual);
+        yield return new SystemCallRule(["socketcall"], FilterAction.Errno, NoSuchCall, [createsSocket]);
+
+        // The filter compares 64 bits and the kernel reads 32, so "greater than" would let every family through.
+        yield return AllowIf("socket", ArgumentCondition.Less, CryptoFamily);
+        for (ulong family = CryptoFamily + 1; family <= MaxFamily; family++)
+        {
+            if (family != VsockFamily)
             {
-                rules.Add(new SystemCallRule(["clone"], Errno, NotPermitted, [new(0, flag, flag, ArgumentCondition.MaskedEqual)]));
+                yield return AllowIf("socket", ArgumentCondition.Equal, family);
             }
         }
-
-        rules.Add(new SystemCallRule(["socket"], Errno, NotPermitted, [new(0, AddressFamilyVsock, 0, ArgumentCondition.Equal)]));
-        rules.AddRange(Personality());
-        return new SystemCallFilter(FilterAction.Allow, null, target.NativeArchitectures, [], rules);
     }
 
-    /// <summary>
-    /// Allows the same five values as Docker: any combination of the free bits, or all 32 bits, which only queries. A
-    /// rule can only match "this bit without that one", so each restricted bit requires the next one, in a ring, and
-    /// the last also requires the free bits.
-    /// </summary>
-    private static IEnumerable<SystemCallRule> Personality()
-    {
-        int[] ring = [.. Enumerable.Range(0, 32).Except(FreePersonalityBits)];
-        IEnumerable<(int Bit, int Demanded)> pairs = ring.Zip(ring.Skip(1).Append(ring[0]))
-            .Concat(FreePersonalityBits.Select(free => (ring[^1], free)));
-        foreach ((int bit, int demanded) in pairs)
-        {
-            ArgumentCondition isWithout = new(0, 1UL << bit | 1UL << demanded, 1UL << bit, ArgumentCondition.MaskedEqual);
-            yield return new SystemCallRule(["personality"], Errno, NotPermitted, [isWithout]);
-        }
-    }
+    /// <summary>Allows a call depending on its first argument.</summary>
+    private static SystemCallRule AllowIf(string call, string comparison, ulong value) =>
+        new([call], FilterAction.Allow, null, [new ArgumentCondition(0, value, 0, comparison)]);
 }

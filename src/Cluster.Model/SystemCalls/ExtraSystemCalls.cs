@@ -3,8 +3,7 @@ using System.Globalization;
 namespace Cluster.Model.SystemCalls;
 
 /// <summary>
-/// Finds the system calls that a profile allows and the default filter blocks, since only those weaken it. In case of
-/// doubt, a call counts as allowed.
+/// Finds the <see cref="PrivilegedCalls"/> that a profile allows. In case of doubt, a call counts as allowed.
 /// </summary>
 public static class ExtraSystemCalls
 {
@@ -13,7 +12,7 @@ public static class ExtraSystemCalls
     {
         IReadOnlyList<string> capabilities = ContainerCapabilities.Of(container);
         return [.. FilterTarget.KnownArchitectures.Select(architecture => new FilterTarget(capabilities, architecture, Kernel: null))
-            .SelectMany(target => Of(profile.For(target), DefaultFilter.For(target)))
+            .SelectMany(target => Of(profile.For(target), PrivilegedCalls.For(target)))
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
     }
 

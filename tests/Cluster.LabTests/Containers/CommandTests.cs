@@ -158,7 +158,7 @@ public sealed class CommandTests(EngineFixture fixture)
         }
     }
 
-    private sealed class Person : IExecClient
+    internal sealed class Person : IExecClient
     {
         private readonly Channel<ExecInput> _typed = Channel.CreateUnbounded<ExecInput>();
         private readonly StringBuilder _stdout = new(), _stderr = new();

@@ -9,7 +9,8 @@ public sealed class ExtraSystemCallsTests
 {
     private const string Clone = """{"names": ["clone"], "action": "SCMP_ACT_ALLOW", "args": [{"index": 0, "op": "SCMP_CMP_MASKED_EQ", "value": """;
 
-    private static string Default => Profiles.Write(DefaultFilter.For(new FilterTarget(ContainerCapabilities.Default, "amd64", new Version(6, 12))));
+    private static string Default =>
+        Profiles.Write(PrivilegedCalls.For(new FilterTarget(ContainerCapabilities.Default, "amd64", new Version(6, 12))));
 
     [Fact]
     public void A_list_of_what_is_forbidden_alone_lets_the_rest_pass()
@@ -21,7 +22,7 @@ public sealed class ExtraSystemCallsTests
     }
 
     [Fact]
-    public void The_default_filter_with_more_that_is_forbidden_needs_nothing()
+    public void A_profile_that_denies_the_privileged_calls_and_more_needs_nothing()
     {
         const string Rules = "\"syscalls\":[", Rule = """{"names": ["mkdir"], "action": "SCMP_ACT_KILL"},""";
         ContainerSpec container = Profiles.Container(Default.Replace(Rules, Rules + Rule, StringComparison.Ordinal));

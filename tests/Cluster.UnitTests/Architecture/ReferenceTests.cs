@@ -53,8 +53,9 @@ public sealed class ReferenceTests
     [Theory, MemberData(nameof(Projects))]
     public void Assemblies_refer_only_to_what_they_may_know(string project)
     {
-        string file = Path.Combine(AppContext.BaseDirectory, (project == "Cluster.Cli" ? "cluster" : project) + ".dll");
-        if (!File.Exists(file)) return;
+        XDocument projectFile = XDocument.Parse(Sources.Read($"src/{project}/{project}.csproj"));
+        string assemblyName = projectFile.Descendants("AssemblyName").SingleOrDefault()?.Value ?? project;
+        string file = Path.Combine(AppContext.BaseDirectory, assemblyName + ".dll");
         IEnumerable<string> used = Assembly.LoadFrom(file).GetReferencedAssemblies().Select(a => a.Name!)
             .Where(n => n.StartsWith("Cluster.", StringComparison.Ordinal)).Select(Short);
         Assert.Empty(used.Except(Allowed[Short(project)]));

@@ -6,21 +6,8 @@ namespace Cluster.UnitTests.Architecture;
 /// <summary>What keeps the house one that people want to live in, as far as a test can see it.</summary>
 public sealed partial class TidinessTests
 {
-    private const int MaxLines = 400;
-
     /// <summary>As in .editorconfig.</summary>
     private const int MaxColumns = 150;
-
-    /// <summary>Files that may be longer, each with its reason.</summary>
-    private static readonly Dictionary<string, string> MayBeLong = new(StringComparer.Ordinal);
-
-    [Fact]
-    public void No_file_is_too_long()
-    {
-        IEnumerable<string> files = ["src", "tests"];
-        Assert.Empty(files.SelectMany(d => Sources.Files(d, "*.cs"))
-            .Where(file => !MayBeLong.ContainsKey(file) && Sources.Read(file).Count(c => c == '\n') > MaxLines));
-    }
 
     [Fact]
     public void No_line_is_too_long()

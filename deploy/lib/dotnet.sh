@@ -25,7 +25,7 @@ find_dotnet() {
 }
 
 # The compiler of SDK 10.0.400 and later keeps its results here, by all that went into them: another clone compiles only what differs.
-# What nobody has used for three days goes.
+# That includes the versions of compiler and runtime. What nobody has used for three days goes. An empty value disables the cache.
 compiler_cache=$out/compiled
 
 # For builds that mostly compile everything. The compiler uses several processors for most of a project, so few processes of MSBuild keep it busy.

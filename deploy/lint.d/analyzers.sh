@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# Runs the .NET analyzers, with stricter rules for new files. The working directory is the top of the repository.
+
+# The severities for a new file. A later line overrides an earlier one.
+rules_for_new_files() {
+    local sdk configs
+    sdk=$(dotnet_as_caller --version)
+    configs=$DOTNET_ROOT/sdk/$sdk/Sdks/Microsoft.NET.Sdk/analyzers/build/config
+    grep -hE '^dotnet_[^ ]*\.severity' "$configs/analysislevel_${sdk%%.*}_recommended.globalconfig" \
+        .editorconfig deploy/lint.d/new-files.rules
+}
+
+# analyzer_config PROJECT_DIRECTORY RULES FILE...: a configuration with a section for each of the files in that project.
+analyzer_config() {
+    local project=$1 rules=$2 file
+    shift 2
+    echo "is_global = true"
+    for file in "$@"; do
+        [[ $file == "$project"/* ]] || continue
+        # A section is named by an absolute path, with glob and comment characters escaped.
+        sed 's/[][\\{},*?#;!]/\\&/g; s/.*/[&]/' <<<"$top/$file"
+        echo "$rules"
+        if [[ $project == tests/* ]]; then
+            cat deploy/lint.d/new-tests.rules
+        fi
+    done
+}
+
+# write_analyzer_configs FILE...: an unchanged configuration keeps its timestamp, so its project is not analyzed again.
+write_analyzer_configs() {
+    local rules project_file project config content
+    rules=$(rules_for_new_files)
+    for project_file in {src,tests}/*/*.csproj; do
+        project=${project_file%/*}
+        config=$project/obj/lint.globalconfig
+        content=$(analyzer_config "$project" "$rules" "$@")
+        if ! cmp -s "$config" - <<<"$content"; then
+            as_caller tee "$config" <<<"$content" >/dev/null
+        fi
+    done
+}
+
+# build_with_analyzers SOLUTION: a later Release build without analyzers reuses the output.
+build_with_analyzers() {
+    # A hit in the compiler cache would skip the analyzers, and so would the shortcuts of a first build.
+    local compiler_cache='' first_build=()
+    build_as_caller "$1" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=true \
+        "-p:CustomBeforeMicrosoftCommonTargets=$top/deploy/lint.d/analyzers.targets"
+}

@@ -1,91 +1,66 @@
 # shellcheck shell=bash
 # Builds clusterd and cluster: native, as everybody runs them, or as assemblies, for whoever changes the code.
 
+source "$top/deploy/lib/version.sh"
+
 # What the native compiler needs beside the SDK.
 compiler_packages=(gcc libc6-dev zlib1g-dev)
-
-# projects_of PROJECT: it and all that it refers to, one a line.
-projects_of() {
-    local known=("$1") index reference
-    for ((index = 0; index < ${#known[@]}; index++)); do
-        while read -r reference; do
-            [[ " ${known[*]} " == *" $reference "* ]] || known+=("$reference")
-        done < <(sed -n 's|.*<ProjectReference Include="\.\./\([^/"]*\)/.*|\1|p' "$top/src/${known[index]}/${known[index]}.csproj")
-    done
-    printf '%s\n' "${known[@]}"
-}
-
-# sums_of PATH…: the checksums of the sources at these paths of the tree.
-sums_of() (
-    cd "$top" && find "$@" \( -name bin -o -name obj -o -name '*.md' \) -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum
-)
-
-short_sum() { sha256sum | cut -c1-12; }
-
-# inputs_of PROJECT: a name for the state of all that its program is made of.
-inputs_of() {
-    local parts
-    mapfile -t parts < <(projects_of "$1" | sed 's|^|src/|')
-    sums_of "${parts[@]}" src/Native.{proj,props} proto Directory.Build.props Directory.Packages.props global.json | short_sum
-}
 
 # Compiles what has changed and sets $programs to a directory with both programs, named by their inputs. A directory is never written twice,
 # because a daemon that is running maps its files. CLUSTER_PROGRAMS names a directory with programs that are built already.
 build_programs() {
-    local clusterd cluster staging missing=()
     if [[ -n ${CLUSTER_PROGRAMS:-} ]]; then
         programs=$CLUSTER_PROGRAMS
         [[ -x $programs/clusterd && -x $programs/cluster ]] || die "CLUSTER_PROGRAMS names $programs, where clusterd and cluster are not"
         return
     fi
-    lock_builds
-    clusterd=$(inputs_of Cluster.Daemon)
-    cluster=$(inputs_of Cluster.Cli)
-    programs=$out/programs/$clusterd-$cluster
-    if [[ ! -d $programs ]]; then
-        staging=$programs.new
-        rm -rf "$staging"
-        as_caller mkdir -p "$staging"
-        # One whose source has not changed is there already.
-        take_compiled "$out/programs/$clusterd-*/clusterd" "$staging" || missing+=(Cluster.Daemon)
-        take_compiled "$out/programs/*-$cluster/cluster" "$staging" || missing+=(Cluster.Cli)
-        ((${#missing[@]} == 0)) || compile_native "$staging" "${missing[@]}"
-        mv "$staging" "$programs"
-    fi
-    finish_build "$programs"
+    build_unless_cached native compile_native
 }
 
 # What starts soonest: native programs when this source is compiled already, otherwise assemblies.
 build_quickly() {
-    if [[ -n ${CLUSTER_PROGRAMS:-} || -d $out/programs/$(inputs_of Cluster.Daemon)-$(inputs_of Cluster.Cli) ]]; then
+    [[ -n ${CLUSTER_PROGRAMS:-} ]] || find_dotnet
+    if [[ -n ${CLUSTER_PROGRAMS:-} || -d $out/programs/native.$(build_key) ]]; then
         build_programs
     else
         build_managed_programs
     fi
 }
 
-# take_compiled PATTERN DIRECTORY: fails when there is no such program.
-take_compiled() {
-    local compiled
-    compiled=$(compgen -G "$1" | head -n 1) && as_caller ln "$compiled" "$2/"
+# build_unless_cached KIND COMMAND: sets $programs to the cache entry for this source and SDK. 'COMMAND DIRECTORY BUILD_ID' fills a missing one.
+# Both programs are always built together, so that they report the same version.
+build_unless_cached() {
+    local key build_id staging
+    find_dotnet
+    lock_builds
+    key=$(build_key)
+    programs=$out/programs/$1.$key
+    if [[ ! -d $programs ]]; then
+        build_id=$(new_build_id)
+        staging=$programs.new
+        rm -rf "$staging"
+        as_caller mkdir -p "$staging"
+        "$2" "$staging" "$build_id"
+        [[ $(build_key) == "$key" ]] || die "the source or the SDK changed during the build, so its version would be wrong: try again"
+        mv "$staging" "$programs"
+    fi
+    finish_build "$programs"
 }
 
-# compile_native DIRECTORY PROJECT…: the native programs of the projects, side by side.
+# compile_native DIRECTORY BUILD_ID: both native programs, side by side. The new id changes their assemblies, so no native code in obj/ is reused.
 compile_native() {
-    local directory=$1 project compiled log=$out/native.log
-    shift
+    local directory=$1 build_id=$2 project log=$out/native.log
     install_packages "${compiler_packages[@]}"
-    find_dotnet
-    step "compiling to native code ($*): takes about 4 minutes on two processors, and again only when the source has changed"
-    for project in "$@"; do
+    step "compiling to native code: takes about 4 minutes on two processors, and again only when the source or the SDK has changed"
+    for project in Cluster.Daemon Cluster.Cli; do
         dotnet_as_caller restore "$top/src/$project" --locked-mode -v q </dev/null >&2 ||
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
     ROSLYN_CACHE_PATH=$compiler_cache dotnet_as_caller build "$top/src/Native.proj" -v m -nologo \
-        "-p:Programs=$(printf '%s%%3B' "$@")" "-p:ProgramOutput=$out/native" </dev/null 2>&1 |
+        "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/native" "-p:ClusterBuildId=$build_id" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
-    for compiled in "$out"/native/*/{clusterd,cluster}; do [[ ! -e $compiled ]] || as_caller ln "$compiled" "$directory/"; done
+    as_caller ln "$out/native/Cluster.Daemon/clusterd" "$out/native/Cluster.Cli/cluster" "$directory/"
 }
 
 # What a build says last, and the time, every few seconds.
@@ -106,27 +81,16 @@ show_progress() {
 
 # The same programs as assemblies, for a machine with the runtime: built in seconds. Sets $programs too.
 build_managed_programs() {
-    local staging
-    find_dotnet
-    lock_builds
-    programs=$out/programs/managed.$(inputs_of Cluster.Daemon).$(inputs_of Cluster.Cli)
-    if [[ ! -d $programs ]]; then
-        step "building clusterd and cluster: takes one or two minutes the first time, and seconds after a change"
-        staging=$programs.new
-        rm -rf "$staging"
-        publish_managed "$staging"
-        mv "$staging" "$programs"
-    fi
-    finish_build "$programs"
+    build_unless_cached managed publish_managed
 }
 
-# publish_managed DIRECTORY: both programs beside each other, and where the runtime is that they need.
+# publish_managed DIRECTORY BUILD_ID: both programs beside each other, and where the runtime is that they need.
 publish_managed() {
     local log=$out/managed.log
+    step "building clusterd and cluster: takes one or two minutes the first time, and seconds after a change"
     rm -rf "$out/managed"
-    as_caller mkdir -p "$1"
     build_as_caller "$top/src/Native.proj" -v q -nologo -p:Native=false \
-        "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/managed" \
+        "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/managed" "-p:ClusterBuildId=$2" \
         -p:RestoreLockedMode=true -p:DebugType=portable </dev/null >"$log" 2>&1 ||
         { cat "$log" >&2; die "the build failed: correct what the compiler reports above, then try again"; }
     as_caller cp --recursive --link --force "$out"/managed/*/. "$1"

@@ -177,7 +177,7 @@ internal static partial class DaemonProgram
     }
 
     private static string Version =>
-        Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0";
+        Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0";
 
     [LoggerMessage(
         Level = LogLevel.Warning,

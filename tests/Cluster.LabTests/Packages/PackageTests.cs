@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Packages;
 
 /// <summary>The Debian package on a machine of its own, which <c>life.sh</c> makes.</summary>
+[Collection(PackagedBinaryTests.Collection)]
 public sealed class PackageTests(ITestOutputHelper output)
 {
     private static readonly string Project = Path.GetDirectoryName(Path.GetDirectoryName(Lab.Script)!)!;

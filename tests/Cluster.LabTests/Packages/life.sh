@@ -56,6 +56,9 @@ ip link set eth0 up
 ip route add default dev eth0
 start --fast-path
 cluster node init --advertise-addr 192.0.2.1
+version=$(dpkg-deb --field cluster.deb Version)
+[[ $(cluster version --format '{{.Client.Version}} {{.Server.Version}}') == "$version $version" ]] || fail "'cluster version' does not say $version"
+[[ $(cluster node ls --format '{{.EngineVersion}}') == "$version" ]] || fail "'node ls' does not say $version: $(cluster node ls)"
 useradd --groups cluster ann
 useradd ben
 as() { setpriv --reuid "$1" --regid "$1" --init-groups "${@:2}"; }

@@ -1,5 +1,24 @@
 # shellcheck shell=bash
-# The newest of Docker's clients, for the tier long. Debian's are years older, so these come from conda-forge.
+# Docker's clients for tests: those of Debian 13 for the tier lab, and the newest, from conda-forge, for the tier long.
+
+# debian_clients: prints a directory with docker in bin/, and with buildx in cli-plugins/. Debian 12 has no
+# buildx, but the binaries of Debian 13 run on it. They are unpacked, not installed.
+debian_clients() {
+    local to=/var/cache/cluster-packages/docker-trixie packages=(docker-cli docker-buildx)
+    local debian_apt # limits take_from_debian to this function
+    if [[ ! -d $to ]]; then
+        step "getting ${packages[*]} of Debian 13"
+        rm -rf "$to.part"
+        mkdir -p "$to.part/debs"
+        take_from_debian trixie "$to.part/apt"
+        unpack_packages "$to.part/debs" "$to.part/files" "${packages[@]}" ||
+            die "apt could not get ${packages[*]}: see its messages above, then try again"
+        ln -s libexec/docker/cli-plugins "$to.part/files/usr/"
+        mv "$to.part/files/usr" "$to"
+        rm -rf "$to.part"
+    fi
+    echo "$to"
+}
 
 client_packages=(
     docker-cli docker-compose docker-buildx docker-py ansible act traefik nodejs prometheus skopeo dive syft caddy)

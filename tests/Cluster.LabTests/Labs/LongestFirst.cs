@@ -3,15 +3,13 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Labs;
 
-/// <summary>
-/// Collections that take minutes begin first, so that the last one does not run alone at the end. Two that mostly wait begin with them,
-/// since the tier hosts still runs then.
-/// </summary>
+/// <summary>Collections that take minutes begin first, so that the last one does not run alone at the end.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly string[] Longest =
     [
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
+        Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name,
         SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
     ];
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
+using Cluster.LabTests.Canaries;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 using Cluster.LabTests.Routes;
@@ -16,25 +17,6 @@ public sealed class CarefulReleaseTests(RouteLabFixture fixture, ITestOutputHelp
     private const string Service = "careful", Site = "http://careful.test";
     private const int Rate = 100, DrainSeconds = 5;
 
-    /// <summary>nginx answers with its task's name and version. Port 81 accepts an upgrade, and then echoes.</summary>
-    private const string Program = """
-        busybox cat >/tmp/nginx.conf <<END
-        daemon off; pid /tmp/pid; error_log /dev/stderr; events { }
-        http {
-            access_log off;
-            client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
-            uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e;
-            split_clients \$request_id \$fails { 10% "$FAILS"; * ""; }
-            server { listen 80; if (\$fails) { return 500 "\$hostname $VERSION"; } return 200 "\$hostname $VERSION"; }
-        }
-        END
-        printf '%s\n' 'while read -r line && [ ${#line} -gt 1 ]; do :; done' \
-            'printf "HTTP/1.1 101 OK\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nTask: $HOSTNAME\r\n\r\n"' \
-            'exec busybox cat' >/tmp/echo
-        HOSTNAME=$(busybox hostname) busybox nc -ll -p 81 -e sh /tmp/echo &
-        exec /usr/sbin/nginx -c /tmp/nginx.conf
-        """;
-
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
     [Fact]
@@ -45,7 +27,7 @@ public sealed class CarefulReleaseTests(RouteLabFixture fixture, ITestOutputHelp
             [
                 "service", "create", "--name", Service, "--replicas", "3", "--drain", $"{DrainSeconds}s",
                 "--route", "careful.test", "--route", "careful.test/socket,port=81", "--env", "VERSION=first",
-                "--entrypoint", "/bin/sh", "lab/nginx:1", "-c", Program,
+                "--entrypoint", "/bin/sh", "lab/nginx:1", "-c", VersionedSite.Script,
             ],
             ct)).OrThrow();
         using var lan = await NamespaceThread.StartAsync("visitors", lab.LanNamespace);

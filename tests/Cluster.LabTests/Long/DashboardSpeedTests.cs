@@ -137,5 +137,3 @@ public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, QuorumLabFixt
         throw new InvalidOperationException("the live stream ended without a state");
     }
 }
-
-public sealed class OneNodeLabFixture() : LabFixture(managers: 1, workers: 0);

@@ -19,7 +19,7 @@ public sealed class NewestClientTests(SmallLabFixture fixture, ITestOutputHelper
     [Theory]
     [InlineData("docker")]
     [InlineData("compose")]
-    [InlineData("../../Docker/Clients/buildx")]
+    [InlineData("compose-build")]
     [InlineData("node-libraries")]
     [InlineData("docker-py")]
     [InlineData("ansible")]

@@ -46,53 +46,9 @@ public sealed class ScalingTests(RouteLabFixture fixture, ITestOutputHelper outp
         (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
     }, TimeSpan.FromMinutes(15));
 
-    [Fact]
-    public async Task The_first_request_through_any_node_wakes_a_service_and_is_answered() =>
-        await fixture.RunAsync(output, async (lab, ct) =>
-    {
-        await CreateAsync(lab, ["--replicas", "0..5", "--scale-idle", "10s"], ct);
-        using var lan = await NamespaceThread.StartAsync("visitor", lab.LanNamespace);
-        foreach (var host in lab.Hosts)
-        {
-            await HasAsync(lab, "0/0 (0..5)", ct);
-            using var visitor = SiteVisitor.Create(lan, host, root: "");
-            var watch = Stopwatch.StartNew();
-            Assert.Equal("200 ready\n", await visitor.VisitAsync(Page, ct));
-            output.WriteLine($"the first request through {host} took {watch.Elapsed.TotalSeconds:0.0} s");
-        }
-
-        output.WriteLine((await lab.ClusterAsync(["service", "history", Service], ct)).Output);
-        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
-    });
-
-    [Fact]
-    public async Task Processor_load_adds_tasks_under_a_new_leader_too() =>
-        await fixture.RunAsync(output, async (lab, ct) =>
-    {
-        string[] flags = ["--replicas", "1..2", "--scale-on", "cpu=50%", "--limit-cpu", "0.05", "--entrypoint", "sh"];
-        (await lab.ClusterAsync(
-            ["service", "create", "--name", Service, .. flags, "lab/web:1", "-c", "while :; do :; done"], ct))
-                .OrThrow();
-        await HasAsync(lab, "2/2 (1..2)", ct);
-        var leader = (await lab.NodesAsync(ct)).Single(node => node.ManagerStatus == "Leader").Host;
-        await lab.KillDaemonAsync(leader, ct);
-        await lab.StartAsync(leader, ct);
-        await Eventually.HoldsAsync("the range is wider", TimeSpan.FromMinutes(1), async token =>
-            await lab.ClusterAsync(["service", "update", "-d", "--replicas", "1..3", Service], token)
-                is { ExitCode: not 0 } failed ? failed.Errors : null, ct);
-        await HasAsync(lab, "3/3 (1..3)", ct);
-        output.WriteLine((await lab.ClusterAsync("m3", ["explain", Service], ct)).OrThrow().Output);
-        (await lab.ClusterAsync(["service", "rm", Service], ct)).OrThrow();
-    });
-
     private static async Task CreateAsync(Lab lab, string[] flags, CancellationToken ct) => (await lab.ClusterAsync(
         ["service", "create", "--name", Service, "--route", "scaled.test,tls=off", .. flags, "lab/web:1"], ct))
             .OrThrow();
-
-    private static Task HasAsync(Lab lab, string replicas, CancellationToken ct) => Eventually.HoldsAsync(
-        $"the service has {replicas}", TimeSpan.FromMinutes(2), async token =>
-            (await lab.ClusterAsync(["service", "ls", "--format", "{{.Name}} {{.Replicas}}"], token)).Output is var text
-                && text.Contains($"{Service} {replicas}", StringComparison.Ordinal) ? null : text, ct);
 
     /// <summary>Returns the wanted count, which is negative while another number of tasks runs.</summary>
     private static async Task<int> CountAsync(ManagerConnection manager, CancellationToken ct)

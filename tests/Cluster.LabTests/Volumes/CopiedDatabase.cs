@@ -17,6 +17,9 @@ internal sealed class CopiedDatabase(Lab lab)
     /// <summary>The host that the test has broken, and through which nothing is asked.</summary>
     public string? Broken { get; set; }
 
+    /// <summary>The pause before each write.</summary>
+    public TimeSpan WriteInterval { get; init; }
+
     private string Manager => lab.Managers.First(manager => manager != Broken);
 
     public async Task CreateAsync(string[] volumeLabels, CancellationToken ct)
@@ -54,8 +57,24 @@ internal sealed class CopiedDatabase(Lab lab)
         return lines;
     }
 
+    /// <summary>Writes rows for as long as a test runs.</summary>
+    public async Task WriteDuringAsync(Func<Task> test, CancellationToken ct)
+    {
+        using CancellationTokenSource enough = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        Task writing = WriteAsync(enough.Token);
+        try
+        {
+            await test();
+        }
+        finally
+        {
+            await enough.CancelAsync();
+            await writing;
+        }
+    }
+
     /// <summary>Writes one row after the other, until it is cancelled.</summary>
-    public async Task WriteAsync(CancellationToken ct)
+    private async Task WriteAsync(CancellationToken ct)
     {
         while (!ct.IsCancellationRequested)
         {
@@ -64,6 +83,7 @@ internal sealed class CopiedDatabase(Lab lab)
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
             try
             {
+                await Task.Delay(WriteInterval, TimeProvider.System, ct);
                 if ((await RunAsync(FormattableString.Invariant($"insert into writes values ({number})"), either.Token))
                     .ExitCode == 0)
                     lock (_lock) _acknowledged[number] = TimeProvider.System.GetUtcNow();

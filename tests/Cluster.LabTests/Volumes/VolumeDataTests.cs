@@ -1,14 +1,11 @@
-using Cluster.LabTests.Labs;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Volumes;
 
-public sealed class TwoMachinesFixture() : LabFixture(managers: 1, workers: 1);
-
 /// <summary>A manager works on the files, snapshots and backups of a worker's volume. Needs restic.</summary>
-public sealed class VolumeDataTests(
-    TwoMachinesFixture fixture, ITestOutputHelper output) : IClassFixture<TwoMachinesFixture>
+[Collection(VolumeLabCollection.Name)]
+public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     /// <summary>The service writes each number to a and then to b, so in a snapshot b is at most one behind.</summary>
     private const string Script = """

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Builds with buildx and no variables, in the ways of well-known projects: caches, secrets, and files as results.
-source "$(dirname "$0")/common.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 small_image small
 mkdir -p project/src shared && cd project
 echo source >src/main
@@ -65,6 +65,9 @@ secrets:
   token: {file: ../token}
 TEXT
 given=(--secret id=token,src=../token --build-context shared=../shared)
+bake=(docker buildx bake)
+# Newer versions need permission to read outside the project, and older ones do not know the flag.
+if says '--allow ' "${bake[@]}" --help; then bake+=(--allow=fs.read=..); fi
 
 fails 'secret token' docker build --build-context shared=../shared .
 docker build "${given[@]}" -t built .
@@ -74,20 +77,16 @@ is '' bash -c 'docker save built | grep -a "s3cre[t]$" | grep -av "test "; true'
 
 # A changed file repeats the step, which finds its cache.
 echo changed >src/main
-docker buildx bake --allow=fs.read=..
+"${bake[@]}"
 is $'changed linux xx\nshared' docker run --rm baked
 is 'changed linux xx' cat out-baked/bin.link
 is '750 9000000 501' bash -c 'cd out-baked; echo $(stat -c %a bin/app) $(stat -c %s large) $(ls bin | wc -l)'
 test -d out-baked/empty
-docker buildx bake --allow=fs.read=.. binary
+"${bake[@]}" binary
 docker build "${given[@]}" --target binary -o type=tar,dest=out.tar .
 is 'changed linux xx' tar xOf out.tar bin/app
 docker build -o out-nothing - <<<'FROM scratch'
 is '' ls out-nothing
-
-docker compose build
-says '^192.0.2.9.mirror' docker run --rm project-job cat /found
-is $'changed linux xx\nshared' docker run --rm project-app
 
 start_registry
 docker build "${given[@]}" --push -t 127.0.0.1:5000/built:1 .

@@ -18,14 +18,51 @@ internal static class ComposeSurface
         ["services.*.deploy.x-cluster-schedule.cron,timezone,overlap,missed"] = $"deploy: {{mode: replicated-job, x-cluster-schedule: {Schedule}}}",
         ["services.*.deploy.update_config.x-cluster-progress-deadline"] = "deploy: {update_config: {x-cluster-progress-deadline: 90s}}",
         ["services.*.deploy.rollback_config.x-cluster-progress-deadline"] = "deploy: {rollback_config: {x-cluster-progress-deadline: 90s}}",
+        ["services.*.deploy.update_config.x-cluster-strategy:blue-green"] = "deploy: {update_config: {x-cluster-strategy: blue-green}}",
+        ["services.*.deploy.update_config.x-cluster-strategy:canary,x-cluster-steps,x-cluster-pause"] =
+            "deploy: {update_config: {x-cluster-strategy: canary, x-cluster-steps: [5%, 100%], x-cluster-pause: 5m}}",
+        ["services.*.deploy.x-cluster-scaling.replicas,targets,down_delay,idle"] =
+            "x-cluster-routes: [a.test]\ndeploy: {x-cluster-scaling: {replicas: 0..9, targets: 'cpu=60%,requests=9', down_delay: 2m, idle: 1h}}",
+        ["services.*.deploy.x-cluster-scaling.schedule,timezone"] =
+            "deploy: {x-cluster-scaling: {replicas: 1..9, schedule: ['0 8 * * *=4'], timezone: Europe/Berlin}}",
+        ["services.*.x-cluster-routes[].route,tls,allow"] = "x-cluster-routes: [{route: a.test/admin, tls: required, allow: [10.0.0.0/8]}]",
     };
 
-    public static void AddTo(Surface surface) =>
-        surface.Add("Compose files", Keys.Where(static key => IsRead(key.Value)).Select(static key => key.Key));
+    /// <summary>The options of routes, which <c>--route</c> shares.</summary>
+    private static readonly string[] Routes =
+    [
+        "*", "*.a.test", "a.test/api*", "tcp:5432,proxy-protocol", "a.test,tls=passthrough", "a.test,tls=off", "a.test,port=8080,scheme=h2c",
+        "a.test,scheme=https", "a.test/api,exact", "a.test/api,strip,prefix=/b", "a.test,strip=/a", "a.test,sticky", "a.test,sticky=name",
+        "a.test,redirect=https://b.test,redirect-from=^http://a,permanent", "a.test,request-header=A:b,response-header=C:d",
+        "a.test,timeout=5m,max-body=10m", "a.test,allow=10.0.0.0/8,deny=10.1.0.0/16", "a.test,cert=chain,key=key",
+        "a.test,auth=user:$$2y$$05$$" + new string('e', 53),
+    ];
 
-    private static bool IsRead(string keys)
+    private static readonly Dictionary<string, string> VolumeKeys = new(StringComparer.Ordinal)
     {
-        ComposeResult result = new ComposeDirectory().Read(ComposeDirectory.Around(keys));
+        ["x-cluster-copies,x-cluster-copies-every"] = "x-cluster-copies: 2, x-cluster-copies-every: 10s",
+        ["x-cluster-spec.group,availability,secrets"] = Csi("group: g, availability: pause, secrets: [{key: k, secret: s}]"),
+        ["x-cluster-spec.access_mode.scope,sharing,block_volume"] = Csi("access_mode: {scope: multi, sharing: all, block_volume: {}}"),
+        ["x-cluster-spec.access_mode.mount_volume"] = Csi("access_mode: {mount_volume: {fs_type: xfs, mount_flags: [noatime]}}"),
+        ["x-cluster-spec.capacity_range"] = Csi("capacity_range: {required_bytes: 1G, limit_bytes: 2G}"),
+        ["x-cluster-spec.accessibility_requirements"] =
+            Csi("accessibility_requirements: {requisite: [{segments: {zone: a}}], preferred: [{segments: {zone: a}}]}"),
+    };
+
+    public static void AddTo(Surface surface)
+    {
+        surface.Add("Compose files", Keys.Where(static key => IsRead(key.Value)).Select(static key => key.Key));
+        surface.Add("Compose routes", Routes.Where(static route => IsRead($"x-cluster-routes: ['{route}']")));
+        surface.Add("Compose volumes", VolumeKeys.Where(static key => IsVolumeRead(key.Value)).Select(static key => key.Key));
+    }
+
+    private static string Csi(string keys) => $"driver: csi.test, x-cluster-spec: {{{keys}}}";
+
+    private static bool IsVolumeRead(string keys) => IsRead("volumes: ['data:/data']", $"\nvolumes: {{data: {{{keys}}}}}");
+
+    private static bool IsRead(string keys, string topLevel = "")
+    {
+        ComposeResult result = new ComposeDirectory().Read(ComposeDirectory.Around(keys) + topLevel);
         return result.Errors.Count == 0 && result.Warnings.Count == 0;
     }
 }

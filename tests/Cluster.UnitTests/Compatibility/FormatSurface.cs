@@ -1,6 +1,8 @@
+using System.Reflection;
 using System.Text.Json.Nodes;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
+using Cluster.Cli.Output;
 using Cluster.DockerFormat;
 using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Model;
@@ -23,13 +25,26 @@ internal static class FormatSurface
         "image history lab/web:1", "registry ls", "context ls", "container ls",
     ];
 
+    /// <summary>Lists that need more than the fake daemon offers, and the classes that declare their <see cref="ListFormat"/>.</summary>
+    private static readonly Dictionary<string, Type> DeclaredLists = new(StringComparer.Ordinal)
+    {
+        ["container stats"] = typeof(Cluster.Cli.Containers.ContainerStatsCommand),
+        ["route ls"] = typeof(Cluster.Cli.Routes.RouteListCommand),
+        ["service ps --timeline"] = typeof(Cluster.Cli.Tasks.TimelineTable),
+        ["service rebalance"] = typeof(Cluster.Cli.Services.ServiceRebalanceCommand),
+        ["service stats --since"] = typeof(Cluster.Cli.Live.FigureTable),
+        ["volume backup ls"] = typeof(Cluster.Cli.Volumes.Backups.VolumeBackupListCommand),
+        ["volume ls --cluster"] = typeof(Cluster.Cli.Volumes.Csi.CsiVolumeLists),
+        ["volume snapshot ls"] = typeof(Cluster.Cli.Volumes.SnapshotListCommand),
+    };
+
     private static readonly string[] Objects = ["info", "version", "volume inspect data", "debug raft", "debug owned"];
 
     /// <summary>Fields whose own fields are names that people chose.</summary>
     private static readonly HashSet<string> Maps = new(StringComparer.Ordinal)
     {
         "Labels", "Options", "Sysctls", "DependsOn", "Attributes", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Tmpfs",
-        "DriverOpts", "AuxiliaryAddresses", "LogConfig.Config",
+        "DriverOpts", "AuxiliaryAddresses", "LogConfig.Config", "Segments", "VolumeContext", "PublishContext",
     };
 
     public static async Task AddToAsync(Surface surface)
@@ -55,6 +70,13 @@ internal static class FormatSurface
             surface.Add($"cluster {list.Split(' ')[0]} {list.Split(' ')[1]} --format", result.Error[(start + Listed.Length)..].Trim().Split(", "));
         }
 
+        foreach ((string list, Type owner) in DeclaredLists)
+        {
+            ListFormat format = (ListFormat)owner.GetField("Format", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
+            Exception error = await Xunit.Assert.ThrowsAnyAsync<Exception>(() => format.WriteAsync(TextWriter.Null, "{{.NoSuchField}}", false, []));
+            surface.Add($"cluster {list} --format", error.Message.Split(Listed)[1].Split(", "));
+        }
+
         foreach (string one in Objects)
         {
             JsonNode? shown = JsonNode.Parse(await daemon.OkAsync([.. one.Split(' '), "--format", "json"]));
@@ -74,6 +96,7 @@ internal static class FormatSurface
         LocalContainer container = new() { Id = Records.ServiceId, Status = new LocalContainerStatus() };
         container.Spec = random.Next<Cluster.Model.Specs.StandaloneSpec>().ToProto();
         Add("container", () => LocalContainerJson.Of(container));
+        Add("volume", () => CsiVolumeJson.Of(random.Next<Cluster.Model.Csi.CsiVolume>()));
 
         void Add(string kind, Func<JsonObject> show)
         {

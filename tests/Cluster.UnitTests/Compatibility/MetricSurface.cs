@@ -1,4 +1,8 @@
 using System.Text.RegularExpressions;
+using Cluster.Api.V1;
+using Cluster.Metrics;
+using Cluster.Proxy.Hosting;
+using Cluster.Proxy.Routing;
 using Cluster.UnitTests.Architecture;
 
 namespace Cluster.UnitTests.Compatibility;
@@ -22,8 +26,21 @@ internal static partial class MetricSurface
         // Labels of containers are given by whoever has them.
         surface.Add("metrics", LabelsIn("LabelsOf(", Sources.Read("src/Cluster.Agent/Metrics/ContainerFigures.cs")).Select(Of));
         surface.Add("metrics", LabelsIn(Sources.Read("src/Cluster.Agent/Standalone/StandaloneContainers.Metrics.cs"), "").Select(Of));
+        AddRouteSeries(surface);
 
         static string Of(string label) => $"cluster_container_*{{{label}}}";
+    }
+
+    /// <summary>The proxy's labels cannot be found in its statements, so they are taken from its output.</summary>
+    private static void AddRouteSeries(Surface surface)
+    {
+        ProxyCounters service = new() { Service = "web", Responses = { 1 }, Buckets = { new long[Counters.Bounds.Length + 1] } };
+        MetricsText text = new();
+        ProxyMetrics.Write(text, new ProxyStatus { Counters = { service, new ProxyCounters(service) { TaskId = "task" } } });
+        foreach (Match series in Series().Matches(text.ToString()))
+        {
+            surface.Add("metrics", series.Groups["label"].Captures.Select(label => $"{series.Groups["name"]}{{{label}}}"));
+        }
     }
 
     /// <param name="statement">Has them, or calls a method of the same file that has.</param>
@@ -34,7 +51,7 @@ internal static partial class MetricSurface
         return Label().Matches(statement).Select(static match => match.Groups["name"].Value);
     }
 
-    [GeneratedRegex(@"\.(?<type>Gauge|Counter)\(\s*""(?<name>\w+)"".*?\);", RegexOptions.Singleline)]
+    [GeneratedRegex(@"\.(?<type>Gauge|Counter|Histogram)\(\s*""(?<name>\w+)"".*?\);", RegexOptions.Singleline)]
     private static partial Regex Metric();
 
     [GeneratedRegex(@"\)\[\] LabelsOf\(.*?;", RegexOptions.Singleline)]
@@ -42,4 +59,7 @@ internal static partial class MetricSurface
 
     [GeneratedRegex(@"\(""(?<name>(?!cluster_)[a-z_]+)"", ")]
     private static partial Regex Label();
+
+    [GeneratedRegex(@"^(?<name>\w+)\{((?<label>\w+)=""[^""]*"",?)+\}", RegexOptions.Multiline)]
+    private static partial Regex Series();
 }

@@ -1,21 +1,19 @@
-using Cluster.UnitTests.Architecture;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
 namespace Cluster.UnitTests.Compatibility;
 
-/// <summary>The protocol of the last release: what its programs understand, and what people's programs are compiled from.</summary>
-internal static class ReleasedProtocol
+/// <summary>The protocol of a release: what its programs understand, and what people's programs are compiled from.</summary>
+internal sealed class ReleasedProtocol(FileDescriptorSet files)
 {
-    public static FileDescriptorSet Files { get; } = FileDescriptorSet.Parser.ParseFrom(
-        File.ReadAllBytes(Path.Combine(Sources.Root, "tests/Cluster.UnitTests/Compatibility/released.protoset")));
+    public FileDescriptorSet Files { get; } = files;
 
-    private static readonly Dictionary<string, DescriptorProto> Messages = MessagesOf(Files);
+    private Dictionary<string, DescriptorProto> Messages { get; } = MessagesOf(files);
 
-    private static readonly Dictionary<string, EnumDescriptorProto> Enums = EnumsOf(Files);
+    private Dictionary<string, EnumDescriptorProto> Enums { get; } = EnumsOf(files);
 
     /// <summary>Names that are not on the wire, but in programs and in JSON.</summary>
-    public static IEnumerable<string> RenamedIn(FileDescriptorSet newer)
+    public IEnumerable<string> RenamedIn(FileDescriptorSet newer)
     {
         Dictionary<string, DescriptorProto> messages = MessagesOf(newer);
         Dictionary<string, EnumDescriptorProto> enums = EnumsOf(newer);
@@ -38,7 +36,7 @@ internal static class ReleasedProtocol
 
     /// <summary>The first field or value in a message that the release does not know, by its path; null: it reads all of it.</summary>
     /// <param name="type">Such as <c>.cluster.storage.v1.Entry</c>.</param>
-    public static string? FindUnknown(string type, ReadOnlySpan<byte> bytes)
+    public string? FindUnknown(string type, ReadOnlySpan<byte> bytes)
     {
         using CodedInputStream input = new(bytes.ToArray());
         for (uint tag; (tag = input.ReadTag()) != 0;)
@@ -55,7 +53,7 @@ internal static class ReleasedProtocol
         return null;
     }
 
-    private static int? FindUnknownValue(FieldDescriptorProto field, CodedInputStream input, WireFormat.WireType type)
+    private int? FindUnknownValue(FieldDescriptorProto field, CodedInputStream input, WireFormat.WireType type)
     {
         using CodedInputStream values = type == WireFormat.WireType.Varint ? new(VarintOf(input.ReadEnum())) : new(input.ReadBytes().ToByteArray());
         while (!values.IsAtEnd)

@@ -6,16 +6,14 @@ using Xunit;
 namespace Cluster.UnitTests.Compatibility;
 
 /// <summary>
-/// Holds what people wrote against the last release (commands, scripts, Compose files, dashboards of metrics) against what there is now. With each
-/// release <c>released.txt</c> is written anew, by running this test with <c>CLUSTER_RECORD_SURFACE=1</c>, and <c>released.protoset</c> becomes a
-/// copy of <c>proto/cluster.protoset</c>.
+/// Checks that commands, scripts, Compose files, dashboards and API clients written for any <see cref="Release"/> keep working.
 /// </summary>
 public sealed class ReleasedSurfaceTests
 {
-    private const string RecordVariable = "CLUSTER_RECORD_SURFACE", RecordPath = "tests/Cluster.UnitTests/Compatibility/released.txt";
+    private const string RecordVariable = "CLUSTER_RECORD_SURFACE";
 
     private const string Preface = """
-        # What people and their programs go by in the last release, commit 2c7373d7. ReleasedSurfaceTests compares it with what there is now.
+        # The public surface of the release in the name of this file. ReleasedSurfaceTests checks that all of it still exists.
         # --tail=text takes a text, --tail:all is what counts without the flag, --env=repeated may be given several times, arguments:2 can be two.
 
 
@@ -25,24 +23,32 @@ public sealed class ReleasedSurfaceTests
     public async Task Nothing_that_people_wrote_has_lost_its_meaning()
     {
         Surface current = await CurrentAsync();
-        if (Environment.GetEnvironmentVariable(RecordVariable) == "1")
-            await File.WriteAllTextAsync(Path.Combine(Sources.Root, RecordPath), Preface + current);
-        string[] gone = [.. Surface.Parse(Sources.Read(RecordPath)).Except(current)];
+        string? recording = Environment.GetEnvironmentVariable(RecordVariable);
+        if (recording is not null)
+        {
+            await File.WriteAllTextAsync(Release.All.Single(release => release.Commit == recording).SurfacePath, Preface + current);
+        }
+
+        string[] gone = FindInReleases(release => Surface.Parse(File.ReadAllText(release.SurfacePath)).Except(current));
         Assert.True(
             gone.Length == 0,
             $"this was released, and is gone or another now:\n{string.Join('\n', gone)}\n"
                 + "Somebody's script, Compose file or alert has it. Keep the old name beside the better one (a flag may be hidden from the help). "
-                + $"Only what was a wrong result may be taken out of {RecordPath}.");
+                + "Only what was a wrong result may be taken out of Compatibility/Released.");
     }
 
     [Fact]
     public void Fields_and_values_of_the_protocol_keep_their_names()
     {
-        string[] renamed = [.. ReleasedProtocol.RenamedIn(ProtocolTests.Current())];
+        string[] renamed = FindInReleases(static release => release.Protocol.RenamedIn(ProtocolTests.Current()));
         Assert.True(
             renamed.Length == 0,
             $"programs are compiled from the released names:\n{string.Join('\n', renamed)}\nKeep them, and add a field with the better name beside.");
     }
+
+    [Fact]
+    public void The_protocol_stays_wire_compatible() =>
+        Assert.Empty(FindInReleases(static release => ProtocolComparison.Breaks(release.Protocol.Files, ProtocolTests.Current())));
 
     [Fact]
     public void Names_what_is_gone_and_passes_over_what_is_new()
@@ -52,6 +58,9 @@ public sealed class ReleasedSurfaceTests
         Assert.Equal(["cluster run: --tty"], released.Except(now));
         Assert.Equal(released.ToString(), Surface.Parse(released.ToString()).ToString());
     }
+
+    private static string[] FindInReleases(Func<Release, IEnumerable<string>> findBreaks) =>
+        [.. Release.All.SelectMany(release => findBreaks(release).Select(found => $"{release.Commit}: {found}"))];
 
     private static async Task<Surface> CurrentAsync()
     {

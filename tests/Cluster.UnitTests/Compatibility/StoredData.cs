@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Standalone;
@@ -35,6 +36,9 @@ internal sealed class StoredData : IDisposable
     }
 
     public string Release { get; }
+
+    /// <summary>When the data was stored. Tests use it as the current time, so that certificates never expire.</summary>
+    public DateTimeOffset MadeAt => DateTimeOffset.Parse(File.ReadAllText(PathOf("made")).Trim(), CultureInfo.InvariantCulture);
 
     public string PathOf(string name) => Path.Combine(_directory, name);
 
@@ -152,7 +156,7 @@ internal sealed class StoredData : IDisposable
         return logs;
     }
 
-    private static JsonNode Json(IMessage message) => JsonNode.Parse(Formatter.Format(message))!;
+    public static JsonNode Json(IMessage message) => JsonNode.Parse(Formatter.Format(message))!;
 
     private static MessageParser ParserOf(AssignmentKind kind) => kind switch
     {
@@ -163,6 +167,8 @@ internal sealed class StoredData : IDisposable
         AssignmentKind.Service => ServiceEndpoint.Parser,
         AssignmentKind.Endpoint => TaskEndpoint.Parser,
         AssignmentKind.Attachment => ContainerAttachment.Parser,
+        AssignmentKind.Volume => VolumeAssignment.Parser,
+        AssignmentKind.Routes => RoutesOfService.Parser,
         _ => throw new InvalidOperationException($"{kind} has no content on the disk"),
     };
 }

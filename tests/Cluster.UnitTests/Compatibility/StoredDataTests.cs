@@ -23,10 +23,10 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.UnitTests.Compatibility;
 
 /// <summary>
-/// What the last release has stored opens, whole: each value that its programs wrote is found where it was. What was found then is beside the data
+/// What a release has stored opens, whole: each value that its programs wrote is found where it was. What was found then is beside the data
 /// (<c>found/*.json</c>); fields that are new are passed over. Stored/make says how both are made.
 /// </summary>
-public sealed class StoredDataTests : IDisposable
+public abstract class StoredDataTests(string release) : IDisposable
 {
     private const string RecordVariable = "CLUSTER_RECORD_STORED";
 
@@ -34,11 +34,18 @@ public sealed class StoredDataTests : IDisposable
         new() { WriteIndented = true, IndentSize = 1, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Rows that nobody changes by the way, as nodes do theirs.</summary>
-    private static readonly Table[] Lasting = [Table.Services, Table.Templates, Table.Networks, Table.Secrets, Table.Stacks, Table.Revisions];
+    private static readonly Table[] Lasting =
+        [Table.Services, Table.Templates, Table.Networks, Table.Secrets, Table.Stacks, Table.Revisions, Table.Volumes, Table.VolumeClaims];
 
-    private readonly StoredData _stored = new("2c7373d7");
+    private readonly StoredData _stored = new(release);
 
-    public void Dispose() => _stored.Dispose();
+    private protected StoredData Stored => _stored;
+
+    public void Dispose()
+    {
+        _stored.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Fact]
     public void A_managers_log_and_snapshot() => Check("log", StoredData.Json(_stored.Log(), StoreView.Tables));
@@ -72,6 +79,7 @@ public sealed class StoredDataTests : IDisposable
         using Stream content = backup.OpenContent();
         StoreSnapshot state = StateReader.Read(content, CancellationToken.None), log = _stored.Log();
         Assert.Equal(log.Cluster!.Root, state.Cluster!.Root);
+        Assert.Equal(log.Cluster.Routes, state.Cluster.Routes);
         Assert.Equal(StoredData.Json(log, Lasting).ToJsonString(), StoredData.Json(state, Lasting).ToJsonString());
         Assert.True(state.CountOf(Table.Services) > 2 && state.CountOf(Table.Secrets) > 1);
     }
@@ -95,8 +103,7 @@ public sealed class StoredDataTests : IDisposable
     [Fact]
     public async Task A_manager_starts_with_all_of_it()
     {
-        DateTimeOffset made = DateTimeOffset.Parse(File.ReadAllText(_stored.PathOf("made")).Trim(), CultureInfo.InvariantCulture);
-        SetClock clock = new() { Ahead = made + TimeSpan.FromMinutes(1) - TimeProvider.System.GetUtcNow() };
+        SetClock clock = new() { Ahead = _stored.MadeAt + TimeSpan.FromMinutes(1) - TimeProvider.System.GetUtcNow() };
         await using NodeDaemon node = await NodeDaemon.StartAsync(state => StoredData.Copy(_stored.PathOf("state"), state), clock);
         Assert.Equal(LocalNodeState.Active, await node.StateAsync());
         string[] before = [.. _stored.Log().Services.Select(service => service.Spec.Name)];
@@ -108,10 +115,10 @@ public sealed class StoredDataTests : IDisposable
             (await node.Control.GetClusterAsync(new GetClusterRequest())).Cluster.FeatureLevel == FeatureLevels.Supported);
     }
 
-    private void Check(string name, JsonNode found)
+    private protected void Check(string name, JsonNode found)
     {
         string path = Path.Combine(_stored.Release, "found", $"{name}.json");
-        if (Environment.GetEnvironmentVariable(RecordVariable) == "1")
+        if (Environment.GetEnvironmentVariable(RecordVariable) == release)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, found.ToJsonString(Readable) + "\n");

@@ -18,7 +18,12 @@ internal sealed class RandomModel(int seed)
     private readonly Random _random = new(seed);
     private readonly NullabilityInfoContext _nullability = new();
 
+    /// <summary>Whether positional records also get values for properties that their constructor does not take.</summary>
+    public bool SetsAllProperties { get; init; }
+
     public T Next<T>() => (T)Next(typeof(T), mayBeNull: false)!;
+
+    public object Next(Type type) => Next(type, mayBeNull: false)!;
 
     /// <summary>A copy of a record that differs in one property.</summary>
     public T WithOther<T>(T record, PropertyInfo property) where T : class
@@ -73,7 +78,7 @@ internal sealed class RandomModel(int seed)
             p => p.Name == nameof(ManagerInfo.FeatureLevel) ? Level() : Next(p.ParameterType, mayBeNull: false)!).ToArray()
             ?? [];
         object instance = constructor is null ? Activator.CreateInstance(type)! : constructor.Invoke(arguments);
-        if (arguments.Length > 0) return instance;
+        if (arguments.Length > 0 && !SetsAllProperties) return instance;
         foreach (PropertyInfo property in type.GetProperties().Where(p => p.SetMethod is not null)) property.SetValue(instance, Next(property));
         return instance;
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Quorum;
 using Cluster.LabTests.Stacks;
+using Cluster.Model;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -10,6 +11,7 @@ namespace Cluster.LabTests.Upgrades;
 /// <summary>
 /// A cluster of the last release becomes one of today, node by node, as people upgrade: a page is asked for all the time, and a database with a
 /// volume and a secret writes. No request fails, no container is started again, and until the last manager is upgraded every node could go back.
+/// A route keeps its certificate, a replicated volume keeps its data and snapshot, and every node ends up with today's proxy.
 /// </summary>
 [Collection(ReleaseLabCollection.Name)]
 public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHelper output)
@@ -27,6 +29,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         ["service", "ls", "--format", "{{.ID}} {{.Name}} {{.Mode}} {{.Image}} {{.Ports}}"],
         ["service", "inspect", "page", "--format", "{{json .Spec}}"],
         ["service", "inspect", "db", "--format", "{{json .Spec}}"],
+        ["route", "ls", "--no-resolve", "--format", "{{.Definition}} {{.Service}} {{.Issuer}} {{.NotAfter}}"],
         ["secret", "ls", "--format", "{{.ID}} {{.Name}}"],
         ["network", "ls", "--filter", "driver=overlay", "--format", "{{.ID}} {{.Name}}"],
         ["node", "ls", "--format", "{{.ID}} {{.Hostname}} {{.Availability}}"],
@@ -38,9 +41,15 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         var (released, today) = (ReleasedFactAttribute.Programs!, Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS")!);
         await lab.SetHeartbeatAsync("60s", ct); // nothing is moved from a node because its daemon is slow to start
         await CreateAsync(lab, ct);
-        var before = await ListAsync(lab, ct);
         var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
+        var volume = new UpgradedVolume(lab);
+        await volume.CreateAsync(ct); // Its task is not among the untouched containers, because it moves.
+        var route = new UpgradedRoute(lab);
+        await route.RecordAsync(ct);
+        await AllNodesRunAsync(lab, route, released, ct);
+        var before = await ListAsync(lab, ct);
         using var manager = lab.Connect(lab.Managers[0]);
+        var releasedLevel = await manager.FeatureLevelAsync(LimitOfCall, ct);
         await using var load = await PageLoad.StartAsync(lab, Port, Repetitions.Of("LAB_REQUESTS_PER_SECOND", 50));
 
         // The leader before the last one, so that both builds lead for a while.
@@ -51,16 +60,24 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await CreateLaterAsync(lab, ct);
         foreach (var host in (string[])[leader, lab.Workers[0]]) await UpgradeAsync(host, released);
         await RestartLaterAsync(lab, starts: 2, ct);
+
+        // The two workers run different builds now, and each build sends the volume to the other.
+        await volume.MoveAsync(ct);
+        await volume.MoveAsync(ct);
         foreach (var host in (string[])[leader, lab.Workers[0]]) await UpgradeAsync(host, today);
         await RestartLaterAsync(lab, starts: 3, ct);
         (await lab.ClusterAsync(lab.Workers[0], ["rm", "-f", "-v", "later"], ct)).OrThrow();
         (await lab.ClusterAsync(["service", "rm", "--wait", "later"], ct)).OrThrow();
-        Assert.Equal(1, await manager.FeatureLevelAsync(LimitOfCall, ct));
+        Assert.Equal(releasedLevel, await manager.FeatureLevelAsync(LimitOfCall, ct));
         Assert.Equal(before, await ListAsync(lab, ct));
 
         await UpgradeAsync(last, today);
-        await Eventually.HoldsAsync("the level rises", Limit, async token =>
-            await manager.FeatureLevelAsync(LimitOfCall, token) is var level and < 2 ? $"{level}" : null, ct);
+        await Eventually.HoldsAsync("the cluster is at today's feature level", Limit, async token =>
+        {
+            var level = await manager.FeatureLevelAsync(LimitOfCall, token);
+            return level == FeatureLevels.Supported ? null : $"{level}";
+        }, ct);
+        await AllNodesRunAsync(lab, route, today, ct);
         await load.IsAnsweredAsync(ct);
         var report = await load.StopAsync();
         output.WriteLine($"{report}");
@@ -68,6 +85,9 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await containers.StillRunAsync(ct);
         Assert.Equal(before, await ListAsync(lab, ct));
         await IsWholeAsync(lab, ct);
+        await volume.MoveAsync(ct);
+        await volume.AssertSnapshotRestoresAsync(ct);
+        await volume.RemoveServiceAsync(ct);
         await RemoveAsync(lab, ct);
 
         async Task UpgradeAsync(string host, string programs)
@@ -75,9 +95,26 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
             await lab.UpgradeAsync(host, programs, ct);
             await QuorumState.IsWholeAsync(lab, ct);
             await load.IsAnsweredAsync(ct);
+            await route.AssertServedAsync(host, ct);
             output.WriteLine($"{host} runs {Path.GetFileName(programs)}: {await load.CountFailuresAsync()} requests failed");
         }
     });
+
+    /// <summary>Every node reports the version of these binaries, and serves the route with their proxy.</summary>
+    private static async Task AllNodesRunAsync(Lab lab, UpgradedRoute route, string programs, CancellationToken ct)
+    {
+        var version = (await lab.ExecuteAsync(lab.Managers[0], [Path.Combine(programs, "clusterd"), "--version"], ct)).OrThrow().Output;
+        await Eventually.HoldsAsync($"all nodes report version {version}", Limit, async token =>
+        {
+            var nodes = await lab.ClusterAsync(["node", "ls", "--format", "{{.EngineVersion}}"], token);
+            return nodes.Lines.Count(line => line == version) == lab.Hosts.Count ? null : nodes.Output + nodes.Errors;
+        }, ct);
+        foreach (var host in lab.Hosts)
+        {
+            await route.WaitForProxyAsync(host, programs, ct);
+            await route.AssertServedAsync(host, ct);
+        }
+    }
 
     private static async Task CreateAsync(Lab lab, CancellationToken ct)
     {
@@ -85,7 +122,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         (await lab.ClusterAsync(["network", "create", "--label", "a=b", "inside"], ct)).OrThrow();
         (await lab.ClusterAsync(
             [
-                "service", "create", "--name", "page", "--replicas", "4", "--network", "inside",
+                "service", "create", "--name", "page", "--replicas", "4", "--network", "inside", "--route", UpgradedRoute.Site,
                 "--publish", $"{Port.ToString(CultureInfo.InvariantCulture)}:80", "lab/nginx:1",
             ],
             ct)).OrThrow();

@@ -1,0 +1,111 @@
+using Cluster.LabTests.Labs;
+using Xunit;
+
+namespace Cluster.LabTests.Upgrades;
+
+/// <summary>A replicated volume with a snapshot that the release creates, and a service that uses it on two workers.</summary>
+internal sealed class UpgradedVolume(Lab lab)
+{
+    private const string Name = "ledger";
+    private const string FirstLine = "before-the-snapshot";
+
+    private readonly List<string> _lines = [];
+    private string _snapshotNode = "";
+
+    public async Task CreateAsync(CancellationToken ct)
+    {
+        string mount =
+            $"source={Name},target=/data,volume-label=cluster.copies=2,volume-label=cluster.copies.every=10s";
+        string[] options = ["--mount", mount, "--constraint", "node.role==worker", "--stop-grace-period", "1s"];
+        await RunAsync(["service", "create", "--name", Name, .. options, "lab/web:1"], ct);
+        _snapshotNode = await WaitForReplicationAsync(ct);
+        await AppendAsync(FirstLine, ct);
+        await RunAsync(["volume", "snapshot", "create", Name, "released"], ct);
+        await AppendAsync("after-the-snapshot", ct);
+    }
+
+    /// <summary>Writes a line, promotes the replica, and checks that the service finds all lines there.</summary>
+    public async Task MoveAsync(CancellationToken ct)
+    {
+        string primary = await WaitForReplicationAsync(ct);
+        string replica = lab.Workers.Single(worker => worker != primary);
+        await AppendAsync($"move-{_lines.Count}-from-{primary}", ct);
+        await MoveToAsync(replica, ct);
+        Assert.Equal(replica, await WaitForReplicationAsync(ct));
+        Assert.Equal(_lines, await ExecAsync("cat /data/lines", ct));
+    }
+
+    public async Task AssertSnapshotRestoresAsync(CancellationToken ct)
+    {
+        await RunAsync(["volume", "restore", "--node", _snapshotNode, "--to", "restored", Name, "released"], ct);
+        string file = Path.Combine(lab.HostOf(_snapshotNode).StateDirectory, "volumes/restored/lines");
+        Assert.Equal([FirstLine], await File.ReadAllLinesAsync(file, ct));
+    }
+
+    public Task RemoveServiceAsync(CancellationToken ct) => RunAsync(["service", "rm", "--wait", Name], ct);
+
+    /// <summary>The managers refuse a move back until the former primary reports that its volume is gone.</summary>
+    private Task MoveToAsync(string node, CancellationToken ct) =>
+        Eventually.HoldsAsync(
+            $"{Name} moves to {node}",
+            Eventually.Patience,
+            async token =>
+            {
+                CommandResult move = await lab.ClusterAsync(["volume", "move", Name, node], token);
+                if (move.Errors.Contains("has another volume", StringComparison.Ordinal))
+                {
+                    return move.Errors;
+                }
+
+                move.OrThrow();
+                return null;
+            },
+            ct
+        );
+
+    /// <summary>Returns the primary's node once the other worker has a replica.</summary>
+    private async Task<string> WaitForReplicationAsync(CancellationToken ct)
+    {
+        string[] list = ["volume", "ls", "--filter", $"name={Name}", "--format", "{{.Node}} {{.Copies}}"];
+        string? row = null;
+        await Eventually.HoldsAsync(
+            $"{Name} has a replica",
+            Eventually.Patience,
+            async token =>
+            {
+                CommandResult volumes = await lab.ClusterAsync(list, token);
+                row = volumes.Lines.FirstOrDefault(line => line.Contains(" 2/2:", StringComparison.Ordinal));
+                return row is null ? volumes.Output + volumes.Errors : null;
+            },
+            ct
+        );
+        return row!.Split(' ')[0];
+    }
+
+    private async Task AppendAsync(string line, CancellationToken ct)
+    {
+        await ExecAsync($"grep -qsx {line} /data/lines || echo {line} >>/data/lines", ct);
+        _lines.Add(line);
+    }
+
+    /// <summary>Retries while the task restarts, so the script must be idempotent.</summary>
+    private async Task<IReadOnlyList<string>> ExecAsync(string script, CancellationToken ct)
+    {
+        IReadOnlyList<string> lines = [];
+        await Eventually.HoldsAsync(
+            $"{Name} runs '{script}'",
+            Eventually.Patience,
+            async token =>
+            {
+                CommandResult result = await lab.ClusterAsync(["task", "exec", $"{Name}.1", "sh", "-c", script], token);
+                lines = result.Lines;
+                return result.ExitCode == 0 ? null : result.Errors;
+            },
+            ct
+        );
+        return lines;
+    }
+
+    private async Task RunAsync(string[] arguments, CancellationToken ct) =>
+        (await lab.ClusterAsync(arguments, ct)).OrThrow();
+}

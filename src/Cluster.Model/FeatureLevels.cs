@@ -6,8 +6,8 @@ namespace Cluster.Model;
 /// <summary>
 /// The feature level defines what the replicated state may contain. The cluster record holds the current level. The
 /// leader raises it when all managers can read the next one, and it never decreases. Code that writes something new
-/// first compares the record's level with a constant here. A released level is frozen. The first change that the
-/// released managers cannot read starts the next level:
+/// first compares the record's level with a constant here. Levels 1 and 2 are released, and so frozen. The first new
+/// stored field, enum value or table starts level 3:
 /// <list type="number">
 /// <item>add a constant here, and set <c>ClusterFeatureLevel</c> in this project's file to the same
 /// number;</item>
@@ -15,17 +15,15 @@ namespace Cluster.Model;
 /// FeatureLevels.Third }</c>;</item>
 /// <item>let a control loop backfill existing records when the level rises, because there is no migration step;</item>
 /// <item>read both forms, because the log keeps old entries until a snapshot replaces them.</item>
-/// </list> Control plane tests start at level 1 and fail if anything written at that level is unknown to the release
-/// (<c>FirstLevelGuard</c>).
+/// </list> Control plane tests fail if anything written at a frozen level is unknown to that level's release
+/// (<c>FeatureLevelGuard</c>). They start at <see cref="Supported"/>, so also test a new feature at the level below.
 /// </summary>
 public static class FeatureLevels
 {
     /// <summary>The format that commit 2c7373d7 writes.</summary>
     public const int First = 1;
 
-    /// <summary>
-    /// The format that the current source writes. It can grow until the next release pins it to a commit.
-    /// </summary>
+    /// <summary>The format that commit d3ed8b64 writes.</summary>
     public const int Second = 2;
 
     /// <summary>Refuses something that needs a higher level than the cluster has.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Cluster.LabTests.Labs;
 using Xunit;
 
@@ -7,6 +8,7 @@ namespace Cluster.LabTests.Volumes;
 public sealed class TwoMachinesFixture() : LabFixture(managers: 1, workers: 1);
 
 [CollectionDefinition(Name)]
+[SuppressMessage("Naming", "CA1711", Justification = "A collection in the sense of xUnit.")]
 public sealed class VolumeLabCollection : ICollectionFixture<TwoMachinesFixture>
 {
     public const string Name = "volume lab";

@@ -27,6 +27,13 @@ public abstract record AgentStateChange
     /// </summary>
     public virtual bool MayWait => false;
 
+    /// <summary>
+    /// A restarted node serves what it has stored until a manager answers. Routes and the ports of services decide who
+    /// gets in, so an older version of them must not come back.
+    /// </summary>
+    private static bool MayBeStale(AssignmentKey key) =>
+        key.IsOfNetworks && key.Kind is not (AssignmentKind.Routes or AssignmentKind.Service);
+
     public sealed record Position(ulong Incarnation, ulong Version) : AgentStateChange
     {
         public override bool MayWait => true;
@@ -42,13 +49,13 @@ public abstract record AgentStateChange
 
         public PackedItem Item { get; }
 
-        public override bool MayWait => Item.Key.IsOfNetworks;
+        public override bool MayWait => MayBeStale(Item.Key);
     }
 
     /// <summary>Removes an item. A task's status is removed with it.</summary>
     public sealed record RemoveItem(AssignmentKey Key) : AgentStateChange
     {
-        public override bool MayWait => Key.IsOfNetworks;
+        public override bool MayWait => MayBeStale(Key);
     }
 
     /// <summary>Sets the status of an existing task.</summary>

@@ -43,6 +43,30 @@ public sealed class RouteTests(RouteLabFixture fixture, ITestOutputHelper output
     });
 
     [Fact]
+    public async Task A_new_guard_holds_on_a_node_that_restarts_without_a_quorum() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        const string Page = "http://routed.test/cgi-bin/ready.cgi";
+        var host = lab.Hosts[^1];
+        (await lab.ClusterAsync(["service", "create", "--name", Service, "--route", "routed.test,tls=off", "lab/web:1"], ct)).OrThrow();
+        using var lan = await NamespaceThread.StartAsync("visitor", lab.LanNamespace);
+        using var visitor = SiteVisitor.Create(lan, host, root: "");
+        await visitor.GetsAsync(Page, ["200 ready"], ct);
+        (await lab.ClusterAsync(["service", "update", "--route-add", "routed.test,tls=off,allow=192.0.2.1", Service], ct)).OrThrow();
+        await visitor.GetsAsync(Page, ["403"], ct);
+
+        // The proxy ends too, so the next response comes from the routes that the node has stored.
+        foreach (var other in lab.Hosts.SkipLast(1)) await lab.KillDaemonAsync(other, ct);
+        await lab.KillAllAsync(host, ct);
+        await lab.StartAsync(host, ct);
+        await visitor.GetsAsync(Page, ["403"], ct);
+
+        foreach (var other in lab.Hosts.SkipLast(1)) await lab.StartAsync(other, ct);
+        await Quorum.QuorumState.IsWholeAsync(lab, ct);
+        (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
+    });
+
+    [Fact]
     public async Task A_local_port_leads_to_a_service_that_publishes_none() =>
         await fixture.RunAsync(output, async (lab, ct) =>
     {

@@ -43,6 +43,21 @@ public sealed class AgentStateFileTests : IDisposable
         CheckLoads(written);
     }
 
+    [Theory]
+    [InlineData(AssignmentKind.Routes)]
+    [InlineData(AssignmentKind.Service)]
+    public void Writes_changes_of_access_at_once(AssignmentKind kind)
+    {
+        PackedItem item = new(new AssignmentKey(kind, 1), 2, Google.Protobuf.ByteString.Empty);
+        using AgentStateFile file = AgentStateFile.Open(Path, Identity);
+        foreach (AgentStateChange change in (AgentStateChange[])[new AgentStateChange.PutItem(item), new AgentStateChange.RemoveItem(item.Key)])
+        {
+            long before = new FileInfo(Path).Length;
+            file.Append([change]);
+            Assert.True(new FileInfo(Path).Length > before, $"a crash would lose {change}");
+        }
+    }
+
     [Fact]
     public void Is_readable_by_its_owner_only()
     {

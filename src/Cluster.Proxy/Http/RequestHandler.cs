@@ -101,9 +101,17 @@ internal sealed class RequestHandler(
         if (route.Spec.Redirect is "" or RouteSpec.ToHttps) return null;
         if (route.RedirectFrom is not { } pattern)
             return route.Spec.Redirect.TrimEnd('/') + RequestTarget.Rewrite(route.Spec, target, out _);
-        string url = $"{request.Scheme}://{request.Headers.Host}{target}",
-            location = pattern.Replace(url, route.Spec.Redirect);
-        return location == url ? null : location;
+
+        // A redirect of /login to HTTPS must hold for //login and /%6cogin too.
+        string canonical = RequestTarget.Canonicalize(target);
+        return Replace(target) ?? (canonical == target ? null : Replace(canonical));
+
+        string? Replace(string spelling)
+        {
+            string url = $"{request.Scheme}://{request.Headers.Host}{spelling}";
+            string location = pattern.Replace(url, route.Spec.Redirect);
+            return location == url ? null : location;
+        }
     }
 
     /// <summary>307 and 308 make a client repeat its method and body.</summary>

@@ -50,6 +50,15 @@ internal static class RequestTarget
         return route.Prefix.Length == 0 ? target : route.Prefix.TrimEnd('/') + target;
     }
 
+    /// <summary>Merges repeated slashes, resolves dot segments, and decodes unreserved characters in the path.</summary>
+    public static string Canonicalize(string target)
+    {
+        string path = PathOf(target).ToString();
+        string query = target[path.Length..];
+        while (path.Contains("//", StringComparison.Ordinal)) path = path.Replace("//", "/", StringComparison.Ordinal);
+        return new Uri("http://site" + path).AbsolutePath + query;
+    }
+
     public static ReadOnlySpan<char> PathOf(string target) =>
         target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query
         ? target.AsSpan(0, query)

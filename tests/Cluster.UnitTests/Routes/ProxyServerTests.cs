@@ -77,6 +77,18 @@ public sealed class ProxyServerTests : RunningProxy
         Assert.Equal((status, location), ((int)response.StatusCode, response.Headers.Location?.OriginalString));
     }
 
+    [Theory]
+    [InlineData("//login")]
+    [InlineData("/./login")]
+    [InlineData("/%6cogin")]
+    [InlineData("/x/%2e%2e/login")]
+    public async Task Redirects_every_spelling_of_a_path(string path)
+    {
+        await RouteAsync("a.org,redirect-from=^http://a.org/login,redirect=https://a.org/login");
+        string response = await SendAsync(80, $"GET {path}?next=//a HTTP/1.1\r\nHost: a.org\r\nConnection: close\r\n\r\n");
+        Assert.Contains("Location: https://a.org/login?next=//a\r\n", response, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_wider_route_does_not_serve_a_guarded_path_without_tls()
     {

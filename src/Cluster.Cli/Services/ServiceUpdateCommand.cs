@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Routes;
 using Cluster.Cli.Services.Flags;
 using Cluster.Model.Validation;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
@@ -62,6 +63,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
         await Output.FlushAsync(ct);
         if (flags.GetResult("--depends-on-add") is not null)
             await DependencyFlags.NoteMissingChecksAsync(daemon, Context, changed.ToModel().Spec.DependsOn, ct);
+        await TraefikStacks.WarnAsync(daemon, Context, [changed.Spec.ToModel()], ct);
         if (flags.GetValue(_detach) || action == _pause) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [changed], flags.GetValue(_timeout), ct);
         if (_spec.PublishesPorts(flags)) await ClosedPorts.WarnAsync(daemon, Context, [changed.ToModel()], ct);

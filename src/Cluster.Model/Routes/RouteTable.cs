@@ -64,7 +64,7 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
                     if (mustClose) routes.Add(route.Closed() with { Port = DefaultPortOf(route) });
                     remarks.Add(mustClose
                         ? $"route '{RouteSyntax.AddressOf(route)}' is closed and answers 403: service {holder} has it with "
-                            + "the same priority and different protection"
+                            + $"different protection; give the routers different priorities from 1 to {int.MaxValue}"
                         : $"route '{RouteSyntax.AddressOf(route)}' is not used: service {holder} has it already");
                     continue;
                 }

@@ -87,6 +87,7 @@ public sealed class TraefikGuardTests
     [InlineData("http.routers.admin.priority=high")]
     [InlineData("http.middlewares.m.headers.sslredirects=true")]
     [InlineData("http.services.site.loadbalancer.port=8080")]
+    [InlineData("swarm.netwrk=edge")]
     public void A_label_that_traefik_rejects_closes_its_service(string label)
     {
         TraefikCluster cluster = new(Site(label));
@@ -108,6 +109,26 @@ public sealed class TraefikGuardTests
         ]);
         Assert.Equal(expected, new TraefikCluster(site).VisitBoth("a.org"));
     }
+
+    [Theory]
+    [InlineData("401", Login, "http.routers.Site.middlewares=login")]
+    [InlineData("403", "http.services.site.loadbalancer.server.weight=0")]
+    [InlineData("403", "tcp.routers.all.rule=HostSNI(`*`)", "tcp.routers.all.middlewares=office")]
+    [InlineData(
+        "site",
+        "tcp.routers.db.rule=HostSNI(`*`)",
+        "tcp.routers.db.middlewares=office",
+        "tcp.routers.db.entrypoints=postgres"
+    )]
+    [InlineData(
+        "403",
+        "http.routers.site.middlewares=strip,move",
+        "http.middlewares.strip.stripprefix.prefixes=/a",
+        "http.middlewares.move.redirectregex.regex=^http://a.org/x",
+        "http.middlewares.move.redirectregex.replacement=https://a.org/a/x"
+    )]
+    public void Labels_that_stop_a_request_indirectly_count_too(string expected, params string[] labels) =>
+        Assert.Equal(expected, new TraefikCluster(Site(labels)).Visit("http://a.org/a/x"));
 
     [Fact]
     public void A_guarded_router_is_not_dropped_for_an_open_one_with_the_same_rule()

@@ -7,7 +7,7 @@ namespace Cluster.Model.Routes.Traefik;
 /// </summary>
 internal static class TraefikLabelSchema
 {
-    /// <summary>Traefik ignores labels that begin otherwise.</summary>
+    /// <summary>The sections of the dynamic configuration. Traefik ignores unknown labels elsewhere.</summary>
     private static readonly string[] Roots = ["http", "tcp", "udp", "tls"];
 
     private const string RouterOptions = "entrypoints middlewares rule rulesyntax service";
@@ -64,6 +64,7 @@ internal static class TraefikLabelSchema
             ["http", "middlewares", _, .. var option] => IsMiddlewareOption(option),
             ["http" or "tcp", "serverstransports", _, _, ..] or ["tcp", "middlewares", _, _, ..] => true,
             ["udp", "routers" or "services", _, _, ..] or ["tls", "stores", _, _, ..] => true,
+            ["docker" or "swarm", var name] => name is "network" or "lbswarm" or "allownonrunning",
             _ => !Roots.Any(root => key.StartsWith(root, StringComparison.OrdinalIgnoreCase)),
         };
 

@@ -2,7 +2,7 @@ namespace Cluster.Model.Routes.Traefik;
 
 /// <summary>
 /// The Traefik labels of one service, sorted into routers, services and middlewares. Traefik ignores the case of keys,
-/// except in the names of objects and of headers.
+/// and an object has the first spelling of its name.
 /// </summary>
 internal sealed class TraefikLabels
 {
@@ -19,7 +19,7 @@ internal sealed class TraefikLabels
 
     public TraefikLabels(Labels labels)
     {
-        foreach (string section in Sections) _sections[section] = new(StringComparer.Ordinal);
+        foreach (string section in Sections) _sections[section] = new(StringComparer.OrdinalIgnoreCase);
         foreach ((string label, string value) in labels.Items)
         {
             if (!IsOwn(label)) continue;

@@ -53,13 +53,14 @@ internal sealed class TraefikMiddlewares
         {
             if (step == MaxSteps) return ClusterError.Invalid($"it has more than {MaxSteps} middlewares");
             if (!_known.TryGetValue(TraefikLabels.LocalName(name), out TraefikObject? middleware))
-                return ClusterError.Invalid($"no label defines middleware {name}");
+                return ClusterError.Invalid($"no label that is read defines middleware {name}: define it on an enabled service");
             if (middleware is null) return ClusterError.Invalid($"services define middleware {name} in different ways");
             if (middleware.Values.Keys.DistinctBy(static key => key.Split('.')[0].ToLowerInvariant()).Count() > 1)
                 return ClusterError.Invalid($"middleware {name} has several types, which Traefik rejects");
             foreach (string inner in TraefikLabels.ListOf(middleware["chain.middlewares"]).Reverse()) open.Push(inner);
             foreach ((string key, string value) in middleware.Values)
             {
+                if (FindLimit(route, key) is { } limit) return ClusterError.Invalid($"middleware {name}: {limit}");
                 RouteSpec? next = Apply(route, middleware, key, value);
                 if (next is not null) route = next;
                 else if (IsHarmless(key.ToLowerInvariant())) notes.Add($"{key} of middleware {name} has no effect");
@@ -73,11 +74,26 @@ internal sealed class TraefikMiddlewares
         return route;
     }
 
+    /// <summary>Explains why a supported key cannot be combined with what the route has; null if it can.</summary>
+    private static string? FindLimit(RouteSpec route, string key)
+    {
+        bool rewritesPath = !route.Strip.IsEmpty || route.Prefix.Length > 0;
+        return key.ToLowerInvariant() switch
+        {
+            "redirectregex.regex" when route.Redirect.Length > 0 => "a router can have only one redirectregex",
+            "redirectregex.regex" when rewritesPath => "redirectregex must come before stripprefix and addprefix",
+            "stripprefix.prefixes" when rewritesPath => "a router can have only one stripprefix, before any addprefix",
+            "basicauth.users" when !route.Users.IsEmpty => "a router can have only one basicauth",
+            "ipallowlist.sourcerange" or "ipwhitelist.sourcerange" when !route.Allow.IsEmpty => "a router can have only one allow list",
+            _ => null,
+        };
+    }
+
     private static bool IsHarmless(string key) => Harmless.Contains(key.Split('.')[0], StringComparer.Ordinal)
         || (key.StartsWith("headers.", StringComparison.Ordinal)
             && !key.StartsWith("headers.allowedhosts", StringComparison.Ordinal));
 
-    /// <summary>Returns null if the key is not understood, or cannot be combined with what the route has.</summary>
+    /// <summary>Returns null if the key is not understood.</summary>
     private static RouteSpec? Apply(RouteSpec route, TraefikObject middleware, string key, string value)
     {
         bool isOn = TraefikLabels.IsTrue(value);
@@ -94,19 +110,18 @@ internal sealed class TraefikMiddlewares
                 ToHttps(route, TraefikLabels.IsTrue(middleware["redirectscheme.permanent"])),
             ["headers", "sslredirect"] => isOn ? ToHttps(route, isPermanent: true) : route,
             ["headers", "ssltemporaryredirect"] => isOn ? ToHttps(route, isPermanent: false) : route,
-            ["redirectregex", "regex"] when route.Redirect.Length == 0 && TraefikPatterns.IsPortable(value) => route with
+            ["redirectregex", "regex"] when TraefikPatterns.IsPortable(value) => route with
             {
                 RedirectFrom = value,
                 Redirect = middleware["redirectregex.replacement"] ?? "",
                 IsPermanent = TraefikLabels.IsTrue(middleware["redirectregex.permanent"]),
             },
-            ["basicauth", "users"] when route.Users.IsEmpty && !list.IsEmpty => route with { Users = list },
+            ["basicauth", "users"] when !list.IsEmpty => route with { Users = list },
             ["basicauth", "removeheader"] when middleware["basicauth.users"] is not null =>
                 isOn ? route with { RequestHeaders = [.. route.RequestHeaders, "Authorization:"] } : route,
-            ["ipallowlist" or "ipwhitelist", "sourcerange"] when route.Allow.IsEmpty && !list.IsEmpty =>
+            ["ipallowlist" or "ipwhitelist", "sourcerange"] when !list.IsEmpty =>
                 route with { Allow = list },
-            ["stripprefix", "prefixes"] when route is { Strip.IsEmpty: true, Prefix: "" } =>
-                route with { Strip = list },
+            ["stripprefix", "prefixes"] => route with { Strip = list },
             ["addprefix", "prefix"] => route with { Prefix = value + route.Prefix },
             ["buffering", "maxrequestbodybytes"]
                 when long.TryParse(value, CultureInfo.InvariantCulture, out long bytes) =>

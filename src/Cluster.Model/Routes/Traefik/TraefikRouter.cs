@@ -85,7 +85,7 @@ internal sealed class TraefikRouter
         return routes;
     }
 
-    private static bool HasTls(TraefikObject router, bool isExact)
+    public static bool HasTls(TraefikObject router, bool isExact)
     {
         bool hasOptions = router.Values.Keys.Any(static key =>
             key.StartsWith("tls.", StringComparison.OrdinalIgnoreCase)

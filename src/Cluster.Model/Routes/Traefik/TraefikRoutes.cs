@@ -103,6 +103,7 @@ internal sealed class TraefikRoutes
                     : ClusterError.Invalid($"'{value}' is not a port"),
                 "loadbalancer.server.scheme" when value is "http" or "https" or "h2c" =>
                     route with { Scheme = Enum.Parse<RouteScheme>(value, ignoreCase: true) },
+                "loadbalancer.server.weight" when value == "0" => ClusterError.Invalid("its servers have weight 0"),
                 "loadbalancer.passhostheader" when TraefikLabels.IsTrue(value) => route,
                 "loadbalancer.sticky" or "loadbalancer.sticky.cookie" when !TraefikLabels.IsTrue(value) => route,
                 var other when other.StartsWith("loadbalancer.sticky", StringComparison.Ordinal) =>
@@ -132,7 +133,8 @@ internal sealed class TraefikRoutes
     {
         TraefikRule rule = new(router["rule"] ?? "");
         Result<RouteSpec> route = WithService(new(), router, source.Labels["tcp.services"], notes);
-        RouterPorts ports = entryPoints.PortsOf(TraefikLabels.ListOf(router["entrypoints"]), hasTls: true, serviceHasTls: true);
+        string[] entries = TraefikLabels.ListOf(router["entrypoints"]);
+        RouterPorts ports = entryPoints.PortsOf(entries, hasTls: true, serviceHasTls: true);
         bool mayBeGuarded = router["middlewares"] is not null || router.Values.Keys.Any(
             static key => key.ToLowerInvariant() is var own && own != "tls.passthrough" && !IsKnown(own));
         bool isByName = rule.Unknown is null && rule.Alternatives.TrueForAll(static one => one.Path.Length == 0);
@@ -146,7 +148,18 @@ internal sealed class TraefikRoutes
         if (problem is null) return hosts.Select(host => new LabelRoute(host with { Port = route.Value.Port }));
 
         notes.Add($"router {router.Name} is left out: {problem}");
-        if (!mayBeGuarded || ports.Secure is null) return [];
+        if (!mayBeGuarded) return [];
+
+        // Without TLS, a TCP router takes the plain connections of its entry points before any HTTP router.
+        if (!TraefikRouter.HasTls(router, entryPoints.AreExact))
+        {
+            if (entryPoints.PortsOf(entries, hasTls: false, serviceHasTls: true).Plain is null) return [];
+            notes.Add($"router {router.Name} guards all of port 80, so HTTP answers 403: give it an entry point of its own");
+            RouteSpec all = new() { Host = RouteSpec.AnyHost, Tls = RouteTls.Off, Priority = int.MaxValue };
+            return [new LabelRoute(all.Closed()) { IsBlocker = true }];
+        }
+
+        if (ports.Secure is null) return [];
         return hosts.Select(static host => new LabelRoute(host.Closed()) { IsBlocker = true });
     }
 }

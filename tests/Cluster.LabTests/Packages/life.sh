@@ -33,6 +33,7 @@ processes() { pgrep -fa 'clusterd|containerd' || true; }
 soon() { for _ in {1..1000}; do ! "$@" || return 0; sleep 0.3; done; fail "in vain for five minutes: $*"; }
 start() { setsid -f clusterd "$@" >>clusterd.log 2>&1 </dev/null; soon test -S /run/cluster/clusterd.sock; }
 runs() { [[ $(cluster service ls --filter name=web --format '{{.Replicas}}' 2>/dev/null) == 2/2 ]]; }
+reports_version() { [[ -n $(cluster node ls --format '{{.EngineVersion}}') ]]; }
 has_fast_path() { [[ $(tc filter show dev eth0 ingress) == *cluster-fast-path* ]]; }
 
 apt install ./cluster.deb
@@ -58,6 +59,7 @@ start --fast-path
 cluster node init --advertise-addr 192.0.2.1
 version=$(dpkg-deb --field cluster.deb Version)
 [[ $(cluster version --format '{{.Client.Version}} {{.Server.Version}}') == "$version $version" ]] || fail "'cluster version' does not say $version"
+soon reports_version
 [[ $(cluster node ls --format '{{.EngineVersion}}') == "$version" ]] || fail "'node ls' does not say $version: $(cluster node ls)"
 useradd --groups cluster ann
 useradd ben

@@ -88,7 +88,7 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
         string root = "";
         await Eventually.HoldsAsync(
             "the cluster has a root for sites",
-            TimeSpan.FromMinutes(1),
+            Eventually.Patience,
             async token =>
             {
                 root = (await lab.ClusterAsync(["route", "config", "--print-root"], token)).Output;

@@ -29,7 +29,7 @@ public sealed class ChangingQuorumTests(QuorumLabFixture fixture, ITestOutputHel
 
             output.WriteLine($"{load.Acknowledged} labels acknowledged");
             await QuorumState.IsWholeAsync(lab, ct);
-            await load.CheckAndRemoveAsync(managers, random, ct);
+            await load.CheckAndRemoveAsync(managers, ct);
             await containers.StillRunAsync(ct);
             managers.Concat(all).ToList().ForEach(manager => manager.Dispose());
             await untouched.RemoveAsync(ct);

@@ -50,7 +50,7 @@ internal sealed class CreatingClient(IReadOnlyList<ManagerConnection> managers, 
     public async Task CreateAsync(CancellationToken ct)
     {
         var service = name + (_next++).ToString(CultureInfo.InvariantCulture);
-        var requestId = NewRequestId(random);
+        var requestId = NewRequestId();
         while (true)
         {
             var begun = TimeProvider.System.GetTimestamp();
@@ -68,7 +68,9 @@ internal sealed class CreatingClient(IReadOnlyList<ManagerConnection> managers, 
         }
     }
 
-    public static RequestId NewRequestId(Random random) => new(new UInt128((ulong)random.NextInt64(), (ulong)random.NextInt64(1, long.MaxValue)));
+    /// <summary>Not seeded: tests share a seed and a cluster, which takes a repeated id for a retry.</summary>
+    public static RequestId NewRequestId() =>
+        new(new UInt128((ulong)Random.Shared.NextInt64(), (ulong)Random.Shared.NextInt64(1, long.MaxValue)));
 
     /// <summary>
     /// Whether nobody said no: it may have happened or not, or was not looked at. A daemon that starts is no manager yet,

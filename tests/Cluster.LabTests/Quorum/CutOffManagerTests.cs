@@ -43,7 +43,7 @@ public sealed class CutOffManagerTests(QuorumLabFixture fixture, ITestOutputHelp
             Assert.Superset(kept.ToHashSet(), services.Keys.ToHashSet());
             Assert.Superset(containers, (await lab.ContainersAsync(ct)).ToHashSet());
             await QuorumState.RemoveAsync(
-                managers[0], services.Where(service => service.Key != "untouched").Select(service => service.Value), random, ct);
+                managers[0], services.Where(service => service.Key != "untouched").Select(service => service.Value), ct);
             managers.ForEach(manager => manager.Dispose());
             await untouched.IsCompleteAsync(lab.Hosts, ct);
             await untouched.RemoveAsync(ct);
@@ -69,7 +69,7 @@ public sealed class CutOffManagerTests(QuorumLabFixture fixture, ITestOutputHelp
             await QuorumState.IsWholeAsync(lab, ct);
             var services = await QuorumState.ServicesAsync(managers, ct);
             Assert.Equal(kept.Order(StringComparer.Ordinal), services.Keys.Order(StringComparer.Ordinal));
-            await QuorumState.RemoveAsync(managers[0], services.Values, random, ct);
+            await QuorumState.RemoveAsync(managers[0], services.Values, ct);
             managers.ForEach(manager => manager.Dispose());
         });
 
@@ -84,7 +84,7 @@ public sealed class CutOffManagerTests(QuorumLabFixture fixture, ITestOutputHelp
             var text = round.ToString(CultureInfo.InvariantCulture);
             kept.Add(await KeepAsync(others, $"kept{text}-", random, ct));
             open.Add($"open{text}");
-            var created = IsUnansweredAsync(() => alone.CreateAsync(open[^1], CreatingClient.NewRequestId(random), LimitOfCall, ct));
+            var created = IsUnansweredAsync(() => alone.CreateAsync(open[^1], CreatingClient.NewRequestId(), LimitOfCall, ct));
             var listed = IsUnansweredAsync(() => alone.ListAsync(LimitOfCall, ct));
             Assert.True(await created, $"{alone.Host} acknowledged a change while it was alone");
             Assert.True(await listed, $"{alone.Host} listed services, of which it cannot know, while it was alone");

@@ -48,7 +48,7 @@ public sealed class KilledLeaderTests(QuorumLabFixture fixture, ITestOutputHelpe
             Assert.Equal(created.Append("untouched").Order(StringComparer.Ordinal), services.Keys.Order(StringComparer.Ordinal));
             Assert.Superset(containers, (await lab.ContainersAsync(ct)).ToHashSet());
             Assert.Equal(0, assignments);
-            await QuorumState.RemoveAsync(managers[0], created.Select(name => services[name]), random, ct);
+            await QuorumState.RemoveAsync(managers[0], created.Select(name => services[name]), ct);
         }
 
         times.Sort();

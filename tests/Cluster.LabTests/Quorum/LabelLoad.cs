@@ -55,16 +55,16 @@ internal sealed class LabelLoad : IDisposable
     }
 
     /// <summary>Every manager must show every label that was acknowledged. Removes the services.</summary>
-    public async Task CheckAndRemoveAsync(IReadOnlyList<ManagerConnection> managers, Random random, CancellationToken ct)
+    public async Task CheckAndRemoveAsync(IReadOnlyList<ManagerConnection> managers, CancellationToken ct)
     {
         await CheckAsync(managers, Counts(), ct);
-        await RemoveAsync(managers, random, ct);
+        await RemoveAsync(managers, ct);
     }
 
-    public async Task RemoveAsync(IReadOnlyList<ManagerConnection> managers, Random random, CancellationToken ct)
+    public async Task RemoveAsync(IReadOnlyList<ManagerConnection> managers, CancellationToken ct)
     {
         var services = await QuorumState.ServicesAsync(managers, ct);
-        await QuorumState.RemoveAsync(managers[0], _clients.Select(client => services[client.Service]), random, ct);
+        await QuorumState.RemoveAsync(managers[0], _clients.Select(client => services[client.Service]), ct);
     }
 
     public void Dispose() => _stopping.Dispose();

@@ -26,7 +26,7 @@ internal sealed class LabellingClient(IReadOnlyList<ManagerConnection> managers,
 
     public async Task CreateAsync(CancellationToken ct)
     {
-        var requestId = CreatingClient.NewRequestId(random);
+        var requestId = CreatingClient.NewRequestId();
         await UntilAnsweredAsync(manager => manager.CreateAsync(service, requestId, LimitOfAttempt, ct), ct);
     }
 
@@ -57,7 +57,7 @@ internal sealed class LabellingClient(IReadOnlyList<ManagerConnection> managers,
     private async Task AddAsync(CancellationToken ct)
     {
         var label = string.Create(CultureInfo.InvariantCulture, $"label-{_labels.Count}");
-        var requestId = CreatingClient.NewRequestId(random);
+        var requestId = CreatingClient.NewRequestId();
         Api.V1.Service? changed = null;
         await UntilAnsweredAsync(async manager =>
         {

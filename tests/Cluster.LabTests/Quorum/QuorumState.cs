@@ -88,11 +88,11 @@ internal static class QuorumState
     }
 
     /// <summary>Removes services; the next list must be without them.</summary>
-    public static async Task RemoveAsync(ManagerConnection manager, IEnumerable<string> serviceIds, Random random, CancellationToken ct)
+    public static async Task RemoveAsync(ManagerConnection manager, IEnumerable<string> serviceIds, CancellationToken ct)
     {
         foreach (var serviceId in serviceIds)
         {
-            await manager.RemoveAsync(serviceId, CreatingClient.NewRequestId(random), LimitOfCall, ct);
+            await manager.RemoveAsync(serviceId, CreatingClient.NewRequestId(), LimitOfCall, ct);
         }
     }
 }

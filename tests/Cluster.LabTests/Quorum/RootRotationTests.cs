@@ -36,7 +36,7 @@ public sealed class RootRotationTests(QuorumLabFixture fixture, ITestOutputHelpe
             Assert.All((await lab.NodesAsync(ct)).Where(node => node.Host != Sleeper), node => Assert.Equal("Ready", node.Status));
             await load.StopAsync();
             output.WriteLine($"{load.Acknowledged - before} labels acknowledged meanwhile");
-            await load.CheckAndRemoveAsync(managers, random, ct);
+            await load.CheckAndRemoveAsync(managers, ct);
             managers.ForEach(manager => manager.Dispose());
             await containers.StillRunAsync(ct);
 

@@ -39,7 +39,7 @@ public sealed class BackupTests(QuorumLabFixture fixture, ITestOutputHelper outp
                 await TakeBackAsync(lab, lost, ct);
                 output.WriteLine($"{counts.Sum()} of {load.Acknowledged} labels were acknowledged before the backup");
                 await load.CheckAsync(managers, counts, ct);
-                await load.RemoveAsync(managers, random, ct);
+                await load.RemoveAsync(managers, ct);
                 await onWorkers.StillRunAsync(ct);
                 managers.ForEach(manager => manager.Dispose());
                 await untouched.IsCompleteAsync(lab.Hosts, ct);

@@ -43,7 +43,7 @@ public sealed class ForceNewClusterTests(QuorumLabFixture fixture, ITestOutputHe
             await QuorumState.IsWholeAsync(lab, ct);
             await load.StopAsync();
             output.WriteLine($"{leader} went on alone; {load.Acknowledged} labels acknowledged");
-            await load.CheckAndRemoveAsync(managers, random, ct);
+            await load.CheckAndRemoveAsync(managers, ct);
             await containers.StillRunAsync(ct);
             managers.ForEach(manager => manager.Dispose());
             await untouched.RemoveAsync(ct);

@@ -77,7 +77,7 @@ public sealed class LockedManagersTests(QuorumLabFixture fixture, ITestOutputHel
 
         (await lab.ClusterAsync(["node", "update", "--autolock=false", "--dispatcher-heartbeat", "5s"], ct)).OrThrow();
         await AreSealedAsync(lab, generation: null, ct);
-        await QuorumState.RemoveAsync(managers[0], created.Select(name => services[name]), random, ct);
+        await QuorumState.RemoveAsync(managers[0], created.Select(name => services[name]), ct);
         managers.ForEach(manager => manager.Dispose());
         await untouched.RemoveAsync(ct);
         await lab.RemoveSecretAsync("marker", ct);

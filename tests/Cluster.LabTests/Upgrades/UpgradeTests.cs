@@ -48,7 +48,7 @@ public sealed class UpgradeTests(UpgradeLabFixture fixture, ITestOutputHelper ou
             await load.StopAsync();
             await QuorumState.IsWholeAsync(lab, ct);
             output.WriteLine($"{load.Acknowledged} labels acknowledged");
-            await load.CheckAndRemoveAsync(managers, random, ct);
+            await load.CheckAndRemoveAsync(managers, ct);
             await containers.StillRunAsync(ct);
 
             // A node that was without its daemon for so long may have lost its tasks to others.

@@ -55,7 +55,6 @@ internal static class Program
         if (args is [FleetBenchmark.Verb]) return await FleetBenchmark.MeasureAsync();
         if (args is [RouteBenchmark.Verb]) return await RouteBenchmark.MeasureAsync();
         if (args is [BalancerBenchmark.Verb]) return await BalancerBenchmark.MeasureAsync();
-        if (args is [MethodsAtRest.Verb]) return await MethodsAtRest.WriteAsync(CancellationToken.None);
 
         string[] unknown = [.. args.Except(Benchmarks.Select(benchmark => benchmark.Name), StringComparer.Ordinal)];
         if (unknown.Length > 0)

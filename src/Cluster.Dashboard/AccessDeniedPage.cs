@@ -8,7 +8,7 @@ namespace Cluster.Dashboard;
 /// </summary>
 public static class AccessDeniedPage
 {
-    private const string File = "stranger.html";
+    private const string File = "unauthenticated.html";
 
     /// <param name="exchange">The browser's request and its response.</param>
     /// <param name="path">The path below the dashboard's address.</param>

@@ -9,7 +9,7 @@ internal delegate Task<JsonNode> InsightRead(
     ClusterConnection daemon, Func<string, string?> query, CancellationToken ct);
 
 /// <summary>
-/// Serves <c>figures.js</c>, <c>timeline.js</c> and <c>way.js</c>. Times are milliseconds since 1970.
+/// Serves <c>metrics.js</c>, <c>timeline.js</c> and <c>request-path.js</c>. Times are milliseconds since 1970.
 /// </summary>
 internal static class InsightJson
 {

@@ -4,7 +4,7 @@ import {h, patch} from './dom.js';
 import {language, t} from './language.js';
 
 await new Promise(done => document.head.append(Object.assign(
-  document.createElement('link'), {rel: 'stylesheet', href: 'figures.css', onload: done, onerror: done})));
+  document.createElement('link'), {rel: 'stylesheet', href: 'insight.css', onload: done, onerror: done})));
 
 export async function ask(path, query, signal) {
   const response = await fetch(`${path}?${new URLSearchParams(query)}`, {signal});

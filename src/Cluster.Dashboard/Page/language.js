@@ -1,4 +1,4 @@
-// Translation. The English text is the key, and each other language has dictionaries: de.js, and de-figures.js for
+// Translation. The English text is the key, and each other language has dictionaries: de.js, and de-insight.js for
 // the charts, the timeline, the way of a request and the shell. A test finds texts that lack a translation, so the
 // texts in calls of t and tn must be literals in single quotes.
 
@@ -28,7 +28,7 @@ const wanted = [new URLSearchParams(location.search).get('language'), preference
 /** For Intl and toLocaleString. */
 export const language = wanted.map(name => name?.split('-')[0]).find(name => Object.hasOwn(languages, name)) ?? 'en';
 
-const files = language === 'en' ? [] : [`./${language}-figures.js`, `./${language}.js`];
+const files = language === 'en' ? [] : [`./${language}-insight.js`, `./${language}.js`];
 const dictionary = new Map((await Promise.all(files.map(file => import(file))))
   .flatMap(module => Object.entries(module.default)));
 const plurals = new Intl.PluralRules(language);

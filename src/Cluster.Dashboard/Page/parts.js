@@ -52,7 +52,7 @@ export function card(heading, ...content) {
 }
 
 const modules = {
-  'usage-charts': './figures.js', 'task-timeline': './timeline.js', 'request-way': './way.js',
+  'usage-charts': './metrics.js', 'task-timeline': './timeline.js', 'request-way': './request-path.js',
   'task-shell': './shell.js',
 };
 const loading = new Map();

@@ -19,7 +19,7 @@ let present;
 /** The present use of one of the 'nodes', 'services' or 'tasks'. It is empty while it is not known. */
 export function usageOf(kind, id) {
   if (figures === undefined)
-    firstPaint.then(() => import('./figures.js')).then(module => figures = module).then(redraw, reloadSoon);
+    firstPaint.then(() => import('./metrics.js')).then(module => figures = module).then(redraw, reloadSoon);
   figures ??= null;
   if (!document.hidden) present = figures?.currentUsage();
   return present?.[kind].get(id) ?? {};

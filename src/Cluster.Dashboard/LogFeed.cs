@@ -94,7 +94,7 @@ internal sealed class LogFeed(ClusterConnection daemon, EventStream events, Page
         _ when long.TryParse(milliseconds, NumberStyles.None, CultureInfo.InvariantCulture, out long value)
             && value <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() =>
             DateTimeOffset.FromUnixTimeMilliseconds(value).UtcTicks,
-        _ => throw new PageError($"'{milliseconds}' is not a time: choose one after 1970"),
+        _ => throw new PageError($"'{milliseconds}' is not a valid time: choose one after 1970"),
     };
 
     private static JsonObject Of(LogLine line) => new()

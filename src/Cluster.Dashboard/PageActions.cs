@@ -102,6 +102,6 @@ internal static class PageActions
         "active" => NodeAvailability.Active,
         "pause" => NodeAvailability.Pause,
         "drain" => NodeAvailability.Drain,
-        _ => throw new PageError($"availability '{text}' is not known: you can use active, pause and drain"),
+        _ => throw new PageError($"unknown availability '{text}': use active, pause or drain"),
     };
 }

@@ -78,10 +78,10 @@ internal static class PageShell
             using JsonDocument document = JsonDocument.Parse(body);
             JsonElement given = document.RootElement;
             if (!Sessions.TryGetValue(Text(given, "key"), out Session? session) || session.Viewer != viewer)
-                return (HttpStatusCode.NotFound, "this shell has ended: open another one");
+                return (HttpStatusCode.NotFound, "this shell is closed: open a new one");
             if (given.TryGetProperty("close", out _)) session.Closed.TrySetResult();
             else if (!session.Input.Writer.TryWrite(InputOf(given)))
-                return (HttpStatusCode.TooManyRequests, "the command does not read its input");
+                return (HttpStatusCode.TooManyRequests, "the command is not reading its input");
             return (HttpStatusCode.OK, null);
         }
         catch (Exception e)

@@ -50,7 +50,7 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
 
         // The editor parses large files before it calls a manager, and its exports contain the passwords of routes.
         (_, "check" or "deploy" or "export") when viewer is { Role: UserRole.Reader } => exchange.RefuseAsync(
-            HttpStatusCode.Forbidden, $"{viewer.Name} has read-only access: the editor needs an operator", ct),
+            HttpStatusCode.Forbidden, $"{viewer.Name} has read-only access: the editor requires the operator role", ct),
         ("GET", "logs") => FollowAsync(
             exchange, (daemon, events, ending) => new LogFeed(daemon, events, exchange).RunAsync(ending), ct),
         ("GET", _) when PageQueries.Find(path) is { } ask =>
@@ -65,7 +65,7 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
         ("GET", _) when PageFile.Find(path) is { } file => exchange.SendFileAsync(file, ct),
         ("POST", _) when PageActions.Find(path) is { } act =>
             TellAsync(exchange, async daemon => await act(daemon, await ReadAsync(exchange, ct), ct), ct),
-        _ => exchange.RefuseAsync(HttpStatusCode.NotFound, "this address does not exist: reload the page", ct),
+        _ => exchange.RefuseAsync(HttpStatusCode.NotFound, "not found: reload the page", ct),
     };
 
     /// <summary>A browser does not expose why a stream was rejected, so errors are sent as events too.</summary>
@@ -115,7 +115,7 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
         byte[] body = new byte[MaxBodyBytes];
         int length = await exchange.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, ct);
         if (length == body.Length)
-            throw new PageError($"the page has sent more than {MaxBodyBytes >> 20} MiB: keep large data in the image or a volume");
+            throw new PageError($"the request exceeds {MaxBodyBytes >> 20} MiB: keep large data in the image or a volume");
         try
         {
             return JsonNode.Parse(body.AsSpan(0, length), documentOptions: Strictly) as JsonObject
@@ -180,7 +180,7 @@ internal static class PageOrigin
     /// <returns>The reason for rejection. Null if the request comes from the page, or from following a link.</returns>
     public static string? WhyRefused(PageExchange exchange, string own, string path)
     {
-        if (exchange.Header("Origin") is { } origin && origin != own) return $"requests from {origin} are refused: open {own} itself";
+        if (exchange.Header("Origin") is { } origin && origin != own) return $"requests from {origin} are not allowed: open {own} directly";
         bool isRead = exchange.Method == "GET";
         bool isOwn = exchange.Header("Sec-Fetch-Site") switch
         {
@@ -188,7 +188,7 @@ internal static class PageOrigin
             "none" => isRead, // the user has typed the address
             _ => isRead && path is "" or "index.html",
         };
-        if (!isOwn) return $"requests from other pages are refused: open {own} itself";
+        if (!isOwn) return $"requests from other pages are not allowed: open {own} directly";
         if (isRead) return null;
         return exchange.Header("Content-Type")?.Split(';')[0].Trim() == ContentType ? null : $"changes must be sent as {ContentType}";
     }

@@ -37,7 +37,7 @@ internal static class ServiceForm
     /// <param name="ct">Cancels the operation.</param>
     public static async Task<JsonNode> ChangeAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct)
     {
-        JsonObject before = given["was"] as JsonObject ?? throw new PageError("the page did not send the earlier values: reload it");
+        JsonObject before = given["was"] as JsonObject ?? throw new PageError("the page did not send the previous values: reload it");
         bool isRenewed = given.ContainsKey("renew");
         Field[] changed = [.. Fields.Where(field => Text(given, field) != Text(before, field) || (isRenewed && field.Name == Image))];
         List<string> warnings = [];
@@ -71,7 +71,7 @@ internal static class ServiceForm
     private static ServiceSpec Apply(ServiceSpec spec, Field field, string before, string wanted)
     {
         if (field.Read(spec) != before)
-            throw new PageError("somebody else has changed this meanwhile: close the form, and open it again", field.Name);
+            throw new PageError("another user has changed this field: close the form and open it again", field.Name);
         Result<ServiceSpec> changed = field.Write(spec, wanted);
         return (changed.Error ?? ServiceSpecValidator.Validate(changed.Value)) is { } error
             ? throw new PageError(error.Message, field.Name)

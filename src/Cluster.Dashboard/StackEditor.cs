@@ -56,7 +56,7 @@ internal static class StackEditor
         {
             answer["name"] = stack.Name;
             warnings.AddRange(file.Builds.Where(static build => build.IsNamed).Select(static build =>
-                Unplaced($"the editor builds nothing: service {build.Service} uses the image {build.Image} as it is")));
+                Unplaced($"the editor does not build images: service {build.Service} uses the existing image {build.Image}")));
             errors.AddRange((await FindRefusalsAsync(daemon, file, ct)).Select(Unplaced));
             try
             {
@@ -118,7 +118,7 @@ internal static class StackEditor
             files[name] = content is JsonValue value && value.TryGetValue(out string? text)
                 && System.Buffers.Text.Base64.IsValid(text)
                     ? Convert.FromBase64String(text)
-                    : throw new PageError($"the page sent the file {name} damaged: add it again");
+                    : throw new PageError($"the uploaded file {name} is corrupt: add it again");
         }
 
         if (Text(given, "variables") is { } variables) files[".env"] = Encoding.UTF8.GetBytes(variables);
@@ -142,18 +142,18 @@ internal static class StackEditor
     {
         const string Advice = "'cluster stack deploy'";
         List<string> refusals = [.. file.Builds.Where(static build => !build.IsNamed).Select(static build =>
-            $"service {build.Service} has no image, and the editor builds none: name an image, or use {Advice}")];
+            $"service {build.Service} has no image, and the editor cannot build one: set an image, or use {Advice}")];
         foreach (ServiceSpec service in file.Stack!.Services)
         {
             refusals.AddRange(service.Container.Mounts
                 .Where(static mount => mount.Source.StartsWith(Root, StringComparison.Ordinal))
                 .Select(mount => $"service {service.Name} mounts a relative path at {mount.Target}: "
-                    + "use a volume, a config, or an absolute path of the nodes"));
+                    + "use a volume, a config, or an absolute path on the nodes"));
             if (TraefikService.IsTraefik(service)
                 && (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct))))
                     .Config.TraefikLabels)
                 refusals.Add(
-                    $"the cluster takes the place of service {service.Name}: {Advice} checks that this is safe");
+                    $"built-in HTTP routing replaces service {service.Name}: {Advice} checks that this is safe");
         }
 
         return refusals;

@@ -77,7 +77,7 @@ export const rollBackButton = ({id, name, canGoBack}, kind) => canGoBack
   && button(t('Roll back'), name, 'rollback', {service: id}, {
     kind,
     question: t('Roll back {name}?', {name}),
-    consequence: t('Its last change is undone, and its containers are replaced according to its rollback policy.'),
+    consequence: t('The last update is reverted, and containers are replaced according to the rollback policy.'),
   });
 
 /** The buttons that steer a service's update. */
@@ -86,13 +86,13 @@ export function updateButtons(service) {
   if (!update?.isPaused && !update?.isGoingOn) return [];
   const {isPaused, hasFailed, trial} = update;
   const steer = (label, action, more) => button(label, name, action, {service: id}, more);
-  const abort = () => service.canGoBack && steer(t('Abort the update'), 'abort', {
+  const abort = () => service.canGoBack && steer(t('Abort update'), 'abort', {
     question: t('Abort the update of {name}?', {name}),
-    consequence: t('The service goes back to its earlier revision.'),
+    consequence: t('The service is rolled back to its previous revision.'),
   });
   return [
-    isPaused && steer(t('Continue'), 'continue', {kind: !hasFailed && 'primary'}),
-    !isPaused && steer(t('Pause the update'), 'pause'),
+    isPaused && steer(t('Resume'), 'continue', {kind: !hasFailed && 'primary'}),
+    !isPaused && steer(t('Pause update'), 'pause'),
     !isPaused && trial?.goesOnAt
       && steer(trial.share < 100 ? t('Next step') : t('Finish now'), 'advance', {kind: 'primary'}),
     !update.state.startsWith('rollback') && (hasFailed ? rollBackButton(service, 'primary') : abort()),

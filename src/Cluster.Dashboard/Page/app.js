@@ -47,7 +47,7 @@ function view() {
   const name = places.find(([path]) => path === part)?.[id ? 3 : 2];
   return name
     ? h(name, {key: `${part} ${id}`, subject: id, tab})
-    : gone(t('This page does not exist'), '#/', t('Overview'));
+    : gone(t('Page not found'), '#/', t('Overview'));
 }
 
 /** The place in the navigation that the view belongs to. */
@@ -124,11 +124,11 @@ class ClusterApp extends View {
     return [
       h('header', {class: this.isMenuOpen ? 'side open' : 'side'},
         h('button', {type: 'button', class: 'skip', onclick: () => this.querySelector('main').focus()},
-          t('Skip to the content')),
+          t('Skip to content')),
         h('a', {class: 'brand', href: '#/'}, h('img', {src: 'icon.svg', alt: '', width: 26, height: 26}), t('Cluster')),
         this.troubles > 0 && h('a', {
           key: 'alarm', class: 'alarm', href: '#/',
-          'aria-label': tn(this.troubles, '{n} thing needs a look', '{n} things need a look'),
+          'aria-label': tn(this.troubles, '{n} problem needs attention', '{n} problems need attention'),
         }, h('span', {class: 'count'}, number(this.troubles))),
         h('button', {type: 'button', class: 'jump', onclick: jump, 'aria-label': t('Search'), 'aria-keyshortcuts': '/'},
           icon('search'), h('span', null, t('Search')), h('kbd', {'aria-hidden': 'true'}, '/')),
@@ -141,7 +141,7 @@ class ClusterApp extends View {
       h('main', {tabindex: -1},
         h('div', {class: 'notices', role: 'alert'},
           cluster.trouble && h('p', {key: 'trouble', class: 'banner bad'},
-            cluster.trouble, cluster.isLoaded && ` ${t('This page may show old data.')}`),
+            cluster.trouble, cluster.isLoaded && ` ${t('The data on this page may be out of date.')}`),
           notices.map(({what, text}) => h('p', {key: what + text, class: 'banner bad'},
             h('span', null, h('strong', null, what), h('br'), text),
             h('button', {type: 'button', onclick: () => dismiss(what)}, t('Close'))))),
@@ -151,7 +151,7 @@ class ClusterApp extends View {
 
   navigation() {
     const here = place();
-    return h('nav', {'aria-label': t('Main')}, groups.map(group => h('div', null, group.map(([path, name]) =>
+    return h('nav', {'aria-label': t('Main navigation')}, groups.map(group => h('div', null, group.map(([path, name]) =>
       h('a', {href: `#/${path}`, 'aria-current': path === here && 'page'},
         icon(path || 'overview'), h('span', null, name),
         !path && this.troubles > 0 && h('span', {class: 'count'}, number(this.troubles)))))));
@@ -159,14 +159,14 @@ class ClusterApp extends View {
 
   settings() {
     const {name, role, mayChange} = cluster.viewer;
-    const themes = [['system', t('Auto colours')], ['light', t('Light')], ['dark', t('Dark')]];
+    const themes = [['system', t('System theme')], ['light', t('Light')], ['dark', t('Dark')]];
     return h('div', {class: 'settings'},
       cluster.isLoaded && h('p', {key: 'viewer'}, h('strong', null, name), ` · ${roles[role]}`,
         !mayChange && h('span', {class: 'quiet'}, t('{name} has read-only access', {name}))),
       h('p', {key: 'link', class: 'quiet'},
         cluster.trouble ? [mark('bad'), t('Not connected')] : cluster.isLoaded && [mark('up'), t('Live')]),
       h('div', {key: 'choices'},
-        choice(t('Colours'), themes, document.documentElement.dataset.theme, setTheme),
+        choice(t('Theme'), themes, document.documentElement.dataset.theme, setTheme),
         choice(t('Language'), Object.entries(languages), language, setLanguage)));
   }
 }

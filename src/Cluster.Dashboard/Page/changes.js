@@ -31,13 +31,13 @@ const phrases = {
   state: ({now}) => stateWord(now),
   availability: ({now}) => stateWord(now),
   role: ({now}) => t('is now a {role}', {role: stateWord(now)}),
-  removing: () => t('being removed'),
+  removing: () => t('removing'),
   revision: values => t('revision {now}', values),
   run: ({now}) => /^running$/i.test(now) ? t('run started') : t('run {state}', {state: stateWord(now)}),
   certificate: () => t('certificate renewed'),
   address: values => t('address {now}', values),
   clockSkew: values => t('clock ahead by {now}', values),
-  updateshare: values => values.now > 0 && t('new tasks get {now}% of the requests', values),
+  updateshare: values => values.now > 0 && t('new tasks receive {now}% of requests', values),
   message: ({now}) => now !== 'paused on request' && now,
   reason: ({now}) => now,
   subnet: () => '',
@@ -125,8 +125,8 @@ export function changeList(changes, empty = none()) {
 class ChangesView extends View {
   render() {
     const kept = memory('kind');
-    const {field, matches, unless} = filter(t('Name, change or person'));
-    const kinds = choice(t('Kind'), [['', t('All kinds')], ...Object.entries(kindWords)], kept.kind ?? '', kind => {
+    const {field, matches, unless} = filter(t('Name, change or user'));
+    const kinds = choice(t('Type'), [['', t('All types')], ...Object.entries(kindWords)], kept.kind ?? '', kind => {
       kept.kind = kind;
       redraw();
     });

@@ -16,8 +16,8 @@ const reloadEvery = 30000;
 
 /** Managers serve the page by HTTPS, and 'cluster dashboard' serves it on the user's machine. */
 export const silence = location.protocol === 'https:'
-  ? t('This manager does not answer. Other managers that run with --dashboard-addr show the same page.')
-  : t('“cluster dashboard” does not answer. If it has ended, start it again, and open the address that it prints.');
+  ? t('This manager is not responding. Try another manager that runs with --dashboard-addr.')
+  : t('“cluster dashboard” is not responding. If it has exited, start it again and open the URL that it prints.');
 
 /** Tasks by their service or node. A change discards only the results of the groups that it touches. */
 class Groups {

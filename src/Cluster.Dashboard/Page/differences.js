@@ -6,7 +6,7 @@ import {t} from './language.js';
 import {bytes, duration, number, quiet} from './text.js';
 
 const actions = {
-  created: ['added', t('create')], updated: ['changed', t('change')], removed: ['removed', t('remove')],
+  created: ['added', t('create')], updated: ['changed', t('update')], removed: ['removed', t('remove')],
 };
 
 /** The names for the parts of a path of 'inspect'. An empty name leaves its part out. */
@@ -14,18 +14,18 @@ const words = new Map(Object.entries({
   TaskTemplate: '', ContainerSpec: '', EndpointSpec: '', Replicated: '', ReplicatedJob: '', GlobalJob: '',
   Resources: '', Placement: '', Condition: '', Test: '', Cron: '',
   Image: t('Image'), Command: t('Entrypoint'), Args: t('Command'), Env: t('Environment'), User: t('User'),
-  Dir: t('Directory'), ReadOnly: t('read-only'), Mounts: t('Mounts'), Secrets: t('Secrets'), Configs: t('Configs'),
+  Dir: t('Working directory'), ReadOnly: t('read-only'), Mounts: t('Mounts'), Secrets: t('Secrets'), Configs: t('Configs'),
   CapabilityAdd: `${t('Capabilities')} +`, CapabilityDrop: `${t('Capabilities')} −`, Privileges: t('Privileges'),
   LogDriver: t('Log driver'), Networks: t('Networks'), Ports: t('Ports'), Routes: t('Routes'), Labels: t('Labels'),
   DependsOn: t('Depends on'), Replicas: t('Replicas'), Limits: t('Limits'), Reservations: t('Reservations'),
-  NanoCPUs: t('Processor'), MemoryBytes: t('Memory'), Scaling: t('Automatic scaling'), Targets: t('Targets'),
-  Min: t('Fewest tasks'), Max: t('Most tasks'), Schedule: t('Schedule'), DownDelay: t('Delay before scaling down'),
-  IdleTime: t('Idle time'), Healthcheck: t('Health check'), Interval: t('Interval'), Delay: t('Delay'),
-  RestartPolicy: t('Restart policy'), MaxAttempts: t('Most attempts'), StopGracePeriod: t('Time to stop'),
+  NanoCPUs: t('CPU'), MemoryBytes: t('Memory'), Scaling: t('Autoscaling'), Targets: t('Targets'),
+  Min: t('Min replicas'), Max: t('Max replicas'), Schedule: t('Schedule'), DownDelay: t('Scale-down delay'),
+  IdleTime: t('Idle timeout'), Healthcheck: t('Health check'), Interval: t('Interval'), Delay: t('Delay'),
+  RestartPolicy: t('Restart policy'), MaxAttempts: t('Max attempts'), StopGracePeriod: t('Stop grace period'),
   UpdateConfig: t('Update policy'), RollbackConfig: t('Rollback policy'), Strategy: t('Strategy'), Steps: t('Steps'),
-  Pause: t('Time for each step'), Parallelism: t('Tasks at a time'), Order: t('Order'), Monitor: t('Watched for'),
-  FailureAction: t('After a failure'), Constraints: t('Constraints'), Preferences: t('Spread over'),
-  MaxReplicas: t('Most tasks on a node'), Platforms: t('Platforms'), ForceUpdate: t('Restarts on request'),
+  Pause: t('Step duration'), Parallelism: t('Parallelism'), Order: t('Order'), Monitor: t('Monitoring period'),
+  FailureAction: t('Failure action'), Constraints: t('Constraints'), Preferences: t('Placement preferences'),
+  MaxReplicas: t('Max replicas per node'), Platforms: t('Platforms'), ForceUpdate: t('Forced updates'),
   Data: t('Content'),
 }));
 
@@ -107,7 +107,7 @@ function row([path, changes], showsValues) {
     && changes.some(({before}) => before && value(before) === value(text));
   return h('div', null, h('dt', {title: path}, nameOf(path)), h('dd', null, changes.map(({before, after, note}) => [
     before && h('del', null, value(before)),
-    after && h('ins', null, value(after), isRenewed(after) && `, ${t('other content')}`),
+    after && h('ins', null, value(after), isRenewed(after) && `, ${t('new content')}`),
     note && h('span', null, note),
   ])));
 }

@@ -27,7 +27,7 @@ const field = (was, refusal) => ([name, label, tag, hint]) => h('label', {class:
   h('span', {id: `${name}-hint`, class: refusal.field === name ? 'reason' : 'quiet'}, refusal.field === name ? refusal.error : hint));
 
 export async function edit(service) {
-  const heading = t('Change {name}', service);
+  const heading = t('Edit {name}', service);
   const was = await ask('form', {service: service.id});
   if (was.error) return notify(heading, was.error);
 
@@ -35,12 +35,12 @@ export async function edit(service) {
     h('h2', {key: 'title'}, heading),
     fields.map(field(was, refusal)),
     h('label', {key: 'renew', class: 'option'},
-      h('input', {type: 'checkbox', name: 'renew'}), t('Ask the registry for newer images')),
+      h('input', {type: 'checkbox', name: 'renew'}), t('Check the registry for newer images')),
     refusal.error && !refusal.field && h('p', {key: 'refusal', class: 'reason', role: 'alert'}, refusal.error),
-    h('p', {key: 'consequence'}, t('Its containers are replaced according to its update policy.')),
+    h('p', {key: 'consequence'}, t('Containers are replaced according to the update policy.')),
     h('div', {key: 'actions', class: 'actions'},
       h('button', {type: 'button', onclick: () => dialog.close()}, t('Cancel')),
-      h('button', {disabled: isPending, class: 'primary'}, t('Change'))));
+      h('button', {disabled: isPending, class: 'primary'}, t('Save'))));
 
   async function submit(event) {
     event.preventDefault();

@@ -113,10 +113,10 @@ class StackEditor extends View {
     const {name, changes, warnings} = this.result;
     const names = action => changes.filter(change => change.action === action).map(change => change.name).join(', ');
     const consequences = [
-      names('updated') && t('This changes {names}. Containers are replaced where necessary.',
+      names('updated') && t('This updates {names}. Containers are replaced where necessary.',
         {names: names('updated')}),
       names('removed') && t('This removes {names}.', {names: names('removed')}),
-      this.draft.renew && t('Services get new containers if the registry has a newer image.'),
+      this.draft.renew && t('Services are redeployed if the registry has a newer image.'),
     ];
     if (consequences.some(Boolean) && !await confirm(t('Deploy {name}?', {name}), consequences, t('Deploy'))) return;
     this.isDeploying = true;
@@ -197,8 +197,8 @@ class StackEditor extends View {
         this.picker(t('Open a file'), true))],
       this.subject
         ? h('p', {class: 'quiet'},
-          t('This file is written from the stack as it runs, so it has no comments or variables.'))
-        : h('label', {class: 'field'}, h('span', null, t('Name of the stack')), h('input', {
+          t('This file is generated from the running stack, so it has no comments or variables.'))
+        : h('label', {class: 'field'}, h('span', null, t('Stack name')), h('input', {
           name: 'stack', value: name, spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off',
           oninput: event => this.change({name: event.target.value.trim()}),
         })),
@@ -217,7 +217,7 @@ class StackEditor extends View {
     const remove = name => () =>
       this.change({files: Object.fromEntries(Object.entries(files).filter(([other]) => other !== name))});
     return card([t('Variables and files'), this.picker(t('Add files'), false)],
-      h('p', {class: 'quiet'}, t('The Compose file sees only these variables and files, and none of the server.')),
+      h('p', {class: 'quiet'}, t('The Compose file can use only these variables and files, not those on the server.')),
       h('label', {class: 'field'}, h('span', null, t('Variables, one NAME=value per line')), h('textarea', {
         name: 'variables', value: variables, rows: 2, spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off',
         oninput: event => this.change({variables: event.target.value}),
@@ -231,9 +231,9 @@ class StackEditor extends View {
     if (this.isDeploying) return state('starting', t('Deploying…'));
     if (!errors) return state('starting', t('Checking…'));
     if (errors.length > 0) return state('bad', tn(errors.length, '{n} error', '{n} errors'));
-    if (isUnnamed) return state('waiting', t('The stack needs a name'));
+    if (isUnnamed) return state('waiting', t('Stack name required'));
     return state('up', changes.length > 0 ? tn(changes.length, '{n} change', '{n} changes')
-      : t('Nothing would change'));
+      : t('No changes'));
   }
 
   plan() {
@@ -245,14 +245,14 @@ class StackEditor extends View {
     const toggle = name => event => this.change({[name]: event.target.checked});
     const option = (name, label) => h('label', {class: 'option'}, h('input',
       {type: 'checkbox', name, checked: this.draft[name], onchange: toggle(name)}), label);
-    return card([t('What would change'), h('span', {id: 'verdict', role: 'status'}, this.verdict())],
+    return card([t('Planned changes'), h('span', {id: 'verdict', role: 'status'}, this.verdict())],
       h('div', {class: 'plan', 'aria-busy': `${!this.isChecked}`},
         errors.length + warnings.length > 0
           && h('ul', {class: 'problems', key: 'problems'}, errors.map(item('bad')), warnings.map(item('waiting'))),
         changes.length > 0 && differences(changes)),
       h('footer', null,
-        option('prune', t('Remove what is no longer in the file')),
-        option('renew', t('Ask the registry for newer images')),
+        option('prune', t('Prune objects that are no longer in the file')),
+        option('renew', t('Check the registry for newer images')),
         h('button',
           {type: 'button', class: 'primary', 'aria-disabled': `${!this.isReady}`, onclick: () => this.deploy()},
           t('Deploy'))));

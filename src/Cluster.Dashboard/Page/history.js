@@ -15,13 +15,13 @@ const isLinked = at => Math.abs(at - Number(location.hash.split('/')[4])) < 1000
 /** 'kind' is 'service' or 'stack'. */
 export function revisions(kind, {id, name, revision, isRemoving}) {
   const restore = number => button(
-    t('Restore revision {number}', {number}), name, kind === 'stack' ? 'rollback-stack' : 'rollback',
+    t('Roll back to revision {number}', {number}), name, kind === 'stack' ? 'rollback-stack' : 'rollback',
     {[kind]: id, revision: number},
     {
-      question: t('Restore revision {number} of {name}?', {number, name}),
+      question: t('Roll back {name} to revision {number}?', {number, name}),
       consequence: kind === 'stack'
-        ? t('Changed services get new containers, and everything that was added since is removed.')
-        : t('Its containers are replaced according to its rollback policy.'),
+        ? t('Changed services are redeployed, and anything added since that revision is removed.')
+        : t('Containers are replaced according to the rollback policy.'),
     });
   const values = valueSwitch();
   const entry = ({number, at, by, changes, outcome}, index) => h('li', {key: number, class: isLinked(at) && 'linked'},
@@ -30,7 +30,7 @@ export function revisions(kind, {id, name, revision, isRemoving}) {
       quiet(when(at), by && ` · ${who(by)}`), index > 0 && !isRemoving && restore(number)),
     outcome && h('p', {class: 'reason'}, outcome),
     changes?.some(hasDifferences) ? differences(changes, values.isShown)
-      : quiet(changes ? t('No differences.') : number === 1 ? t('created') : t('Earlier revisions are not kept.')));
+      : quiet(changes ? t('No differences.') : number === 1 ? t('created') : t('Older revisions are not retained.')));
   const answer = detail(`${kind}-revisions`, id, {version: revision, every: 60000});
   const hasValues = answer.value?.some(({changes}) => changes?.some(hasVariables));
   return card([t('Revisions'), hasValues && values.button], loaded(answer,

@@ -14,7 +14,7 @@ export async function ask(path, query, signal) {
 }
 
 /** The browser reports a lost connection as a TypeError, in words of its own. */
-export const reasonOf = error => error instanceof TypeError ? t('The server does not answer.') : error.message;
+export const reasonOf = error => error instanceof TypeError ? t('The server is not responding.') : error.message;
 
 const threeDigits = new Intl.NumberFormat(language, {maximumSignificantDigits: 3});
 

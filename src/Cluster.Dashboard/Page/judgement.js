@@ -22,7 +22,7 @@ export const stateWord = name => states[name.toLowerCase().replace('_', ' ')] ??
 
 export const words = {
   up: t('running'), starting: t('starting'), waiting: t('waiting'), ending: t('stopping'), lost: t('unreachable'),
-  bad: t('failed'), done: t('ended'),
+  bad: t('failed'), done: t('exited'),
 };
 
 /** The tones that deserve a look come first. */
@@ -70,7 +70,7 @@ export function reasonOf(task, tone = toneOf(task)) {
   if (tone === 'lost') return t('node {node} is down', {node: cluster.nodeName(task.node)});
   if (task.error) return task.error;
   if (tone === 'bad') return task.message;
-  if (task.waits) return t('waits for {services}', {services: cluster.service.get(task.service)?.dependsOn.join(', ')});
+  if (task.waits) return t('waiting for {services}', {services: cluster.service.get(task.service)?.dependsOn.join(', ')});
   const slot = slotsOf(task.service).get(slotOf(task));
   return slot?.newest === task && slot.before?.template === task.template ? slot.before.error : '';
 }
@@ -113,10 +113,10 @@ const trialWord = ({isCanary, share}) => `${isCanary ? t('Canary') : t('Blue-gre
 
 function toneOfService({isRemoving, update, job, scaling}, {running, wanted, completed, cause}) {
   const isBad = cause && cause !== 'dependency';
-  if (isRemoving) return {tone: 'ending', word: t('being removed')};
+  if (isRemoving) return {tone: 'ending', word: t('removing')};
   if (update?.isPaused) return {tone: update.hasFailed ? 'bad' : 'waiting', word: stateWord(update.state)};
   if (job) {
-    if (!job.run) return {tone: 'done', word: job.nextAt ? t('scheduled') : t('has not run')};
+    if (!job.run) return {tone: 'done', word: job.nextAt ? t('scheduled') : t('never run')};
     if (completed >= wanted) return {tone: 'done', word: t('completed')};
     if (running > 0) return {tone: 'starting', word: t('running')};
     return isBad ? {tone: 'bad', word: t('failed')} : {tone: 'waiting', word: t('waiting')};
@@ -125,7 +125,7 @@ function toneOfService({isRemoving, update, job, scaling}, {running, wanted, com
     return {tone: 'starting', word: update.trial ? trialWord(update.trial) : stateWord(update.state)};
   if (wanted === 0) return {tone: 'done', word: scaling ? t('idle') : t('no tasks')};
   if (running >= wanted) return {tone: 'up', word: t('running')};
-  if (isBad) return {tone: 'bad', word: running > 0 ? t('partly running') : t('not running')};
+  if (isBad) return {tone: 'bad', word: running > 0 ? t('degraded') : t('not running')};
   return cause ? {tone: 'waiting', word: t('waiting')} : {tone: 'starting', word: t('starting')};
 }
 

@@ -1,5 +1,5 @@
 // Translation. The English text is the key, and each other language has dictionaries: de.js, and de-insight.js for
-// the charts, the timeline, the way of a request and the shell. A test finds texts that lack a translation, so the
+// the charts, the timeline, the request path and the shell. A test finds texts that lack a translation, so the
 // texts in calls of t and tn must be literals in single quotes.
 
 export const languages = {en: 'English', de: 'Deutsch'};

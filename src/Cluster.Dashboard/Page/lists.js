@@ -13,7 +13,7 @@ import {
 
 const name = {name: t('Name'), kind: 'name', sort: one => one.name, cell: one => one.name};
 const everything = {matches: () => true, unless: empty => empty};
-const users = services => services.length > 0 ? some(services.sort(byName), serviceLink) : quiet(t('not used'));
+const users = services => services.length > 0 ? some(services.sort(byName), serviceLink) : quiet(t('unused'));
 const serviceNamed = text => cluster.named('service', text) ? serviceLink(cluster.named('service', text)) : text;
 
 /** Defines a page with a filter. */
@@ -58,13 +58,13 @@ page('routes-view', t('Routes'), t('Host or service'), ({matches, unless}) => lo
       {
         name: t('Options'),
         cell: route => [
-          route.hasUsers && tag(t('password')), route.isRestricted && tag(t('some addresses')),
-          route.strips && tag(t('strips the path')), route.isFromLabels && tag(t('from labels')),
+          route.hasUsers && tag(t('basic auth')), route.isRestricted && tag(t('IP allowlist')),
+          route.strips && tag(t('strip prefix')), route.isFromLabels && tag(t('from labels')),
         ],
       },
     ], {
       key: route => `${route.service} ${route.host} ${route.path} ${route.tcpPort}`,
-      empty: unless(nothing(t('No routes yet. A route sends the requests for a host name to a service, with HTTPS:'),
+      empty: unless(nothing(t('No routes yet. A route forwards HTTP and HTTPS requests for a host name to a service:'),
         'cluster service update --route-add shop.example.org web')),
     })),
   ]));
@@ -95,7 +95,7 @@ page('networks-view', t('Networks'), t('Name or subnet'), ({matches, unless}) =>
 class NetworkView extends View {
   render() {
     const network = cluster.network.get(this.subject);
-    if (!network) return gone(t('This network does not exist'), '#/networks', t('Networks'));
+    if (!network) return gone(t('Network not found'), '#/networks', t('Networks'));
     const {addresses = {}, containers = []} = detail('network', network.id, {every: 5000}).value ?? {};
     const services = membersOf(network);
     const tasks = services.flatMap(service => cluster.tasksOfService(service.id)).filter(task => !isOver(task));
@@ -105,7 +105,7 @@ class NetworkView extends View {
       card(null, facts(
         fact(t('Subnet'), code(network.subnet)), fact(t('Stack'), stackLink(network.stack)),
         fact(t('Created'), when(network.createdAt)))),
-      card(t('Services'), table('services', services, [{...name, cell: serviceLink}, address(t('Virtual address'))],
+      card(t('Services'), table('services', services, [{...name, cell: serviceLink}, address(t('Virtual IP'))],
         {empty: nothing(t('None.'))})),
       tasks.length > 0 && card(t('Tasks'), table('tasks', tasks, [
         {name: t('Task'), kind: 'name', sort: taskName, cell: taskLink},
@@ -126,13 +126,13 @@ function copiesOf(managed) {
   const holder = ({node, at, error}) => [
     h('div', {class: 'beside'},
       h('span', null, mark(error ? 'bad' : at ? 'up' : 'starting'), nodeLink(node)),
-      quiet(at ? when(at) : t('being copied'))),
+      quiet(at ? when(at) : t('syncing'))),
     reason(error),
   ];
   const missing = managed.wanted - 1 - managed.holders.length;
   return [
     lines(managed.holders.map(holder)),
-    missing > 0 && h('div', null, mark('waiting'), tn(missing, '{n} copy is missing', '{n} copies are missing')),
+    missing > 0 && h('div', null, mark('waiting'), tn(missing, '{n} replica missing', '{n} replicas missing')),
     managed.progress && h('div', null, managed.progress), reason(managed.error), reason(managed.loss),
   ];
 }
@@ -150,32 +150,32 @@ export function volumeTables(node, {matches, unless} = everything) {
   const homes = managed.map(volume => volume.name + volume.node).join();
   return loaded(detail('volumes', node, {version: homes, every: 60000}), ({local, csi, errors}) => [
     errors.length > 0 && h('div', {class: 'banner waiting', key: 'errors'}, h('div', null, lines(errors.slice(0, 5)))),
-    card(t('Volumes on nodes'), table('volumes', local.filter(isWanted), [
+    card(t('Local volumes'), table('volumes', local.filter(isWanted), [
       name,
       {name: t('Node'), sort: one => cluster.nodeName(one.node), cell: one => nodeLink(one.node)},
       {
         name: t('Used by'),
         cell: one => one.services.length > 0 ? some(one.services, serviceNamed)
-          : quiet(one.isUsed ? t('a container') : t('not used')),
+          : quiet(one.isUsed ? t('a container') : t('unused')),
       },
       {
-        name: t('Copies'),
+        name: t('Replicas'),
         cell: one => copiesOf(managed.find(other => other.name === one.name && other.node === one.node)),
       },
       size,
       snapshots,
     ], {
       key: one => `${one.name} ${one.node}`,
-      empty: unless(nothing(t('No volumes yet. A volume keeps the data of a service:'),
+      empty: unless(nothing(t('No volumes yet. A volume stores the persistent data of a service:'),
         'cluster service create --name db --mount type=volume,source=data,target=/data redis:7')),
     })),
-    !node && csi.length > 0 && card(t('Volumes of drivers'), table('csi', csi.filter(isWanted), [
+    !node && csi.length > 0 && card(t('CSI volumes'), table('csi', csi.filter(isWanted), [
       name,
       {name: t('Driver'), cell: one => one.driver},
       {
         name: t('State'), kind: 'wide',
         cell: one => [
-          one.isRemoving ? state('ending', t('being removed')) : one.isCreated ? state('up', t('ready'))
+          one.isRemoving ? state('ending', t('removing')) : one.isCreated ? state('up', t('ready'))
             : state('starting', t('pending')),
           reason(one.error),
         ],
@@ -220,7 +220,7 @@ export const imageTable = (node, {matches, unless} = everything) => loaded(detai
     },
   ], {
     key: image => image.name,
-    empty: unless(nothing(t('No images yet. Nodes get the images of their tasks by themselves.'))),
+    empty: unless(nothing(t('No images yet. Nodes pull images when their tasks need them.'))),
   });
 });
 
@@ -231,8 +231,8 @@ function fileUsers({kind, name}) {
   const services = cluster.all('service').filter(service => service.files.includes(`${kind} ${name}`)
     || (kind === 'secret' && service.routeFiles.includes(name)));
   if (!name.includes(':')) return users(services);
-  return services.length > 0 ? [users(services), h('div', {class: 'quiet'}, t('certificate of a route'))]
-    : quiet(t('the cluster, for the certificates of routes'));
+  return services.length > 0 ? [users(services), h('div', {class: 'quiet'}, t('route certificate'))]
+    : quiet(t('the cluster, for route certificates'));
 }
 
 page('secrets-view', t('Secrets and configs'), t('Name'), ({matches, unless}) => {
@@ -241,14 +241,14 @@ page('secrets-view', t('Secrets and configs'), t('Name'), ({matches, unless}) =>
     name,
     {name: t('Used by'), kind: 'wide', cell: fileUsers},
     {name: t('Revision'), kind: 'number', cell: file => number(file.revision)},
-    {name: t('Changed'), kind: 'time', sort: file => -file.updatedAt, cell: file => when(file.updatedAt)},
+    {name: t('Updated'), kind: 'time', sort: file => -file.updatedAt, cell: file => when(file.updatedAt)},
   ], {empty: unless(empty)});
   return [
-    card([t('Secrets'), quiet(t('Contents are never shown here.'))], files('secret', nothing(
+    card([t('Secrets'), quiet(t('Secret values are never shown.'))], files('secret', nothing(
       t('No secrets yet. A secret is a file that only containers can read:'),
       'openssl rand -hex 16 | cluster secret create db-password -'))),
     card(t('Configs'), files('config', nothing(
-      t('No configs yet. A config is a file for containers that holds no secrets:'),
+      t('No configs yet. A config provides a non-sensitive file to containers:'),
       'cluster config create site.conf site.conf'))),
   ];
 });

@@ -158,7 +158,7 @@ class LogView extends View {
     const nodes = new Set([wanted.node, ...this.lines.map(line => line.node)].filter(Boolean));
     return h('div', {class: 'controls'},
       h('input', {
-        type: 'search', name: 'find', placeholder: t('Search, -word excludes'), 'aria-label': t('Search the logs'),
+        type: 'search', name: 'find', placeholder: t('Search (-word to exclude)'), 'aria-label': t('Search logs'),
         oninput: event => this.set('find', event.target.value.trim(), searchAfter),
       }),
       this.subject.stack
@@ -195,14 +195,14 @@ class LogView extends View {
           t('Show earlier lines')),
         this.shown.slice(-this.length).map(line => line.item ??= this.row(line, services)),
         this.shown.length === 0
-          && nothing(!this.isOpen ? t('Loading…') : find || node || stream || period ? t('No line matches.')
+          && nothing(!this.isOpen ? t('Loading…') : find || node || stream || period ? t('No matching lines.')
             : t('No output yet.'))),
       !isBrief && h('footer', null,
         quiet(tn(this.shown.length, '{n} line', '{n} lines'), this.lines.length >= mostKept
-          && ` · ${t('older lines are left out')}`),
+          && ` · ${t('older lines omitted')}`),
         h('div', {class: 'actions'},
           this.held && h('button', {type: 'button', key: 'follow', onclick: follow}, this.count > this.held.count
-            ? tn(this.count - this.held.count, 'Show {n} new line', 'Show {n} new lines') : t('Go to the end')),
+            ? tn(this.count - this.held.count, 'Show {n} new line', 'Show {n} new lines') : t('Jump to latest')),
           this.shown.length > 0 && h('button', {type: 'button', key: 'save', onclick: () => this.download()},
             t('Download')))));
   }

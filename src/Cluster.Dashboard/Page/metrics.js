@@ -51,17 +51,17 @@ function chartsOf(isMachine) {
   const line = (name, value, tone) => ({name, value, tone});
   return [
     {
-      title: t('Processor'), format: percent, least: 0.01,
+      title: t('CPU'), format: percent, least: 0.01,
       lines: [isMachine
-        ? line(t('of all processors'), one => Math.min(1, one.cpus / (one.cpuLimit || 1)), 1)
-        : line(t('of one processor'), one => one.cpus, 1)],
+        ? line(t('of all CPUs'), one => Math.min(1, one.cpus / (one.cpuLimit || 1)), 1)
+        : line(t('of one CPU'), one => one.cpus, 1)],
     },
     {
       title: t('Memory'), format: size, least: 2 ** 20, isBinary: true, limit: one => one.memoryLimit,
       lines: [line(t('used'), one => one.memory, 1)],
     },
     {
-      title: t('Requests through routes'), format: value => `${amount(value)}/s`, least: 1,
+      title: t('HTTP requests'), format: value => `${amount(value)}/s`, least: 1,
       lines: [line(t('all'), one => one.requests, 1), line(t('errors'), one => one.errors, 'bad')],
     },
     {
@@ -127,12 +127,12 @@ class UsageCharts extends Polled {
           'button', {type: 'button', 'aria-pressed': String(hours === this.hours), onclick: () => this.show(hours)},
           tn(hours, '{n} hour', '{n} hours')))),
         this.longer()),
-      this.answer && !points.some(Boolean) ? note(t('No figures for this time.')) : h('div', {class: 'charts'},
+      this.answer && !points.some(Boolean) ? note(t('No metrics for this time range.')) : h('div', {class: 'charts'},
         chartsOf(this.scope === 'cluster' || this.scope === 'node').map(chart => this.chart(chart, points))),
-      silent.length > 0 && note(t('No figures from {nodes}: down, not answering, or running an older version.',
+      silent.length > 0 && note(t('No metrics from {nodes}: down, not responding, or running an older version.',
         {nodes: silent.slice(0, 8).join(', ') + (silent.length > 8 ? ', …' : '')})),
-      notAsked > 0 && note(tn(notAsked, 'The figures lack {n} node that was not asked.',
-        'The figures lack {n} nodes that were not asked.')),
+      notAsked > 0 && note(tn(notAsked, 'The metrics exclude {n} node that was not queried.',
+        'The metrics exclude {n} nodes that were not queried.')),
     ];
   }
 
@@ -190,7 +190,7 @@ class UsageCharts extends Polled {
       h('div', {
         class: 'chart-plot', tabindex: 0, role: 'slider', 'aria-label': title, 'aria-valuemin': 0,
         'aria-valuemax': last,
-        'aria-valuenow': index, 'aria-valuetext': `${time(index)}: ${point ? `${told} ${total}` : t('no figures')}`,
+        'aria-valuenow': index, 'aria-valuetext': `${time(index)}: ${point ? `${told} ${total}` : t('no data')}`,
         onpointermove: follow, onpointerdown: follow, onblur: () => choose(null),
         onpointerleave: event => event.pointerType === 'mouse' && choose(null),
         onkeydown: event => {
@@ -224,9 +224,9 @@ class UsageCharts extends Polled {
         {key: 'link', href: `${address}/graph?${this.queries()}`, target: '_blank', rel: 'noreferrer'},
         t('7 days in Prometheus')),
       h('details', {key: 'setting'},
-        h('summary', null, address ? t('Change its address') : t('More than 24 hours')),
+        h('summary', null, address ? t('Change Prometheus URL') : t('More than 24 hours')),
         h('form', {onsubmit: save},
-          h('label', null, t('Address of your Prometheus'), h('input', {
+          h('label', null, t('Prometheus URL'), h('input', {
             name: 'address', type: 'url', pattern: 'https?://.+', placeholder: 'http://prometheus:9090', value: address,
           })),
           h('button', {type: 'submit'}, t('Save')))));

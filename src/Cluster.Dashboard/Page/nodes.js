@@ -40,7 +40,7 @@ class NodesView extends View {
           name: t('Tasks'), kind: 'number', sort: node => -loadOf(node.id).tasks,
           cell: node => number(loadOf(node.id).tasks),
         },
-        share(t('Processor'), 'cpu'),
+        share(t('CPU'), 'cpu'),
         share(t('Memory'), 'memory'),
         share(t('Disk'), 'disk'),
         {name: t('Version'), sort: node => node.engine, cell: node => node.engine},
@@ -60,10 +60,10 @@ function actions(node) {
       consequence: async () => {
         const {claims = []} = await ask('node', {of: node.id});
         return [
-          tn(loadOf(node.id).tasks, '{n} task is stopped, and replaced on another node if one has room.',
-            '{n} tasks are stopped, and replaced on other nodes if these have room.'),
+          tn(loadOf(node.id).tasks, '{n} task will be stopped and rescheduled on another node, if one is eligible.',
+            '{n} tasks will be stopped and rescheduled on other nodes, if any are eligible.'),
           claims.length > 0
-            && t('This node has the data of {volumes}. If a volume cannot move, its task waits for this node.',
+            && t('This node stores the data of {volumes}. If a volume cannot be moved, its task waits for this node.',
             {volumes: claims.join(', ')}),
         ];
       },
@@ -87,14 +87,14 @@ class NodeView extends View {
 
   render() {
     const node = cluster.node.get(this.subject);
-    if (!node) return gone(t('This node is not in the cluster'), '#/nodes', t('Nodes'));
+    if (!node) return gone(t('Node not found'), '#/nodes', t('Nodes'));
     return h('article', null,
       title(node.name, {
         above: [h('a', {href: '#/nodes'}, t('Nodes'))], beside: [nodeState(node), nodeTags(node)],
         actions: actions(node),
       }),
       node.state !== 'ready' && h('p', {class: 'banner bad', key: 'silence'}, node.message && `${node.message}. `,
-        t('The node does not answer. Check its power, its network and “systemctl status clusterd”.')),
+        t('The node is not responding. Check its power, its network and “systemctl status clusterd”.')),
       this.drain(node),
       tabs(`#/nodes/${node.id}`, this.getAttribute('tab'), [
         ['', t('Overview'), () => this.overview(node)],
@@ -113,11 +113,11 @@ class NodeView extends View {
     const isEmpty = tasks + moves.length === 0;
     return h('div', {class: `banner ${isEmpty ? 'up' : 'starting'}`, key: 'drain', role: 'status'}, h('div', null,
       h('strong', null, isEmpty
-        ? t('{name} is empty', {name: node.name})
-        : tn(tasks, 'Draining: {n} task is left', 'Draining: {n} tasks are left')),
+        ? t('{name} is drained', {name: node.name})
+        : tn(tasks, 'Draining: {n} task remaining', 'Draining: {n} tasks remaining')),
       !isEmpty && bar(this.drained && 1 - tasks / this.drained, 'starting'),
       lines(isEmpty
-        ? [t('It gets no tasks until it is activated.')]
+        ? [t('No tasks are scheduled on this node until it is activated.')]
         : moves.map(volume => `${volume.name} ${volume.progress}`))));
   }
 
@@ -132,8 +132,8 @@ class NodeView extends View {
     ];
     return [
       card(null, facts(
-        fact(t('Processor'), [
-          meter(null, cpu), quiet(tn(node.cpus, '{n} processor', '{n} processors')), consumers(node, tasks, cpu),
+        fact(t('CPU'), [
+          meter(null, cpu), quiet(tn(node.cpus, '{n} CPU', '{n} CPUs')), consumers(node, tasks, cpu),
         ]),
         fact(t('Memory'), [meter(null, memory), quiet(bytesOf(usage.memory, node.memory) || bytes(node.memory))]),
         fact(t('Disk'), [meter(null, disk), quiet(bytesOf(usage.diskUsed, usage.disk))]),
@@ -143,15 +143,15 @@ class NodeView extends View {
         fact(t('Version'), [node.engine, h('div', {class: 'quiet'}, node.platform,
           node.featureLevel && `, ${t('feature level {level}', {level: node.featureLevel})}`)]),
         fact(t('Certificate'), validity(more.certificate)),
-        fact(t('Root certificate'), validity(more.root)),
-        fact(t('Clock difference'), Math.abs(node.clockSkew) >= noticeableSkew && duration(Math.abs(node.clockSkew))),
+        fact(t('CA certificate'), validity(more.root)),
+        fact(t('Clock skew'), Math.abs(node.clockSkew) >= noticeableSkew && duration(Math.abs(node.clockSkew))),
         fact(t('Labels'), lines(Object.entries(node.labels).map(label => code(label.join('='))))),
-        fact(t('Allows'), more.grants?.join(', ')),
+        fact(t('Allowed privileges'), more.grants?.join(', ')),
         fact(t('Volume drivers'), lines(more.drivers ?? [])))),
       card(t('Tasks'),
         taskTable('tasks', tasks.filter(task => !isOver(task)), nothing(t('No tasks.'))),
         endedTasks(tasks.filter(isOver))),
-      card(t('Usage'), lazy('usage-charts', {scope: 'node', of: node.id})),
+      card(t('Resource usage'), lazy('usage-charts', {scope: 'node', of: node.id})),
     ];
   }
 }

@@ -26,8 +26,8 @@ export function helpFor(service) {
   return [
     cause === 'program' && logs,
     cause === 'placement' && !location.hash.endsWith('/placement')
-      && link(`#/services/${id}/placement`, t('See what is missing')),
-    cause === 'settings' && cluster.viewer.mayChange && h('button', {type: 'button', onclick: edit}, t('Change')),
+      && link(`#/services/${id}/placement`, t('Show placement')),
+    cause === 'settings' && cluster.viewer.mayChange && h('button', {type: 'button', onclick: edit}, t('Edit')),
     job ? button(t('Run now'), name, 'restart', {service: id})
       : Date.now() - update?.startedAt < recentUpdate && !update.state.startsWith('rollback')
         && rollBackButton(service),
@@ -60,21 +60,21 @@ function* nodeTroubles() {
   if (group && !group.leader) yield {
     key: 'leader', tone: 'bad', subject: t('Managers'), word: t('no leader'),
     help: () => link('#/nodes', t('All nodes')),
-    text: t('Containers keep running, but nothing can be changed until a majority of the managers is back.'),
+    text: t('Quorum is lost. Containers keep running, but changes require a majority of the managers.'),
   };
   for (const node of cluster.node.values()) {
     const about = {key: node.id, subject: nodeLink(node.id), help: () => link(`#/nodes/${node.id}`, t('Show node'))};
     if (node.state !== 'ready') yield {
       ...about, tone: 'bad', word: nodeSilence(node),
-      text: t('The node does not answer. Check its power, its network and “systemctl status clusterd”.'),
+      text: t('The node is not responding. Check its power, its network and “systemctl status clusterd”.'),
     };
     else if (sharesOf(node).disk >= fullDisk) yield {
       ...about, isHint: true, tone: 'waiting', word: t('disk {share} full', {share: percent(sharesOf(node).disk)}),
-      text: t('“cluster image prune” on the node frees the space of unused images.'),
+      text: t('Run “cluster image prune” on the node to remove unused images.'),
     };
     if (sharesOf(node).cpu >= busyShare && ++busy <= mostTroubles && hasBeenBusy(node)) yield {
-      ...about, key: `${node.id} busy`, isHint: true, tone: 'waiting', word: t('processors busy'),
-      text: t('Its processors have been busy for {n} minutes. Its page shows what uses them.', {n: busyMinutes}),
+      ...about, key: `${node.id} busy`, isHint: true, tone: 'waiting', word: t('high CPU usage'),
+      text: t('CPU usage has been high for {n} minutes. Open the node to see the usage per task.', {n: busyMinutes}),
     };
   }
 }
@@ -86,13 +86,13 @@ function* otherTroubles() {
     && detail('routes', '', {every}).value?.routes;
   for (const {host, error} of new Map((routes || []).filter(route => route.error).map(one => [one.host, one])).values())
     yield {
-      key: host, isHint: true, tone: 'waiting', subject: host, word: t('no new certificate'), text: error,
+      key: host, isHint: true, tone: 'waiting', subject: host, word: t('certificate request failed'), text: error,
       help: () => link('#/routes', t('Routes')),
     };
   for (const {name, node, error, holders} of detail('copies', '', {every}).value ?? []) {
     const text = error || holders.find(holder => holder.error)?.error;
     if (text) yield {
-      key: name + node, isHint: true, tone: 'waiting', subject: name, word: t('copy failed'), text,
+      key: name + node, isHint: true, tone: 'waiting', subject: name, word: t('replication failed'), text,
       help: () => link('#/volumes', t('Volumes')),
     };
   }
@@ -106,14 +106,14 @@ function verdict(troubles, busy) {
   const peaks = cluster.all('node').filter(node => sharesOf(node).cpu >= busyShare).length;
   const tone = cluster.trouble ? 'waiting' : troubles.some(one => one.tone === 'bad') ? 'bad'
     : troubles.length > 0 ? 'waiting' : 'up';
-  const heading = cluster.trouble ? t('The state is not known')
-    : troubles.length > 0 ? tn(troubles.length, '{n} thing needs a look', '{n} things need a look') : t('All is well');
+  const heading = cluster.trouble ? t('Cluster state unknown')
+    : troubles.length > 0 ? tn(troubles.length, '{n} problem needs attention', '{n} problems need attention') : t('No problems');
   const text = cluster.trouble || troubles.some(one => !one.isHint) ? ''
-    : busy > 0 ? tn(busy, '{n} service is starting or being updated.', '{n} services are starting or being updated.')
-    : troubles.length > 0 ? t('Apart from that, everything runs as it should.')
-    : peaks > 0 ? tn(peaks, 'Everything runs. {n} node is very busy at the moment: that is a problem only if it lasts.',
-      'Everything runs. {n} nodes are very busy at the moment: that is a problem only if it lasts.')
-    : t('Nothing needs a look: everything runs as it should.');
+    : busy > 0 ? tn(busy, '{n} service is starting or updating.', '{n} services are starting or updating.')
+    : troubles.length > 0 ? t('All services are healthy.')
+    : peaks > 0 ? tn(peaks, 'All services are healthy. {n} node currently has high CPU usage.',
+      'All services are healthy. {n} nodes currently have high CPU usage.')
+    : t('All services are healthy.');
   return h('section', {class: `card verdict ${tone}`, key: 'verdict'},
     h('header', {role: 'none'}, h('span', {class: 'sign'}, icon(tone === 'up' ? 'well' : 'alert')),
       h('div', {role: 'status'}, h('h2', null, heading), text && h('p', {class: 'quiet'}, text))),
@@ -123,7 +123,7 @@ function verdict(troubles, busy) {
         h('div', null, reason(one.text)),
         h('div', {class: 'actions'}, one.help()))),
       troubles.length > mostTroubles && h('li', {key: 'more'},
-        h('a', {href: '#/services'}, tn(troubles.length - mostTroubles, 'and {n} other', 'and {n} others')))));
+        h('a', {href: '#/services'}, t('and {n} more', {n: number(troubles.length - mostTroubles)})))));
 }
 
 const sum = (items, value) => items.reduce((total, item) => total + (value(item) || 0), 0);
@@ -142,17 +142,17 @@ function figures(services) {
   const part = (name, amount, all, note) => figure(
     name, [number(amount), quiet(` / ${number(all)}`)], note, all && amount / all, amount < all ? 'waiting' : 'up');
   const share = (name, amount, all, note) =>
-    figure(name, all ? percent(amount / all) : '–', all ? note : t('not measured yet'), all && amount / all);
+    figure(name, all ? percent(amount / all) : '–', all ? note : t('no metrics yet'), all && amount / all);
   const requests = served('requests');
   return h('ul', {class: 'numbers', key: 'numbers'},
     part(t('Nodes'), ready.length, nodes.length, t('ready')),
     part(t('Tasks'), sum(services, one => healthOf(one).running), sum(services, one => healthOf(one).wanted),
       tn(services.length, 'of {n} service', 'of {n} services')),
-    share(t('Processor'), used('cpus'), size('cpus'), tn(size('cpus'), 'of {n} processor', 'of {n} processors')),
+    share(t('CPU'), used('cpus'), size('cpus'), tn(size('cpus'), 'of {n} CPU', 'of {n} CPUs')),
     share(t('Memory'), used('memory'), size('memory'), bytesOf(used('memory'), size('memory'))),
     share(t('Disk'), used('diskUsed'), used('disk'), bytesOf(used('diskUsed'), used('disk'))),
     figure(t('Requests'), [number(requests, requests < 10 ? 1 : 0), quiet(' /s')],
-      requests > 0 ? t('{share} errors', {share: percent(served('errors') / requests, 1)}) : t('through routes'),
+      requests > 0 ? t('{share} errors', {share: percent(served('errors') / requests, 1)}) : t('via HTTP routing'),
       requests && 1 - served('errors') / requests, served('errors') > requests / 100 ? 'waiting' : 'up'));
 }
 
@@ -167,12 +167,12 @@ export function managers() {
     h('ul', {class: 'line'}, sorted.map(member => h('li', {key: member.node},
       mark(member.isReachable ? 'up' : 'bad'), nodeLink(member.node), ' ', quiet(word(member))))),
     h('p', {class: leader ? 'quiet' : 'reason'},
-      !leader ? t('Containers keep running, but nothing can be changed until a majority of the managers is back.')
+      !leader ? t('Quorum is lost. Containers keep running, but changes require a majority of the managers.')
         : spare > 0 ? tn(spare, 'The cluster tolerates the loss of {n} manager.',
           'The cluster tolerates the loss of {n} managers.')
         : voters === 1
-          ? t('If this manager fails, nothing can be changed. Add two managers with “cluster node promote NODE”.')
-        : t('Nothing can be changed if one more manager fails: start those that are down, or promote another node.')));
+          ? t('A single manager is not fault tolerant. Add two managers with “cluster node promote NODE”.')
+        : t('Quorum is lost if one more manager fails. Start the managers that are down, or promote another node.')));
 }
 
 export const deployLink = () =>
@@ -195,8 +195,8 @@ class OverviewView extends View {
           card([t('Nodes'), h('a', {href: '#/nodes'}, t('All nodes'))], picture()),
           cluster.service.size === 0 && card(t('Services'), noServices()),
           managers()),
-        card([t('Lately'), h('a', {href: '#/changes'}, t('All changes'))], latestChanges(7))),
-      card(t('Usage'), lazy('usage-charts', {scope: 'cluster'})));
+        card([t('Recent activity'), h('a', {href: '#/changes'}, t('All changes'))], latestChanges(7))),
+      card(t('Resource usage'), lazy('usage-charts', {scope: 'cluster'})));
   }
 }
 

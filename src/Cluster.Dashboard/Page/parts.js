@@ -2,7 +2,7 @@
 
 import {cluster, firstPaint, redraw, reloadSoon} from './cluster.js';
 import {h} from './dom.js';
-import {t, tn} from './language.js';
+import {t} from './language.js';
 import {compareNames, joined, nothing, number, percent, quiet, slotName} from './text.js';
 
 const icons = {
@@ -30,7 +30,7 @@ export const icon = name =>
 
 /** The head of a page. 'above' lists the links to the pages above it. */
 export const title = (name, {above = [], beside, actions} = {}) => h('header', {class: 'title', key: 'title'},
-  above.some(Boolean) && h('nav', {class: 'crumbs', 'aria-label': t('Pages above')}, above),
+  above.some(Boolean) && h('nav', {class: 'crumbs', 'aria-label': t('Breadcrumb')}, above),
   h('h1', null, name), beside, h('div', {class: 'actions'}, actions));
 
 /** Shows the chosen one of [path, name, render] under links to all of them. */
@@ -174,5 +174,5 @@ export const taskLink = task => h('a', {href: `#/tasks/${task.id}`}, taskName(ta
 /** Links to the first few items, and the number of the others. */
 export const some = (items, render, most = 4) => [
   joined(items.slice(0, most).map(render)),
-  items.length > most && h('div', {class: 'quiet'}, tn(items.length - most, 'and {n} other', 'and {n} others')),
+  items.length > most && h('div', {class: 'quiet'}, t('and {n} more', {n: number(items.length - most)})),
 ];

@@ -34,7 +34,7 @@ export const usageColumn = (kind, name, field, format) => ({
 });
 
 export const usageColumns = kind => [
-  usageColumn(kind, t('Processor'), 'cpus', value => h('span', {title: t('of one processor')}, percent(value, 1))),
+  usageColumn(kind, t('CPU'), 'cpus', value => h('span', {title: t('of one CPU')}, percent(value, 1))),
   usageColumn(kind, t('Memory'), 'memory', bytes),
 ];
 
@@ -49,14 +49,14 @@ export const bytesOf = (used, all) => used >= 0 && all > 0
 export function nodeMeters(node) {
   const {usage, cpu, memory, disk} = sharesOf(node);
   return h('div', {class: 'meters'},
-    meter(t('Processor'), cpu, tn(node.cpus, '{n} processor', '{n} processors')),
+    meter(t('CPU'), cpu, tn(node.cpus, '{n} CPU', '{n} CPUs')),
     meter(t('Memory'), memory, bytesOf(usage.memory, node.memory)),
     meter(t('Disk'), disk, bytesOf(usage.diskUsed, usage.disk)));
 }
 
 export const nodeTags = node => [
   cluster.managers?.leader === node.id ? tag(t('leader')) : node.isManager && tag(t('manager')),
-  node.availability !== 'active' && h('span', {class: 'tag waiting', title: t('This node gets no new tasks')},
+  node.availability !== 'active' && h('span', {class: 'tag waiting', title: t('No new tasks are scheduled on this node')},
     node.availability === 'drain' && loadOf(node.id).tasks > 0 ? t('draining') : stateWord(node.availability)),
 ];
 
@@ -69,7 +69,7 @@ function chips(id) {
       h('a', {key: service, class: `chip ${tone}`, href: `#/services/${service}`, title: `${name}: ${words[tone]}`},
         mark(tone), h('span', null, name), tasks > 1 && h('b', null, `×${number(tasks)}`),
         h('span', {class: 'unseen'}, words[tone]))),
-    named.length > mostChips && quiet(tn(named.length - mostChips, 'and {n} other', 'and {n} others')),
+    named.length > mostChips && quiet(t('and {n} more', {n: number(named.length - mostChips)})),
     named.length === 0 && quiet(t('No tasks.')));
 }
 
@@ -101,11 +101,11 @@ export function picture() {
     h('ul', {class: 'tiles'},
       tiles.map(tile),
       loadOf('').tasks > 0 && h('li', {key: 'none', class: 'tile homeless'},
-        h('header', null, h('strong', null, t('Without a node')), quiet(tn(loadOf('').tasks, '{n} task', '{n} tasks'))),
+        h('header', null, h('strong', null, t('Unscheduled')), quiet(tn(loadOf('').tasks, '{n} task', '{n} tasks'))),
         chips(''))),
     cells.length > 0 && [
       h('ul', {class: 'cells'}, cells.slice(0, mostCells).map(cell)),
-      h('p', {class: 'quiet'}, t('The number counts the tasks, and the bar shows the memory in use.'), ' ',
+      h('p', {class: 'quiet'}, t('Each node shows its task count and memory usage.'), ' ',
         cells.length > mostCells && h('a', {href: '#/nodes'}, t('All nodes'))),
     ],
   ];

@@ -9,9 +9,9 @@ import {taskName} from './parts.js';
 const mostTargets = 8;
 
 const kinds = {
-  mesh: t('Routing mesh, by nftables'),
-  meshipvs: t('Routing mesh, by IPVS'),
-  loopback: t('Only for programs on this node'),
+  mesh: t('Routing mesh (nftables)'),
+  meshipvs: t('Routing mesh (IPVS)'),
+  loopback: t('Loopback only'),
   host: t('Host port'),
   closed: t('No rule for this port'),
 };
@@ -50,7 +50,7 @@ class RequestWay extends Polled {
       this.load();
     };
     return [
-      h('label', {class: 'way-entry', key: 'entry'}, t('A request arrives at node'), h('select', {onchange: choose},
+      h('label', {class: 'way-entry', key: 'entry'}, t('Ingress node'), h('select', {onchange: choose},
         nodes.map(({id, name}) => h('option', {key: id, value: id, selected: id === (this.node || node)}, name)))),
       ways.map(way => this.way(way)),
       problems.map(problem),
@@ -62,7 +62,7 @@ class RequestWay extends Polled {
     const {node, address: nodeAddress} = this.answer;
     const shown = targets.toSorted((a, b) => Boolean(b.problem) - Boolean(a.problem)
       || nameOrId(a.task).localeCompare(nameOrId(b.task), language, {numeric: true})).slice(0, mostTargets);
-    const choice = keepsClients ? t('Each client keeps its task') : t('Chooses a task for each connection');
+    const choice = keepsClients ? t('Session affinity by client IP') : t('Load-balanced per connection');
     const all = [
       ...rules.map(rule => [node, rule]),
       // The first rule of a target on another node is that of the tunnel.
@@ -80,7 +80,7 @@ class RequestWay extends Polled {
           targets.length > shown.length && h('li', {key: 'more'}, arrow(''),
             box('client', tn(targets.length - shown.length, 'and {n} more task', 'and {n} more tasks'))))),
       problems.map(problem),
-      all.length > 0 && h('details', {key: 'rules'}, h('summary', null, t('The rules in the kernels')),
+      all.length > 0 && h('details', {key: 'rules'}, h('summary', null, t('Kernel rules')),
         h('ol', {class: 'way-rules'}, all.map(([owner, {place, text}]) =>
           h('li', null, h('span', null, `${cluster.nodeName(owner)} · ${place}`), address(text))))));
   }
@@ -94,7 +94,7 @@ class RequestWay extends Polled {
         arrow(''),
       ],
       fault
-        ? box('broken', t('No task is known here'), fault)
+        ? box('broken', t('No task found'), fault)
         : box('task', h('a', {href: `#/tasks/${task}`}, nameOrId(task)), address(`${taskAddress}:${port}`),
           !tunnelTo && t('On the same node')));
   }

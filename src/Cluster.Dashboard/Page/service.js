@@ -19,8 +19,8 @@ import {endedTasks, taskTable} from './tasks.js';
 import {code, fact, imageName, lines, moment, nothing, number, percent, quiet, reason, state, when} from './text.js';
 
 const modes = {
-  replicated: t('replicated'), global: t('one task on each node'), 'replicated-job': t('job'),
-  'global-job': t('job on each node'),
+  replicated: t('replicated'), global: t('global'), 'replicated-job': t('replicated job'),
+  'global-job': t('global job'),
 };
 
 function actions(service) {
@@ -28,7 +28,7 @@ function actions(service) {
   if (service.isRemoving || !cluster.viewer.mayChange) return null;
   return [
     service.mode.startsWith('replicated') && scaleForm(service),
-    h('button', {type: 'button', key: 'change', onclick: () => edit(service)}, t('Change')),
+    h('button', {type: 'button', key: 'change', onclick: () => edit(service)}, t('Edit')),
     restartButton(service),
     !update?.isPaused && !update?.isGoingOn && rollBackButton(service),
     button(t('Remove'), name, 'remove', {service: id}, {
@@ -36,7 +36,7 @@ function actions(service) {
       question: t('Remove {name}?', {name}),
       consequence: [
         tn(healthOf(service).running, '{n} container will be stopped.', '{n} containers will be stopped.'),
-        t('Volumes stay. The rest cannot be brought back.'),
+        t('Volumes are kept. This cannot be undone.'),
       ],
     }),
   ];
@@ -52,10 +52,10 @@ function banner(service) {
     h('div', {class: 'actions'}, helpFor(service)));
   const {trial} = update;
   const progress = trial
-    ? t('{kind}: the new tasks get {share} of the requests',
+    ? t('{kind}: new tasks receive {share} of requests',
       {kind: trial.isCanary ? t('Canary') : t('Blue-green'), share: percent(trial.share / 100)})
-    : t('{done} of {all} tasks are updated', {done: number(renewed), all: number(wanted)});
-  const next = trial?.goesOnAt && !update.isPaused && t('The update goes on {when}', {when: when(trial.goesOnAt)});
+    : t('{done} of {all} tasks updated', {done: number(renewed), all: number(wanted)});
+  const next = trial?.goesOnAt && !update.isPaused && t('The update continues {when}', {when: when(trial.goesOnAt)});
   return h('div', {class: `banner ${tone}`, key: 'banner'},
     h('div', null,
       h('strong', null, progress), bar(trial ? trial.share / 100 : wanted && renewed / wanted, tone),
@@ -63,11 +63,11 @@ function banner(service) {
     h('div', {class: 'actions'}, updateButtons(service)));
 }
 
-const scalingSteps = ({steps}) => card(t('Automatic scaling'), table('steps', steps.toReversed(), [
+const scalingSteps = ({steps}) => card(t('Autoscaling'), table('steps', steps.toReversed(), [
   {name: t('Replicas'), kind: 'name', cell: step => `${number(step.from)} → ${number(step.to)}`},
   {name: t('Reason'), kind: 'wide', cell: step => step.reason},
-  {name: t('When'), kind: 'time', cell: step => when(step.at)},
-], {key: step => step.at, empty: nothing(t('The number of tasks has not changed yet.'))}));
+  {name: t('Time'), kind: 'time', cell: step => when(step.at)},
+], {key: step => step.at, empty: nothing(t('No scaling events yet.'))}));
 
 function overview(service, hasCrashed) {
   const {id, job, update} = service;
@@ -92,7 +92,7 @@ function overview(service, hasCrashed) {
     card(t('Tasks'),
       taskTable('tasks', tasks.filter(isCurrent), nothing(t('No tasks.'))),
       endedTasks(tasks.filter(task => !isCurrent(task)))),
-    card(t('Usage'), lazy('usage-charts', {scope: 'service', of: id})),
+    card(t('Resource usage'), lazy('usage-charts', {scope: 'service', of: id})),
     service.scaling && scalingSteps(service.scaling),
   ];
 }
@@ -101,29 +101,29 @@ const tasksOn = (service, node) =>
   some(healthOf(service).current.filter(task => task.node === node && !isOver(task)), taskLink);
 
 const placement = service => [
-  card(t('Room for one more task'), loaded(
+  card(t('Eligible nodes'), loaded(
     detail('placement', service.id, {version: service.version, every: 5000}),
     ({nodes, fitting, obstacles, listed = []}) => [
       h('p', null, state(fitting > 0 ? 'up' : 'bad',
-        t('{fitting} of {all} nodes can take one more task', {fitting: number(fitting), all: number(nodes)}))),
+        t('{fitting} of {all} nodes can run another task', {fitting: number(fitting), all: number(nodes)}))),
       table('obstacles', obstacles, [
-        {name: t('Missing'), cell: one => one.filter, kind: 'name'},
+        {name: t('Requirement'), cell: one => one.filter, kind: 'name'},
         {name: t('Nodes'), cell: one => number(one.nodes)},
-        {name: t('Such as'), cell: one => one.example, kind: 'wide'},
-        {name: t('What would help'), cell: one => code(one.remedy), kind: 'wide'},
+        {name: t('Example'), cell: one => one.example, kind: 'wide'},
+        {name: t('Suggested fix'), cell: one => code(one.remedy), kind: 'wide'},
       ], {key: one => one.filter}),
       table('nodes', listed, [
         {name: t('Node'), kind: 'name', sort: one => cluster.nodeName(one.id), cell: one => nodeLink(one.id)},
         {
           name: t('State'), kind: 'wide', sort: one => one.obstacles.length,
-          cell: one => [one.obstacles.length > 0 ? state('waiting', t('no room')) : state('up', t('has room')),
+          cell: one => [one.obstacles.length > 0 ? state('waiting', t('not eligible')) : state('up', t('eligible')),
             one.obstacles.map(reason)],
         },
         {name: t('Tasks'), sort: one => -one.tasks, cell: one => tasksOn(service, one.id)},
-        {name: t('Usage'), cell: one => cluster.node.has(one.id) && nodeMeters(cluster.node.get(one.id))},
+        {name: t('Resource usage'), cell: one => cluster.node.has(one.id) && nodeMeters(cluster.node.get(one.id))},
       ], {order: 2}),
     ])),
-  card(t('Rules'), loaded(detail('service', service.id, {version: service.version}), placementFacts)),
+  card(t('Placement rules'), loaded(detail('service', service.id, {version: service.version}), placementFacts)),
 ];
 
 class ServiceView extends View {
@@ -132,7 +132,7 @@ class ServiceView extends View {
 
   render() {
     const service = cluster.service.get(this.subject);
-    if (!service) return gone(t('This service does not exist'), '#/services', t('Services'));
+    if (!service) return gone(t('Service not found'), '#/services', t('Services'));
     const {id, job} = service;
     const {tone, word, cause} = healthOf(service);
     this.hasCrashed ||= cause === 'program';
@@ -148,7 +148,7 @@ class ServiceView extends View {
           loaded(detail('service', id, {version: service.version}), spec => settings(service, spec))],
         ['placement', t('Placement'), () => placement(service)],
         (service.portList.length > 0 || service.hasRoutes)
-          && ['way', t('Way of a request'), () => card(t('Way of a request'), lazy('request-way', {service: id}))],
+          && ['way', t('Request path'), () => card(t('Request path'), lazy('request-way', {service: id}))],
         ['history', t('History'), () => [
           revisions('service', service),
           card(t('Changes'), changeList(cluster.changes.filter(change => change.id === id))),

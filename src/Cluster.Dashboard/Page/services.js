@@ -58,7 +58,7 @@ export function scaleForm({id, name, replicas}, field = 'replicas') {
   return h('form', {key: 'scale', class: 'pair', onsubmit},
     h('input', {
       type: 'number', name: field, min: 0, required: true, value: replicas,
-      'aria-label': `${t('Number of tasks')}: ${name}`,
+      'aria-label': `${t('Replicas')}: ${name}`,
     }),
     h('button', null, t('Scale')));
 }
@@ -66,7 +66,7 @@ export function scaleForm({id, name, replicas}, field = 'replicas') {
 export const restartButton = ({id, name, job}) =>
   button(job ? t('Run now') : t('Restart'), name, 'restart', {service: id}, {
     question: !job && t('Restart {name}?', {name}),
-    consequence: t('Its containers are replaced according to its update policy.'),
+    consequence: t('Containers are replaced according to the update policy.'),
   });
 
 const requests = usageColumn('services', t('Requests'), 'requests', value => `${number(value, 1)}/s`);
@@ -124,7 +124,7 @@ class JobsView extends View {
     const {field, matches, unless} = filter(t('Name, image or state'));
     const jobs = cluster.all('service').filter(service =>
       service.job && matches(`${service.name} ${imageName(service.image)} ${healthOf(service).word}`));
-    const empty = nothing(t('No jobs yet. A job runs until it has succeeded, once or on a schedule:'),
+    const empty = nothing(t('No jobs yet. A job runs to completion, once or on a schedule:'),
       'cluster service create --name report --mode replicated-job alpine date');
     return h('article', null,
       title(t('Jobs'), {actions: field}),
@@ -132,7 +132,7 @@ class JobsView extends View {
         {name: t('Name'), kind: 'name', sort: job => job.name, cell: serviceLink},
         stateColumn,
         {name: t('Runs'), cell: lastRuns},
-        {name: t('Schedule'), cell: job => job.schedule ? code(job.schedule) : quiet(t('on request'))},
+        {name: t('Schedule'), cell: job => job.schedule ? code(job.schedule) : quiet(t('on demand'))},
         {name: t('Last run'), kind: 'time', sort: ({job}) => -job.startedAt, cell: ({job}) => when(job.startedAt)},
         {name: t('Next run'), kind: 'time', sort: ({job}) => job.nextAt ?? 9e15, cell: ({job}) => when(job.nextAt)},
         jobs.some(job => job.stack) && {name: t('Stack'), cell: job => stackLink(job.stack)},

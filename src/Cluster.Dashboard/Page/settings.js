@@ -13,33 +13,33 @@ const pairs = (map = {}) => codes(Object.entries(map).map(([key, value]) => `${k
 const rows = (...all) => all.some(Boolean) ? h('dl', {class: 'rows'}, all) : nothing(t('None.'));
 
 const amount = ({NanoCPUs, MemoryBytes, Pids}) => [
-  NanoCPUs && t('{n} processors', {n: number(NanoCPUs / 1e9, 2)}), MemoryBytes && bytes(MemoryBytes),
+  NanoCPUs && t('{n} CPUs', {n: number(NanoCPUs / 1e9, 2)}), MemoryBytes && bytes(MemoryBytes),
   Pids && t('{n} processes', {n: number(Pids)}),
 ].filter(Boolean).join(', ');
 
 export const placementFacts = ({TaskTemplate: {Placement: placement, Resources: resources}}) => rows(
   fact(t('Constraints'), placement.Constraints ? codes(placement.Constraints) : quiet(t('any node'))),
-  fact(t('Spread over'), codes(placement.Preferences?.map(one => one.Spread.SpreadDescriptor))),
-  fact(t('Most tasks on a node'), placement.MaxReplicas),
+  fact(t('Placement preferences'), codes(placement.Preferences?.map(one => one.Spread.SpreadDescriptor))),
+  fact(t('Max replicas per node'), placement.MaxReplicas),
   fact(t('Platforms'), placement.Platforms?.map(one => `${one.OS}/${one.Architecture}`).join(', ')),
   fact(t('Reservations'), amount(resources.Reservations)));
 
-const scaling = given => given && card(t('Automatic scaling'), rows(
+const scaling = given => given && card(t('Autoscaling'), rows(
   fact(t('Range'), `${number(given.Min)}–${number(given.Max)}`),
   fact(t('Targets'), given.Targets && code(given.Targets)),
   fact(t('Schedule'), codes(given.Schedule)),
-  fact(t('Delay before scaling down'), span(given.DownDelay)),
-  fact(t('Idle time'), given.Min === 0 && span(given.IdleTime))));
+  fact(t('Scale-down delay'), span(given.DownDelay)),
+  fact(t('Idle timeout'), given.Min === 0 && span(given.IdleTime))));
 
 const policy = given => rows(
   fact(t('Strategy'), given.Strategy && code(given.Strategy)),
   fact(t('Steps'), given.Steps),
-  fact(t('Time for each step'), span(given.Pause)),
-  fact(t('Tasks at a time'), given.Parallelism || t('all')),
+  fact(t('Step duration'), span(given.Pause)),
+  fact(t('Parallelism'), given.Parallelism || t('all')),
   fact(t('Order'), code(given.Order)),
   fact(t('Delay'), span(given.Delay)),
-  fact(t('Watched for'), span(given.Monitor)),
-  fact(t('After a failure'), code(given.FailureAction)));
+  fact(t('Monitoring period'), span(given.Monitor)),
+  fact(t('Failure action'), code(given.FailureAction)));
 
 function environment(variables = []) {
   const {isShown, button} = valueSwitch();
@@ -61,10 +61,10 @@ function mounts({Mounts = [], Secrets = [], Configs = []}) {
   ];
   return card(t('Mounts'), table('mounts', all, [
     {
-      name: t('In the container'), kind: 'name',
+      name: t('Container path'), kind: 'name',
       cell: one => [code(one.Target), ' ', one.ReadOnly && tag(t('read-only'))],
     },
-    {name: t('Kind'), cell: one => one.Type},
+    {name: t('Type'), cell: one => one.Type},
     {name: t('Source'), cell: ({href, Source}) => href && Source ? h('a', {href}, Source) : Source},
   ], {key: one => one.Target, empty: nothing(t('None.'))}));
 }
@@ -86,7 +86,7 @@ export function settings(service, spec) {
         fact(t('Entrypoint'), container.Command && code(container.Command.join(' '))),
         fact(t('Command'), container.Args && code(container.Args.join(' '))),
         fact(t('User'), container.User),
-        fact(t('Directory'), container.Dir),
+        fact(t('Working directory'), container.Dir),
         fact(t('Root file system'), container.ReadOnly && t('read-only')),
         fact(t('Capabilities'), codes([
           ...(container.CapabilityAdd ?? []).map(name => `+${name}`),
@@ -107,14 +107,14 @@ export function settings(service, spec) {
         fact(t('Limits'), amount(resources.Limits) || quiet(t('none'))),
         fact(t('Reservations'), amount(resources.Reservations) || quiet(t('none'))))),
       scaling(spec.Mode.Replicated?.Scaling),
-      card(t('Health and restarts'), rows(
+      card(t('Health check and restart policy'), rows(
         fact(t('Health check'), check?.Test ? code(check.Test.slice(1).join(' ') || check.Test[0])
-          : quiet(t('as in the image'))),
+          : quiet(t('image default'))),
         fact(t('Interval'), span(check?.Interval)),
         fact(t('Restart policy'), code(restart.Condition)),
         fact(t('Delay'), span(restart.Delay)),
-        fact(t('Most attempts'), restart.MaxAttempts),
-        fact(t('Time to stop'), span(container.StopGracePeriod)))),
+        fact(t('Max attempts'), restart.MaxAttempts),
+        fact(t('Stop grace period'), span(container.StopGracePeriod)))),
       card(t('Update policy'), policy(spec.UpdateConfig)),
       card(t('Rollback policy'), policy(spec.RollbackConfig))));
 }

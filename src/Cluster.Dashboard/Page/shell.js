@@ -43,13 +43,13 @@ class Session {
       if (!response.ok) return (await response.json()).error;
       for await (const [name, event] of eventsOf(response)) {
         if (name === 'trouble') return event.error;
-        if (name === 'exit') return t('The command has ended with exit code {code}.', event);
+        if (name === 'exit') return t('The command exited with code {code}.', event);
         if (name === 'output') show(decoder.decode(bytesOf(event.data), {stream: true}));
         if (name === 'key') this.key = event.key;
         this.flush();
       }
 
-      return t('The connection has ended.');
+      return t('The connection was closed.');
     } catch (error) {
       return this.failure ?? reasonOf(error);
     } finally {
@@ -105,7 +105,7 @@ class Session {
   close() {
     // If this request is lost, the server notices the closed stream.
     if (this.key && !this.ending.signal.aborted) this.post({close: true}, true).catch(() => {});
-    this.failure = t('The connection has ended.');
+    this.failure = t('The connection was closed.');
     this.ending.abort();
   }
 }
@@ -167,7 +167,7 @@ class TaskShell extends HTMLElement {
         end ?? t('Shift+Tab leaves the terminal. Ctrl+C copies selected text, and Ctrl+V pastes.')),
       h('form', {class: 'shell-again', onsubmit: again, hidden: !end},
         field('command', t('Command'), t('bash or sh')),
-        field('user', t('User'), t('as in the container')),
+        field('user', t('User'), t('container default')),
         h('button', {type: 'submit'}, t('Open a shell'))),
     ]);
   }

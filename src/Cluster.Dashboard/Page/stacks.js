@@ -17,8 +17,8 @@ import {byName, fact, nothing, number, quiet, state, when} from './text.js';
 function judge(stack) {
   const tones = cluster.servicesOfStack(stack.name).map(service => healthOf(service).tone);
   const bad = tones.filter(tone => tone === 'bad').length;
-  if (stack.isRemoving) return ['ending', t('being removed')];
-  if (bad > 0) return ['bad', tn(bad, '{n} service needs a look', '{n} services need a look')];
+  if (stack.isRemoving) return ['ending', t('removing')];
+  if (bad > 0) return ['bad', tn(bad, '{n} service needs attention', '{n} services need attention')];
   if (tones.includes('starting')) return ['starting', t('starting')];
   return tones.includes('waiting') ? ['waiting', t('waiting')] : ['up', t('running')];
 }
@@ -34,7 +34,7 @@ const deployed = stack => [when(stack.deployedAt), stack.by && quiet(` · ${who(
 class StacksView extends View {
   render() {
     const {field, matches, unless} = filter(t('Name'));
-    const empty = nothing(t('No stacks yet. A stack is a Compose file with services that belong together:'),
+    const empty = nothing(t('No stacks yet. A stack is a group of services deployed from a Compose file:'),
       'cluster stack deploy -c stack.yml NAME');
     return h('article', null,
       title(t('Stacks'), {actions: [field, deployLink()]}),
@@ -54,14 +54,14 @@ class StacksView extends View {
 const actions = ({id, name, revision, isRemoving}) => !isRemoving && [
   revision > 1 && button(t('Roll back'), name, 'rollback-stack', {stack: id}, {
     question: t('Roll back {name}?', {name}),
-    consequence: t('Changed services get new containers, and everything that was added since is removed.'),
+    consequence: t('Changed services are redeployed, and anything added since that revision is removed.'),
   }),
   button(t('Remove'), name, 'remove-stack', {stack: id}, {
     kind: 'danger',
     question: t('Remove {name}?', {name}),
     consequence: [
       t('Its services, networks, secrets and configs are removed.'),
-      t('Volumes stay. The rest cannot be brought back.'),
+      t('Volumes are kept. This cannot be undone.'),
     ],
   }),
 ];
@@ -69,7 +69,7 @@ const actions = ({id, name, revision, isRemoving}) => !isRemoving && [
 class StackView extends View {
   render() {
     const stack = cluster.named('stack', this.subject);
-    if (!stack) return gone(t('This stack does not exist'), '#/stacks', t('Stacks'));
+    if (!stack) return gone(t('Stack not found'), '#/stacks', t('Stacks'));
     const {name} = stack;
     const networks = cluster.all('network').filter(network => network.stack === name);
     return h('article', null,

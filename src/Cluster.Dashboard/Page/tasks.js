@@ -22,7 +22,7 @@ const nextAttempt = task => task.startAfter > Date.now() && !isOver(task)
 function revisionTag(task) {
   const {template, update} = cluster.service.get(task.service) ?? {};
   if (isOver(task)) return null;
-  if (task.template !== template) return tag(t('earlier revision'));
+  if (task.template !== template) return tag(t('previous revision'));
   return update?.trial && h('span', {class: 'tag changed'}, update.trial.isCanary ? t('canary') : t('new revision'));
 }
 
@@ -41,7 +41,7 @@ export const taskTable = (name, tasks, empty, isEnded = false) => table(name, ta
     sort: task => severity[toneOf(task)] * mostSlots + task.slot + 1 / (2 + task.created),
     cell: task => [state(toneOf(task), wordOf(task)), reason(task.error || reasonOf(task)), nextAttempt(task)],
   },
-  {name: t('Changed'), kind: 'time', sort: task => -task.since, cell: task => when(task.since)},
+  {name: t('Updated'), kind: 'time', sort: task => -task.since, cell: task => when(task.since)},
   !location.hash.startsWith('#/nodes/')
     && {name: t('Node'), sort: task => cluster.nodeName(task.node), cell: task => nodeLink(task.node)},
   ...isEnded ? [] : usageColumns('tasks'),
@@ -56,7 +56,7 @@ export function endedTasks(tasks) {
     redraw();
   };
   return tasks.length > 0 && h('details', {key: 'ended', open: kept.isOpen, ontoggle},
-    h('summary', null, tn(tasks.length, '{n} earlier task', '{n} earlier tasks')),
+    h('summary', null, tn(tasks.length, '{n} previous task', '{n} previous tasks')),
     kept.isOpen && taskTable('earlier', tasks, null, true));
 }
 
@@ -67,13 +67,13 @@ function overview(task) {
     card(null, facts(
       fact(t('Node'), task.node && nodeLink(task.node)),
       fact(t('Image'), more.image && imageName(more.image)),
-      fact(t('Changed'), when(task.since)),
+      fact(t('Updated'), when(task.since)),
       fact(t('Addresses'), lines(addresses.map(([network, address]) =>
         [address, ' ', quiet(cluster.network.get(network).name)]))),
       fact(t('Exit code'), more.exitCode?.toString()),
-      fact(t('Id'), h('code', {title: task.id}, task.id.slice(0, 12))))),
+      fact(t('ID'), h('code', {title: task.id}, task.id.slice(0, 12))))),
     card(t('Timeline'), lazy('task-timeline', {of: task.id})),
-    task.node && card(t('Usage'), lazy('usage-charts', {scope: 'task', of: task.id})),
+    task.node && card(t('Resource usage'), lazy('usage-charts', {scope: 'task', of: task.id})),
   ];
 }
 
@@ -83,7 +83,7 @@ class TaskView extends View {
 
   render() {
     const task = cluster.task.get(this.subject);
-    if (!task) return gone(t('This task is no longer kept'), '#/services', t('Services'));
+    if (!task) return gone(t('Task not found'), '#/services', t('Services'));
     const service = cluster.service.get(task.service);
     const problem = task.error || reasonOf(task);
     const tab = this.getAttribute('tab');
@@ -99,7 +99,7 @@ class TaskView extends View {
         task.node && ['logs', t('Logs'), () => h('log-view', {subject: {task: task.id}})],
         cluster.viewer.mayChange && ['shell', t('Shell'), () => this.hasShell
           ? card(null, lazy('task-shell', {of: task.id}))
-          : card(null, nothing(t('A shell needs a running container.')))],
+          : card(null, nothing(t('A shell requires a running container.')))],
       ]));
   }
 }

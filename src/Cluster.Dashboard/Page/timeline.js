@@ -12,23 +12,23 @@ const isToday = date => date.toDateString() === new Date().toDateString();
 
 const steps = {
   created: [t('Created'), 'quiet'],
-  pending: [t('Waits for a node'), 'wait'],
+  pending: [t('Waiting for a node'), 'wait'],
   assigned: [t('Assigned to a node'), 'quiet'],
   accepted: [t('Accepted by the node'), 'busy'],
-  preparing: [t('Prepares image and network'), 'busy'],
-  waiting: [t('Waits'), 'wait'],
+  preparing: [t('Preparing image and network'), 'busy'],
+  waiting: [t('Waiting'), 'wait'],
   ready: [t('Ready to start'), 'busy'],
-  starting: [t('Starts the process'), 'busy'],
+  starting: [t('Starting'), 'busy'],
   started: [t('Process started'), 'busy'],
-  running: [t('Is running'), 'up'],
-  healthy: [t('Is healthy'), 'up'],
-  unhealthy: [t('Is unhealthy'), 'bad'],
-  draining: [t('Drains its connections'), 'wait'],
-  complete: [t('Has completed'), 'quiet'],
-  shutdown: [t('Was shut down'), 'quiet'],
-  failed: [t('Has failed'), 'bad'],
-  rejected: [t('Was rejected'), 'bad'],
-  orphaned: [t('Was orphaned'), 'bad'],
+  running: [t('Running'), 'up'],
+  healthy: [t('Healthy'), 'up'],
+  unhealthy: [t('Unhealthy'), 'bad'],
+  draining: [t('Draining connections'), 'wait'],
+  complete: [t('Completed'), 'quiet'],
+  shutdown: [t('Shut down'), 'quiet'],
+  failed: [t('Failed'), 'bad'],
+  rejected: [t('Rejected'), 'bad'],
+  orphaned: [t('Orphaned'), 'bad'],
 };
 
 const isSteady = step => step.name === 'running' || step.name === 'healthy';
@@ -64,7 +64,7 @@ class TaskTimeline extends Polled {
     const up = all.find(isSteady);
     let left = 0;
     return [
-      up && note(t('It took {time} from its creation until it could serve.', {time: duration(up.at - all[0].at)})),
+      up && note(t('Startup took {time} from creation.', {time: duration(up.at - all[0].at)})),
       h('ol', {class: 'life', key: 'steps'}, all.map((step, at) => {
         const [name, tone] = steps[step.name] ?? [step.name, 'quiet'];
         const style = {left: `${100 * left / whole}%`, width: `${100 * widths[at] / whole}%`};
@@ -79,8 +79,8 @@ class TaskTimeline extends Polled {
           h('span', {class: 'life-took'}, hasEnded && at === all.length - 1 ? '' : duration(took[at])),
           step.detail && h('span', {class: 'life-detail'}, step.detail));
       })),
-      widths.some((width, at) => width < took[at]) && note(t('A bar with a gap is shortened.')),
-      isPartial && note(t('Steps are missing: the node does not answer, or it ran the task with an older version.')),
+      widths.some((width, at) => width < took[at]) && note(t('Bars with a gap are not to scale.')),
+      isPartial && note(t('Some steps are missing: the node is not responding, or it ran the task with an older version.')),
     ];
   }
 }

@@ -59,7 +59,7 @@ export function jump() {
       results.map((result, index) => h('li',
         {id: `result-${index}`, role: 'option', 'aria-selected': `${index === chosen}`, onclick: () => go(result)},
         icon(result.place), result.name, quiet(result.word)))),
-    results.length === 0 && nothing(t('Nothing has such a name.')),
+    results.length === 0 && nothing(t('No results.')),
   ];
   const dialog = open(t('Search'), content());
   dialog.onclick = event => event.target === dialog && dialog.close();

@@ -12,8 +12,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
 {
     private const string Stack = "paged", Service = "paged_web", Secret = "swordfish";
 
-    /// <summary>Without its first letter: the overview begins a sentence with it while the machine is busy.</summary>
-    internal const string EverythingRuns = "verything runs";
+    internal const string EverythingRuns = "All services are healthy";
 
     /// <summary>It is one line, because the editor indents new lines by itself.</summary>
     private const string Compose = """
@@ -87,7 +86,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
 
         // A deployment may take effect although its answer is lost. The editor then stays, with nothing to change.
         await browser.ActAsync(
-            ["//button[.='Deploy']"], $"//h1[.='{Stack}'] | //*[@id='verdict'][.='Nothing would change']", ct);
+            ["//button[.='Deploy']"], $"//h1[.='{Stack}'] | //*[@id='verdict'][.='No changes']", ct);
         await OpenAsync(browser, "Stacks", Stack, ct);
         await browser.HasAsync($"//tr[.//a[.='{Service}']][contains(., '2/2')]", ct);
     }
@@ -128,7 +127,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
         await browser.ShowsAsync(EverythingRuns, ct);
 
         await OpenAsync(browser, "Nodes", other, ct);
-        await ConfirmAsync(browser, "Drain", $"//strong[.='{other} is empty']", ct);
+        await ConfirmAsync(browser, "Drain", $"//strong[.='{other} is drained']", ct);
         await browser.ActAsync(["//button[.='Activate']"], "//button[.='Drain']", ct);
         await browser.ClickAsync("//nav//a[@href='#/']", ct);
         await browser.HasAsync($"//li[header/a[.='{lost}']]//a[@class='chip up'][contains(., '{Service}')]", ct);
@@ -143,8 +142,8 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
         await browser.TypeAsync("//input[@name='replicas']", "1", ct);
         await ConfirmAsync(browser, "Scale", "//*[@class='meter tasks'][.='1/1']", ct);
 
-        string[] submit = ["//dialog//button[.='Change']"];
-        await browser.ActAsync(["//main//button[.='Change']"], "//textarea[@name='ports']", ct);
+        string[] submit = ["//dialog//button[.='Save']"];
+        await browser.ActAsync(["//main//button[.='Edit']"], "//textarea[@name='ports']", ct);
         await browser.TypeAsync("//textarea[@name='ports']", "2377:80", ct);
         await browser.ActAsync(submit, "//dialog[contains(., 'nodes need it themselves')]", ct);
         await browser.TypeAsync("//textarea[@name='ports']", " ", ct);
@@ -167,8 +166,8 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
         (string Place, string? Name, string Shown)[] pages =
         [
             ("Secrets and configs", null, $"{Stack}_key"), ("Images", null, "lab/web:1"),
-            ("Volumes", null, "Volumes on nodes"),
-            ("Routes", null, "No routes yet"), ("Nodes", "w1", "Root certificate"), ("Stacks", Stack, "Deployed"),
+            ("Volumes", null, "Local volumes"),
+            ("Routes", null, "No routes yet"), ("Nodes", "w1", "CA certificate"), ("Stacks", Stack, "Deployed"),
             ("Services", Service, "Last update"),
         ];
         foreach (var (place, name, shown) in pages)
@@ -177,7 +176,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
             await browser.ShowsAsync(shown, ct);
             var controls = await browser.RunAsync(
                 "return [...document.querySelectorAll('main button, main a')].map(one => one.textContent).join('\\n')", ct);
-            Assert.DoesNotMatch("(?m)^(Deploy a stack|Editor|Shell|Scale|Change|Restart|Roll back|Remove|Drain|Pause)$",
+            Assert.DoesNotMatch("(?m)^(Deploy a stack|Editor|Shell|Scale|Edit|Restart|Roll back|Remove|Drain|Pause)$",
                 controls);
             Assert.DoesNotContain(Secret, await browser.RunAsync("return document.body.innerHTML", ct),
                 StringComparison.Ordinal);

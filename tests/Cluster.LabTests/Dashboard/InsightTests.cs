@@ -64,13 +64,13 @@ public sealed class InsightTests(SmallLabFixture fixture, ITestOutputHelper outp
         await using var dashboard = await RunningProgram.StartAsync(
             place, program, ["--socket", $"{lab.RunDirectory}/{manager}/clusterd.sock", "dashboard"], "http://", ct);
         await using var browser = await Browser.StartAsync(place, ct);
-        await browser.VisitAsync($"{dashboard.Greeting}#/services/{id}/way", "Way of a request", ct);
+        await browser.VisitAsync($"{dashboard.Greeting}#/services/{id}/way", "Request path", ct);
         await browser.ShowsAsync($"{Service}.1", ct);
         await browser.ShowsAsync($"{Service}.2", ct);
         await browser.ShowsAsync("50 %", ct);
         await browser.ClickAsync("//request-way//a[starts-with(@href, '#/tasks/')]", ct);
         await browser.ShowsAsync("Accepted by the node", ct);
-        await browser.ShowsAsync("Is running", ct);
+        await browser.ShowsAsync("Running", ct);
         await browser.ShowsAsync("iB used", ct);
         await browser.ClickAsync($"//nav/a[.='{Service}']", ct);
         await browser.HasAsync("//td[@data-name='Memory'][contains(., 'iB')]", ct);

@@ -35,7 +35,7 @@ public sealed partial class PageFileTests
     [Fact]
     public void Every_text_has_a_German_translation()
     {
-        Assert.Contains("{n} things need a look", Texts);
+        Assert.Contains("{n} problems need attention", Texts);
         Assert.Empty(Texts.Except(Translations.Select(static entry => entry.English), StringComparer.Ordinal));
     }
 

@@ -324,7 +324,7 @@ public sealed class DashboardTests : IAsyncLifetime
         _daemon.Control.Services[0].Spec.Container.Env.Add("MODE=theirs");
         (_, answer) = await ChangeAsync(was, ("environment", "MODE=mine"));
         Assert.Equal("environment", (string?)answer["field"]);
-        Assert.Contains("somebody else has changed this", (string?)answer["error"], StringComparison.Ordinal);
+        Assert.Contains("another user has changed this", (string?)answer["error"], StringComparison.Ordinal);
     }
 
     [Theory]

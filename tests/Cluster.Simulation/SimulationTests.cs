@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Runs;
+using Cluster.UnitTests.Skipping;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -16,13 +17,16 @@ public sealed class SimulationTests(ITestOutputHelper output)
     /// <summary>Enough for the rarest event to happen.</summary>
     private const int FreshSeeds = 500;
 
+    /// <summary>For a plain <c>dotnet test</c>.</summary>
+    private const int QuickSeeds = 20;
+
     private const int VolumeSeeds = 20;
 
     [Fact]
     public void Holds_for_fresh_seeds()
     {
         ulong first = FirstSeed();
-        int count = (int)(NumberIn("SIMULATION_SEEDS") ?? FreshSeeds);
+        int count = (int?)NumberIn("SIMULATION_SEEDS") ?? (DeployTest.IsRunning ? FreshSeeds : QuickSeeds);
         Stopwatch watch = Stopwatch.StartNew();
         SeedBatch batch = SeedBatch.Run(Enumerable.Range(0, count).Select(i => first + (ulong)i));
         string report =

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Cluster.UnitTests.Skipping;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -32,7 +33,7 @@ public sealed class InOrder(IMessageSink diagnostics) : XunitTestFramework(diagn
     private sealed class Runner(
         ITestAssembly assembly, IEnumerable<IXunitTestCase> tests, IMessageSink diagnostics, IMessageSink results,
         ITestFrameworkExecutionOptions options)
-        : XunitTestAssemblyRunner(assembly, tests, diagnostics, results, options)
+        : SkippingRunner(assembly, tests, diagnostics, results, options)
     {
         protected override async Task<RunSummary> RunTestCollectionsAsync(IMessageBus messages, CancellationTokenSource cancellation)
         {

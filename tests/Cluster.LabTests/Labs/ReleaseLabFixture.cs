@@ -5,7 +5,13 @@ namespace Cluster.LabTests.Labs;
 /// <summary>Three managers and two workers that begin with the programs of the last release.</summary>
 public sealed class ReleaseLabFixture() : LabFixture(managers: 3, workers: 2)
 {
-    protected override string? Programs => ReleasedFactAttribute.Programs;
+    /// <summary>The directory with the binaries of the last release.</summary>
+    public static string Released => Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS_RELEASED") is { Length: > 0 } directory
+        ? directory
+        : throw new InvalidOperationException(
+            "CLUSTER_PROGRAMS_RELEASED is not set: deploy/test builds the last release only in a clone with the full git history");
+
+    protected override string Programs => Released;
 }
 
 /// <summary>The tests that upgrade from the last release.</summary>

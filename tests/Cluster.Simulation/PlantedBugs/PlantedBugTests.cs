@@ -11,10 +11,12 @@ public sealed class PlantedBugTests(PlantedBugWorkshop workshop, ITestOutputHelp
     private const int Seeds = 2_000;
 
     [Theory]
+    [PatchesSource]
     [MemberData(nameof(Names))]
     public void Patch_applies(string name) => Assert.Equal("", PlantedBugWorkshop.Try(Find(name)));
 
     [Theory]
+    [PatchesSource]
     [MemberData(nameof(Names))]
     public void Is_caught_by_its_invariant(string name)
     {

@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Cluster.UnitTests.Rpc.Interop;
 using Xunit;
 
 namespace Cluster.UnitTests.Manager;
 
 /// <summary>Another gRPC implementation, with stubs from the files in proto/ alone, is a full client of a manager.</summary>
-[Trait("Needs", "packages")]
+[Needs(PythonProcess.Grpc, PythonProcess.Protobuf, "protoc", "/usr/include/google/protobuf/descriptor.proto")]
 public sealed class GrpcioControlTests
 {
     [Fact]

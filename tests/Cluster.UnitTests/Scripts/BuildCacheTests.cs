@@ -3,7 +3,7 @@ using Xunit;
 namespace Cluster.UnitTests.Scripts;
 
 /// <summary>When deploy/ builds the programs again, and which version it gives them.</summary>
-[Trait("Needs", "packages")]
+[Needs("git", "dpkg")]
 public sealed class BuildCacheTests
 {
     /// <summary>A source tree, and a fake SDK whose programs contain nothing but their build id.</summary>

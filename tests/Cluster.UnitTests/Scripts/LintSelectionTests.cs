@@ -3,7 +3,7 @@ using Xunit;
 namespace Cluster.UnitTests.Scripts;
 
 /// <summary>Which files deploy/lint checks.</summary>
-[Trait("Needs", "packages")]
+[Needs("git")]
 public sealed class LintSelectionTests
 {
     private const string Baseline = """

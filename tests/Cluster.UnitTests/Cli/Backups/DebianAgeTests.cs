@@ -6,7 +6,7 @@ using Xunit;
 namespace Cluster.UnitTests.Cli.Backups;
 
 /// <summary>Debian's age opens what is written here, and the other way round: whoever has lost the cluster needs nothing of it.</summary>
-[Trait("Needs", "packages")]
+[Needs("/usr/bin/age", "script")]
 public sealed class DebianAgeTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("age-").FullName;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.UnitTests.Skipping;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -10,7 +11,7 @@ namespace Cluster.UnitTests.Compose.Fuzzing;
 /// </summary>
 public sealed class ComposeFuzzTests(ITestOutputHelper output)
 {
-    private const int UsualInputs = 16_000, MostFailures = 5;
+    private const int UsualInputs = 16_000, QuickInputs = 1_000, MostFailures = 5;
 
     /// <summary>Processor time, since on a busy machine these tests get none for minutes. Only for what would never end.</summary>
     private static readonly TimeSpan Hang = TimeSpan.FromMinutes(2);
@@ -19,7 +20,7 @@ public sealed class ComposeFuzzTests(ITestOutputHelper output)
     public async Task Holds_for_fresh_inputs()
     {
         long first = Number("COMPOSE_FUZZ_SEED") ?? Today();
-        long count = Number("COMPOSE_FUZZ_INPUTS") ?? UsualInputs;
+        long count = Number("COMPOSE_FUZZ_INPUTS") ?? (DeployTest.IsRunning ? UsualInputs : QuickInputs);
         Dictionary<string, string> failures = new(StringComparer.Ordinal);
         for (long seed = first; seed < first + count && failures.Count < MostFailures; seed++)
         {

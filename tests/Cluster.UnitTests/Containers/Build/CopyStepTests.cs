@@ -67,7 +67,7 @@ public sealed class CopyStepTests : IDisposable
         Entries($"COPY --chmod={mode} folder /")[..2].Select(static entry => Convert.ToString((int)entry.Mode, 8)));
 
     [Fact]
-    [Trait("Needs", "packages")]
+    [Needs("xz")]
     public void Unpacks_archives_of_xz()
     {
         string path = Path.Combine(_directory.Path, "files.tar");

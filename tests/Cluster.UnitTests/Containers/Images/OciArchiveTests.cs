@@ -124,7 +124,7 @@ public sealed class OciArchiveTests
 
     /// <summary>The other formats differ only in the program.</summary>
     [Fact]
-    [Trait("Needs", "packages")]
+    [Needs("xz")]
     public async Task Decompresses_xz()
     {
         byte[] hello = Convert.FromHexString(

@@ -9,7 +9,7 @@ using Xunit;
 namespace Cluster.UnitTests.Rpc.Interop;
 
 /// <summary>Both ways with grpcio, the implementation in C with Python's face.</summary>
-[Trait("Needs", "packages")]
+[Needs(PythonProcess.Grpc, PythonProcess.Protobuf)]
 public sealed class PythonInteropTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("rpc-interop-");

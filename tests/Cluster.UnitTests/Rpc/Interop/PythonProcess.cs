@@ -7,6 +7,9 @@ namespace Cluster.UnitTests.Rpc.Interop;
 /// <summary>A script beside these tests, run with Debian's Python. Ends when disposed: its standard input closes, then it is killed.</summary>
 internal sealed class PythonProcess : IAsyncDisposable
 {
+    public const string Grpc = "/usr/lib/python3/dist-packages/grpc";
+    public const string Protobuf = "/usr/lib/python3/dist-packages/google/protobuf";
+
     private const string Interpreter = "/usr/bin/python3";
 
     private readonly Process _process;

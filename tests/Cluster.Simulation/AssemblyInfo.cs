@@ -1,0 +1,3 @@
+using Xunit;
+
+[assembly: TestFramework("Cluster.UnitTests.Skipping.SkippingFramework", "Cluster.Simulation")]

@@ -28,17 +28,12 @@ find_dotnet() {
 # That includes the versions of compiler and runtime. What nobody has used for three days goes. An empty value disables the cache.
 compiler_cache=$out/compiled
 
-# For builds that mostly compile everything. The compiler uses several processors for most of a project, so few processes of MSBuild keep it busy.
-# The warnings about null take a tenth of the compiler's time, and change nothing in what it makes.
-first_build=("-maxCpuCount:$(($(nproc) / 2 + 1))" -p:Features=run-nullable-analysis=never
-    "-p:CustomAfterMicrosoftCommonTargets=$top/deploy/lib/first-build.targets")
-
 # build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
 # its profiling, its own second compilation and its many small collections are about half of the time.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
     ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller build "${first_build[@]}" "$@"
+        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller build "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.

@@ -42,8 +42,8 @@ write_analyzer_configs() {
 
 # build_with_analyzers SOLUTION: a later Release build without analyzers reuses the output.
 build_with_analyzers() {
-    # A hit in the compiler cache would skip the analyzers, and so would the shortcuts of a first build.
-    local compiler_cache='' first_build=()
+    # A hit in the compiler cache would skip the analyzers.
+    local compiler_cache=''
     build_as_caller "$1" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=true \
         "-p:CustomBeforeMicrosoftCommonTargets=$top/deploy/lint.d/analyzers.targets"
 }

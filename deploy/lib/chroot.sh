@@ -12,7 +12,7 @@ leave_chroot() {
     [[ $here_and_there == 2 ]] || { export CLUSTER_LAB_ROOT=1; return 0; }
     [[ -e $namespace ]] || make_own_root "$namespace" ||
         die "this is a chroot, where containers work only when its directory is a mount point:" \
-            "'mount --bind DIR DIR' outside, then try again"
+            "run 'mount --bind DIR DIR' outside it, then try again"
     # shellcheck disable=SC2016 # expanded by the inner shell
     CLUSTER_LAB_ROOT=1 exec nsenter --mount="$namespace" -- bash -c 'cd "$1" && shift && exec "$@"' - "$PWD" "$here/${0##*/}" "$@"
 }
@@ -26,7 +26,7 @@ find_outside() {
 }
 
 # Only who is outside can change a root. Pinned here, not by 'unshare --mount=FILE', which in Debian 12 may look before there is a namespace.
-# A namespace can be pinned in older ones only, and newer kernels count them for each processor: one made on ours is newer, so all have their turn.
+# A namespace can be pinned in older ones only, and newer kernels count them for each CPU: one made on ours is newer, so all have their turn.
 make_own_root() {
     local directory=${1%/*} made= processor
     mkdir -p "$directory"

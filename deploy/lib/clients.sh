@@ -7,12 +7,12 @@ debian_clients() {
     local to=/var/cache/cluster-packages/docker-trixie packages=(docker-cli docker-buildx)
     local debian_apt # limits take_from_debian to this function
     if [[ ! -d $to ]]; then
-        step "getting ${packages[*]} of Debian 13"
+        step "downloading ${packages[*]} of Debian 13"
         rm -rf "$to.part"
         mkdir -p "$to.part/debs"
         take_from_debian trixie "$to.part/apt"
         unpack_packages "$to.part/debs" "$to.part/files" "${packages[@]}" ||
-            die "apt could not get ${packages[*]}: see its messages above, then try again"
+            die "apt could not download ${packages[*]}: see its messages above, then try again"
         ln -s libexec/docker/cli-plugins "$to.part/files/usr/"
         mv "$to.part/files/usr" "$to"
         rm -rf "$to.part"
@@ -31,10 +31,10 @@ newest_clients() {
         command -v micromamba >/dev/null ||
             { warn "micromamba is missing, so the tests of the newest clients will fail: it installs" \
                 "${client_packages[*]} from conda-forge"; return 0; }
-        step "getting ${client_packages[*]}"
+        step "downloading ${client_packages[*]}"
         rm -rf "$to"
         said=$(micromamba create -y -q -p "$to" -c conda-forge "${client_packages[@]}" 2>&1 </dev/null) ||
-            { echo "$said" >&2; die "micromamba could not get the clients: check the network, then try again"; }
+            { echo "$said" >&2; die "micromamba could not download the clients: check the network, then try again"; }
         mkdir "$to/cli-plugins"
         write_plugin "$to" buildx 'v0\.0\.0[^"]*'
         write_plugin "$to" compose '\bdev\b'

@@ -56,7 +56,7 @@ with_standard_files() (
     "$@"
 )
 
-# Before a command: it gets what others leave of the processors. The kernel divides these between sessions first, so it has one of its own.
+# Before a command: it gets what others leave of the cores. The kernel divides these between sessions first, so it has one of its own.
 # shellcheck disable=SC2016 # for the inner shell
 giving_way=(setsid --wait sh -c '[ ! -w /proc/self/autogroup ] || echo 19 >/proc/self/autogroup; exec nice -n 19 "$@"' sh)
 

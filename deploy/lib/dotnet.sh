@@ -28,7 +28,7 @@ find_dotnet() {
 # That includes the versions of compiler and runtime. What nobody has used for three days goes. An empty value disables the cache.
 compiler_cache=$out/compiled
 
-# build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many processors; for one build on few,
+# build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many cores; for one build on few,
 # its profiling, its own second compilation and its many small collections are about half of the time.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
@@ -41,7 +41,7 @@ dotnet_as_caller() {
     with_standard_files as_caller "$DOTNET_ROOT/dotnet" "$@"
 }
 
-# The same with what others leave of the processors.
+# The same with what others leave of the cores.
 dotnet_in_background() {
     with_standard_files as_caller "${giving_way[@]}" "$DOTNET_ROOT/dotnet" "$@"
 }

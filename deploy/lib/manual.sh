@@ -39,7 +39,7 @@ to_manual() {
             if (heading == "Commands") listed = 1
         }
         END {
-            if (listed) print ".SH SEE ALSO\nEach command has a page of its own, such as\n.BR " file "\\-COMMAND (" section ")."
+            if (listed) print ".SH SEE ALSO\nEach command has its own page, such as\n.BR " file "\\-COMMAND (" section ")."
             else if (split(page, words, " ") > 1) print ".SH SEE ALSO\n.BR " words[1] " (" section ")"
             if (page !~ / /) print ".PP\n.BR cluster\\-manual (7)\nlists the pages about services, networks, backups and the rest."
         }'

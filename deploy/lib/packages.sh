@@ -13,7 +13,7 @@ install_packages() {
     for name in "$@"; do grep -qxF -- "$name" <<<"$provided" || missing+=("$name"); done
     ((${#missing[@]} == 0)) && return 0
     [[ $EUID -eq 0 ]] || die "packages are missing: run 'sudo apt-get install ${missing[*]}'"
-    command -v apt-get >/dev/null || die "these packages are missing and this is no Debian with apt-get: ${missing[*]}"
+    command -v apt-get >/dev/null || die "apt-get is not available to install the missing packages: ${missing[*]}"
     step "installing ${missing[*]}"
     local said
     said=$(alone apt_install "${missing[@]}") || { update_package_lists && said=$(alone apt_install "${missing[@]}"); } ||
@@ -24,10 +24,10 @@ install_packages() {
 unpack_package() {
     local to=/var/cache/cluster-packages/$1
     if [[ ! -d $to ]]; then
-        step "getting $1"
+        step "downloading $1"
         rm -rf "$to.part"
         mkdir -p "$to.part/debs"
-        unpack_packages "$to.part/debs" "$to.part/files" "$1" || die "apt could not get $1: see its messages above, then try again"
+        unpack_packages "$to.part/debs" "$to.part/files" "$1" || die "apt could not download $1: see its messages above, then try again"
         mv "$to.part/files" "$to"
         rm -rf "$to.part"
     fi
@@ -111,11 +111,11 @@ node_modules() {
     command -v npm >/dev/null || install_packages npm
     to=$out/node/$(sha256sum "$1/package-lock.json" | cut -c 1-16)
     if [[ ! -d $to/node_modules ]]; then
-        step "getting packages for Node.js"
+        step "downloading packages for Node.js"
         as_caller mkdir -p "$to"
         as_caller cp "$1/package.json" "$1/package-lock.json" "$to"
         as_caller npm ci --prefix "$to" --ignore-scripts --no-audit --no-fund --silent >&2 </dev/null ||
-            die "npm could not get the packages of $1: check the network, then try again"
+            die "npm could not download the packages of $1: check the network, then try again"
     fi
     echo "$to/node_modules"
 }

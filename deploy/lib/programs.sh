@@ -11,7 +11,7 @@ compiler_packages=(gcc libc6-dev zlib1g-dev)
 build_programs() {
     if [[ -n ${CLUSTER_PROGRAMS:-} ]]; then
         programs=$CLUSTER_PROGRAMS
-        [[ -x $programs/clusterd && -x $programs/cluster ]] || die "CLUSTER_PROGRAMS names $programs, where clusterd and cluster are not"
+        [[ -x $programs/clusterd && -x $programs/cluster ]] || die "CLUSTER_PROGRAMS is $programs, which does not contain clusterd and cluster"
         return
     fi
     build_unless_cached native compile_native
@@ -51,7 +51,7 @@ build_unless_cached() {
 compile_native() {
     local directory=$1 build_id=$2 project log=$out/native.log
     install_packages "${compiler_packages[@]}"
-    step "compiling to native code: takes about 4 minutes on two processors, and again only when the source or the SDK has changed"
+    step "compiling the native binaries: takes about 4 minutes on two cores, and is cached until the source or the SDK changes"
     for project in Cluster.Daemon Cluster.Cli; do
         dotnet_as_caller restore "$top/src/$project" --locked-mode -v q </dev/null >&2 ||
             die "packages could not be restored: check the network and nuget.config, then try again"
@@ -92,7 +92,7 @@ publish_managed() {
     build_as_caller "$top/src/Native.proj" -v q -nologo -p:Native=false \
         "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/managed" "-p:ClusterBuildId=$2" \
         -p:RestoreLockedMode=true -p:DebugType=portable </dev/null >"$log" 2>&1 ||
-        { cat "$log" >&2; die "the build failed: correct what the compiler reports above, then try again"; }
+        { cat "$log" >&2; die "the build failed: fix the errors above, then try again"; }
     as_caller cp --recursive --link --force "$out"/managed/*/. "$1"
     printf '%s\n' "$DOTNET_ROOT" | as_caller tee "$1/dotnet-root" >/dev/null
 }
@@ -109,7 +109,7 @@ build_next_programs() {
     as_caller mkdir -p "$out/next-level"
     as_caller cp -r "$1" "$staging"
     grep -rlZF "reads-level=$level" "$staging" | LC_ALL=C as_caller xargs -0 sed -i "s/reads-level=$level/reads-level=$((level + 1))/" ||
-        die "the programs in $1 are not of feature level $level, as this source is"
+        die "the binaries in $1 do not have the feature level of this source, $level"
     mv "$staging" "$next_programs"
 }
 

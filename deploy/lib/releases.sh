@@ -19,7 +19,7 @@ build_released_programs() {
 compile_release() {
     local directory=$1 tree=$1.source staging=$1.new log=$1.log
     install_packages "${compiler_packages[@]}"
-    step "compiling the release $release to native code: takes about 4 minutes on two processors, once"
+    step "compiling the release $release to native code: takes about 4 minutes on two cores, once"
     as_caller rm -rf "$directory" "$tree" "$staging"
     as_caller mkdir -p "$tree" "$staging"
     as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"

@@ -6,7 +6,7 @@ using Xunit;
 namespace Cluster.UnitTests.Cli.Backups;
 
 /// <summary>Debian's age opens what is written here, and the other way round: whoever has lost the cluster needs nothing of it.</summary>
-[Needs("/usr/bin/age", "script")]
+[Needs("age", "script")]
 public sealed class DebianAgeTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("age-").FullName;
@@ -81,7 +81,6 @@ public sealed class DebianAgeTests : IDisposable
 
     private static async Task RunAsync(string input, string program, params string[] arguments)
     {
-        Assert.True(File.Exists("/usr/bin/age"), "This test needs Debian's package age (deploy/test installs it).");
         ProcessStartInfo start = new(program, arguments)
         {
             RedirectStandardInput = true,

@@ -5,12 +5,27 @@ namespace Cluster.Api.Codec;
 /// <summary>Encodes and decodes log entries.</summary>
 public static class EntryCodec
 {
-    private const int UsualRowBytes = 208;
+    public static byte[] Encode(StoreEntry entry) => ToProto(entry).ToByteArray();
 
-    public static byte[] Encode(StoreEntry entry)
+    /// <exception cref="CodecException">The bytes are not an entry that this version can read.</exception>
+    public static StoreEntry Decode(ReadOnlySpan<byte> bytes)
     {
-        WireWriter fields = new(UsualRowBytes * (1 + entry.Puts.Count));
-        fields.Fields(new Storage.Entry
+        Storage.Entry proto;
+        try
+        {
+            proto = Storage.Entry.Parser.ParseFrom(bytes);
+        }
+        catch (InvalidProtocolBufferException e)
+        {
+            throw new CodecException("entry", $"is not a protobuf message: {e.Message}");
+        }
+
+        return ToModel(proto);
+    }
+
+    private static Storage.Entry ToProto(StoreEntry entry)
+    {
+        Storage.Entry proto = new()
         {
             Incarnation = entry.Incarnation,
             Term = entry.Term,
@@ -19,53 +34,13 @@ public static class EntryCodec
             ClusterTimeTicks = entry.Time.Ticks,
             Actor = entry.Actor,
             RequestId = entry.RequestId.ToString(),
-        });
-        foreach (object row in entry.Puts)
-        {
-            int begin = fields.Begin(Storage.Entry.PutsFieldNumber);
-            RowCodec.Write(row, fields);
-            fields.End(begin);
-        }
-
-        foreach (object key in entry.Deletes) fields.Message(Storage.Entry.DeletesFieldNumber, RowKeyCodec.ToProto(key));
-        return fields.Written.ToArray();
+        };
+        foreach (object row in entry.Puts) proto.Puts.Add(RowCodec.ToProto(row));
+        foreach (object key in entry.Deletes) proto.Deletes.Add(RowKeyCodec.ToProto(key));
+        return proto;
     }
 
-    /// <exception cref="CodecException">The bytes are not an entry that this version can read.</exception>
-    public static StoreEntry Decode(ReadOnlySpan<byte> bytes)
-    {
-        try
-        {
-            // The puts follow the entry's own fields, and take a shortcut. The generated parser reads all around them.
-            WireReader fields = new(bytes);
-            for (int field = 1; field < Storage.Entry.PutsFieldNumber; field++)
-                if (fields.OptionalNumber(field) is null) fields.Bytes(field);
-            Storage.Entry proto = Storage.Entry.Parser.ParseFrom(bytes[..^fields.Rest.Length]);
-            List<object> puts = [];
-            while (fields.TryBytes(Storage.Entry.PutsFieldNumber, out ReadOnlySpan<byte> row)) puts.Add(ReadPut(row, puts.Count));
-            proto.MergeFrom(fields.Rest);
-            puts.AddRange(FieldReader.List(proto.Puts, "puts", RowCodec.ToModel));
-            return ToModel(proto, puts.ToValueList());
-        }
-        catch (InvalidProtocolBufferException e)
-        {
-            throw new CodecException("entry", $"is not a protobuf message: {e.Message}");
-        }
-    }
-
-    private static object ReadPut(ReadOnlySpan<byte> row, int index)
-    {
-        try
-        {
-            return RowCodec.Read(row);
-        }
-        catch (CodecException e)
-        {
-            throw e.Within(FormattableString.Invariant($"puts[{index}]"));
-        }
-    }
-
-    private static StoreEntry ToModel(Storage.Entry proto, ValueList<object> puts) => new()
+    private static StoreEntry ToModel(Storage.Entry proto) => new()
     {
         Incarnation = proto.Incarnation,
         Term = proto.Term,
@@ -74,7 +49,7 @@ public static class EntryCodec
         Time = FieldReader.Time(proto.ClusterTimeTicks, "cluster_time_ticks"),
         Actor = proto.Actor,
         RequestId = FieldReader.OptionalId<RequestId>(proto.RequestId, "request_id"),
-        Puts = puts,
+        Puts = FieldReader.List(proto.Puts, "puts", RowCodec.ToModel),
         Deletes = FieldReader.List(proto.Deletes, "deletes", RowKeyCodec.ToModel),
     };
 }

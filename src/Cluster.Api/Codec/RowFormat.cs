@@ -60,14 +60,6 @@ public static class RowCodec
     public static Storage.Row ToProto(object row) => RowFormats.OfRow(row).RowToProto(row);
 
     public static object ToModel(Storage.Row row) => RowFormats.Of(row).RowToModel(row);
-
-    public static void Write(object row, WireWriter target)
-    {
-        if (row is TaskRecord task) TaskRowCodec.Write(task, target);
-        else target.Fields(ToProto(row));
-    }
-
-    public static object Read(ReadOnlySpan<byte> row) => TaskRowCodec.TryRead(row) ?? ToModel(Storage.Row.Parser.ParseFrom(row));
 }
 
 /// <summary>

@@ -2,13 +2,17 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Api.Codec;
 
-/// <summary>Encodes tasks, their status and their host ports. <see cref="TaskRowCodec"/> must agree with it.</summary>
+/// <summary>Encodes tasks, their status and their host ports.</summary>
 public static class TaskCodec
 {
     private const int LongestShared = 100;
 
     /// <summary>Recent messages by their hash. A million tasks have a handful between them. A race only costs a copy.</summary>
     private static readonly string?[] Messages = new string?[64];
+
+    /// <summary>The status of the task that this thread read last.</summary>
+    [ThreadStatic]
+    private static TaskStatus? _lastStatus;
 
     public static V1.Task ToProto(this TaskRecord model)
     {
@@ -48,7 +52,7 @@ public static class TaskCodec
         NodeId = FieldReader.OptionalId<NodeId>(proto.NodeId, "node_id"),
         DesiredState = proto.DesiredState.ToModel("desired_state"),
         IsKept = proto.Kept,
-        Status = FieldReader.Required(proto.Status, "status", ToModel),
+        Status = Shared(FieldReader.Required(proto.Status, "status", ToModel)),
         StartAfter = FieldReader.Time(proto.StartAfterTicks, "start_after_ticks"),
         EndedBefore = proto.EndedBefore,
         FirstEndedAt = FieldReader.Time(proto.FirstEndedAtTicks, "first_ended_at_ticks"),
@@ -93,7 +97,19 @@ public static class TaskCodec
 
     public static HostPort ToModel(this V1.HostPort proto) => new(proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort);
 
-    internal static string Shared(string message)
+    /// <summary>Tasks that were placed together have equal statuses and are stored side by side. One object serves them all.</summary>
+    private static TaskStatus Shared(TaskStatus status)
+    {
+        if (_lastStatus is { } last && last == status)
+        {
+            return last;
+        }
+
+        _lastStatus = status;
+        return status;
+    }
+
+    private static string Shared(string message)
     {
         if (message.Length > LongestShared) return message;
         ref string? place = ref Messages[(uint)StringComparer.Ordinal.GetHashCode(message) % Messages.Length];

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Numerics;
 
 namespace Cluster.Model.Ids;
 
@@ -29,8 +28,8 @@ public static class Base36
 
     public static string Format(UInt128 value) => string.Create(Digits128, value, static (digits, v) => Format(v, digits));
 
-    /// <summary>Writes 25 characters or bytes. It divides in words of 32 bits, for which the processor has instructions.</summary>
-    public static void Format<TChar>(UInt128 v, Span<TChar> digits) where TChar : IBinaryInteger<TChar>
+    /// <summary>Writes 25 characters. It divides in words of 32 bits, for which the processor has instructions.</summary>
+    private static void Format(UInt128 v, Span<char> digits)
     {
         const int groupDigits = 6;
         const ulong group = 2_176_782_336; // 36^6
@@ -47,20 +46,17 @@ public static class Base36
             FormatChunk(rest, digits[(end - groupDigits)..end]);
         }
 
-        digits[0] = TChar.CreateTruncating(Alphabet[(int)words[^1]]);
+        digits[0] = Alphabet[(int)words[^1]];
     }
 
     /// <summary>Parses exactly 25 digits. Rejects upper case, other lengths and values of 2^128 or more.</summary>
-    public static bool TryParse([NotNullWhen(true)] string? text, out UInt128 value) => TryParse(text.AsSpan(), out value);
-
-    /// <inheritdoc cref="TryParse(string?, out UInt128)"/>
-    public static bool TryParse<TChar>(ReadOnlySpan<TChar> text, out UInt128 value) where TChar : IBinaryInteger<TChar>
+    public static bool TryParse([NotNullWhen(true)] string? text, out UInt128 value)
     {
         value = UInt128.Zero;
-        if (text.Length != Digits128) return false;
-        if (!TryParseChunk(text[..1], out ulong high)
-            || !TryParseChunk(text.Slice(1, ChunkDigits), out ulong middle)
-            || !TryParseChunk(text[(1 + ChunkDigits)..], out ulong low))
+        if (text is null || text.Length != Digits128) return false;
+        if (!TryParseChunk(text.AsSpan(0, 1), out ulong high)
+            || !TryParseChunk(text.AsSpan(1, ChunkDigits), out ulong middle)
+            || !TryParseChunk(text.AsSpan(1 + ChunkDigits), out ulong low))
             return false;
 
         if (high > MaxFirstDigit) return false;
@@ -70,21 +66,20 @@ public static class Base36
         return true;
     }
 
-    private static void FormatChunk<TChar>(ulong value, Span<TChar> digits) where TChar : IBinaryInteger<TChar>
+    private static void FormatChunk(ulong value, Span<char> digits)
     {
         for (int i = digits.Length - 1; i >= 0; i--)
         {
             (value, ulong digit) = Math.DivRem(value, 36);
-            digits[i] = TChar.CreateTruncating(Alphabet[(int)digit]);
+            digits[i] = Alphabet[(int)digit];
         }
     }
 
-    private static bool TryParseChunk<TChar>(ReadOnlySpan<TChar> digits, out ulong value) where TChar : IBinaryInteger<TChar>
+    private static bool TryParseChunk(ReadOnlySpan<char> digits, out ulong value)
     {
         (value, ulong sum, sbyte[] values) = (0, 0, Values);
-        foreach (TChar character in digits)
+        foreach (char c in digits)
         {
-            int c = int.CreateTruncating(character);
             int digit = c < values.Length ? values[c] : -1;
             if (digit < 0) return false;
             sum = sum * 36 + (ulong)digit;

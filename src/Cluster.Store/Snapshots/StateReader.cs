@@ -63,7 +63,7 @@ public sealed class StateReader : IDisposable
             {
                 // The cluster record, which has the feature level, comes first, so an older build does not try to parse
                 // records that it cannot read.
-                if (tooNew is null) rows.Add(RowCodec.Read(row));
+                if (tooNew is null) rows.Add(RowCodec.ToModel(Row.Parser.ParseFrom(row)));
             }
             catch (FeatureLevelException e)
             {

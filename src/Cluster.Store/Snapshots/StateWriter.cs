@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Cluster.Api.Codec;
 using Cluster.Api.Storage;
+using Google.Protobuf;
 
 namespace Cluster.Store.Snapshots;
 
@@ -19,8 +20,7 @@ public static class StateWriter
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] buffer = SnapshotFormat.Magic.ToArray();
         Append(buffer);
-        WireWriter message = new(capacity: 1024);
-        message.Fields(new SnapshotHeader
+        Write(new SnapshotHeader
         {
             Format = SnapshotFormat.Current,
             ClusterId = snapshot.Cluster?.Id.ToString() ?? "",
@@ -30,25 +30,22 @@ public static class StateWriter
             Rows = (ulong)StoreView.Tables.Sum(snapshot.CountOf),
             TakenTicks = taken.Ticks,
         });
-        EndMessage();
         foreach (object row in StoreView.Tables.SelectMany(snapshot.RowsOf))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            RowCodec.Write(row, message);
-            EndMessage();
+            Write(RowCodec.ToProto(row));
         }
 
         byte[] digest = hash.GetHashAndReset();
         target.Write(digest);
         return digest;
 
-        void EndMessage()
+        void Write(IMessage message)
         {
-            int size = message.Written.Length;
+            int size = message.CalculateSize();
             if (buffer.Length < SnapshotFormat.LengthBytes + size) buffer = new byte[Math.Max(2 * buffer.Length, SnapshotFormat.LengthBytes + size)];
             BinaryPrimitives.WriteUInt32LittleEndian(buffer, (uint)size);
-            message.Written.CopyTo(buffer.AsSpan(SnapshotFormat.LengthBytes));
-            message.Clear();
+            message.WriteTo(buffer.AsSpan(SnapshotFormat.LengthBytes, size));
             Append(buffer.AsSpan(0, SnapshotFormat.LengthBytes + size));
         }
 

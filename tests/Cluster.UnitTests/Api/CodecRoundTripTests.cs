@@ -28,42 +28,17 @@ public sealed class CodecRoundTripTests
     });
 
     [Fact]
-    public void Writes_and_reads_tasks_the_short_way_as_the_generated_code_does() => ForAll(random =>
+    public void Shares_one_status_between_stored_tasks_that_have_equal_ones() => ForAll(random =>
     {
-        TaskRecord task = random.Next<TaskRecord>();
-        WireWriter row = new(capacity: 0);
-        TaskRowCodec.Write(task, row);
-        Assert.Equal(RowCodec.ToProto(task).ToByteArray(), row.Written.ToArray());
-        Assert.Equal(task, TaskRowCodec.TryRead(row.Written));
+        TaskRecord first = random.Next<TaskRecord>();
+        TaskRecord second = random.Next<TaskRecord>() with { Status = first.Status };
+        StoreEntry entry = random.Next<StoreEntryHeader>().ToEntry([first, second], []);
+
+        StoreEntry back = EntryCodec.Decode(EntryCodec.Encode(entry));
+
+        Assert.Equal(entry, back);
+        Assert.Same(((TaskRecord)back.Puts[0]).Status, ((TaskRecord)back.Puts[1]).Status);
     });
-
-    [Fact]
-    public void Reads_a_changed_task_as_the_generated_code_does()
-    {
-        Random chance = new(1);
-        ForAll(random =>
-        {
-            byte[] whole = RowCodec.ToProto(random.Next<TaskRecord>()).ToByteArray();
-            for (int i = 0; i < 20; i++)
-            {
-                byte[] bytes = [.. whole];
-                bytes[chance.Next(bytes.Length)] ^= (byte)(1 << chance.Next(8));
-                Assert.Equal(OrNull(() => RowCodec.ToModel(Cluster.Api.Storage.Row.Parser.ParseFrom(bytes))), OrNull(() => RowCodec.Read(bytes)));
-            }
-        });
-
-        static object? OrNull(Func<object> read)
-        {
-            try
-            {
-                return read();
-            }
-            catch (Exception e) when (e is CodecException or InvalidProtocolBufferException)
-            {
-                return null;
-            }
-        }
-    }
 
     [Fact]
     public void Keeps_every_key() => ForAll(random =>
@@ -83,8 +58,7 @@ public sealed class CodecRoundTripTests
         StoreEntry back = EntryCodec.Decode(bytes);
         Assert.Equal(entry, back);
         Assert.Equal(bytes, EntryCodec.Encode(back));
-        Assert.Equal(bytes, Cluster.Api.Storage.Entry.Parser.ParseFrom(bytes).ToByteArray());
-        Assert.Equal(entry, EntryCodec.Decode([15 << 3, 1, .. bytes])); // an unknown field bars the shortcut
+        Assert.Equal(entry, EntryCodec.Decode([15 << 3, 1, .. bytes])); // an unknown field is ignored
     });
 
     [Fact]

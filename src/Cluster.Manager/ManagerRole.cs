@@ -154,7 +154,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
         using CancellationTokenSource together = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Task[] parts =
         [
-            _control.RunAsync(_raft, TickSessions, TimeWithoutTicks, together.Token),
+            _control.RunAsync(_raft, TickSessions, together.Token),
             _raft.RunAsync(together.Token),
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
@@ -217,9 +217,6 @@ public sealed partial class ManagerRole : IAsyncDisposable
         _reports.Tick();
         return _sessions.Tick();
     }
-
-    /// <summary>At rest, the ticks that come with the heartbeats of agents are enough.</summary>
-    private TimeSpan TimeWithoutTicks() => _sessions.IsIdle ? _reports.UntilNextExpiry : TimeSpan.Zero;
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Method} failed unexpectedly")]
     private static partial void LogUnhandled(ILogger logger, string method, Exception error);

@@ -38,7 +38,6 @@ public sealed partial class RaftCore
     /// </summary>
     public void ReportUnreachable(MemberId member)
     {
-        Wake();
         if (_role == RaftRole.Leader)
         {
             if (_progress.TryGetValue(member, out var progress) && progress.State == Replication.MemberState.Replicate)
@@ -62,7 +61,6 @@ public sealed partial class RaftCore
     {
         if (_role != RaftRole.Leader || to == Self || !_memberships.Latest.IsVoter(to) || !_progress.TryGetValue(to, out var progress))
             return false;
-        Wake();
         _transferee = to;
         _electionElapsed = 0;
         if (progress.Match == _log.LastIndex) Send(new TimeoutNow(Self, to, _term));
@@ -115,7 +113,6 @@ public sealed partial class RaftCore
             }
         }
 
-        CountQuietTick();
         if (++_heartbeatElapsed >= _options.HeartbeatTicks)
         {
             _heartbeatElapsed = 0;
@@ -125,7 +122,6 @@ public sealed partial class RaftCore
 
     private void StartPreVote()
     {
-        EndRest();
         FailReads();
         ResetElectionTimer();
         _role = RaftRole.PreCandidate;

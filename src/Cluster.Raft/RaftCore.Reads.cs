@@ -23,7 +23,6 @@ public sealed partial class RaftCore
     /// </summary>
     public void ReadIndex(ulong token)
     {
-        Wake();
         if (_role == RaftRole.Leader)
         {
             Register(Self, token);

@@ -55,7 +55,6 @@ public sealed partial class RaftCore
     private void AppendOwn(EntryKind kind, ReadOnlyMemory<byte> data)
     {
         Invariant.Check(_role == RaftRole.Leader);
-        Wake();
         var entry = new LogEntry(_log.LastIndex + 1, _term, kind, data);
         _log.Append(entry);
         _uncommittedBytes += entry.Size;
@@ -194,16 +193,14 @@ public sealed partial class RaftCore
 
     private void BroadcastHeartbeat()
     {
-        foreach (var (id, progress) in _progress)
-            Send(new Heartbeat(Self, id, _term, Math.Min(progress.Match, _commit), _readRound, OffersRest));
+        foreach (var (id, progress) in _progress) Send(new Heartbeat(Self, id, _term, Math.Min(progress.Match, _commit), _readRound));
     }
 
     private void OnHeartbeat(Heartbeat heartbeat)
     {
         FollowLeader(heartbeat.From);
         CommitTo(heartbeat.Commit);
-        TakeOffer(heartbeat);
-        SendAfterHardState(new HeartbeatResponse(Self, heartbeat.From, _term, heartbeat.Round, IsResting));
+        SendAfterHardState(new HeartbeatResponse(Self, heartbeat.From, _term, heartbeat.Round));
     }
 
     private void OnHeartbeatResponse(HeartbeatResponse response)
@@ -213,7 +210,6 @@ public sealed partial class RaftCore
         progress.ProbeSent = false;
         progress.AcknowledgedRound = Math.Max(progress.AcknowledgedRound, response.Round);
         ConfirmReads();
-        TakeAnswerToOffer(response, progress);
 
         // An append or its response may be lost. An empty append, which does not count towards the window, reveals
         // that.

@@ -97,12 +97,6 @@ public sealed partial class RaftCore
     /// <summary>Advances the clock by one tick. A host that slept does not make up for missed ticks.</summary>
     public void Tick()
     {
-        if (IsResting)
-        {
-            TickAtRest();
-            return;
-        }
-
         _electionElapsed = Math.Min(_electionElapsed + 1, int.MaxValue - 1);
         _stallTicks = _outstanding.Count == 0 ? 0 : _stallTicks + 1;
         if (_role == RaftRole.Leader) TickLeader();
@@ -116,7 +110,6 @@ public sealed partial class RaftCore
 
         // Ignore removed members, except for the final TimeoutNow of a leader that has just removed itself.
         if (CommittedMembership.IsRemoved(message.From) && !(message is TimeoutNow && message.From == _leader)) return;
-        if (message is not (Heartbeat or HeartbeatResponse)) EndRest();
         if (message.Term > _term)
         {
             if (!EnterLaterTerm(message)) return;
@@ -140,7 +133,6 @@ public sealed partial class RaftCore
             case TimeoutNow: OnTimeoutNow(); break;
             case ReadIndexRequest m: OnReadIndexRequest(m); break;
             case ReadIndexResponse m: OnReadIndexResponse(m); break;
-            case WakeUp: break;
             default: throw new ArgumentException($"Unknown message {message.GetType().Name}.", nameof(message));
         }
     }
@@ -158,8 +150,7 @@ public sealed partial class RaftCore
         _log.Bytes,
         _memberships.Latest,
         [.. _progress.Select(p => new MemberStatus(
-            p.Key, p.Value.Match, p.Value.Next, p.Value.State, p.Value is { IsActive: true, HasAnswered: true }, p.Value.InFlight.Count,
-            p.Value.Rests))]);
+            p.Key, p.Value.Match, p.Value.Next, p.Value.State, p.Value is { IsActive: true, HasAnswered: true }, p.Value.InFlight.Count))]);
 
     /// <returns>Whether the message is to be processed further.</returns>
     private bool EnterLaterTerm(RaftMessage message)
@@ -213,7 +204,6 @@ public sealed partial class RaftCore
         _leader = MemberId.None;
         _leaderIsSuspect = false;
         _transferee = MemberId.None;
-        (IsResting, _quietTicks) = (false, 0);
         _votes.Clear();
         _progress.Clear();
         ResetElectionTimer();

@@ -13,12 +13,6 @@ public sealed record RaftOptions
 
     public int HeartbeatTicks { get; init; } = 2;
 
-    /// <summary>A leader offers its members to rest after so long without work.</summary>
-    public int TicksBeforeRest { get; init; } = 100;
-
-    /// <summary>The time between heartbeats at rest. A follower wakes after twice as long without one.</summary>
-    public int RestHeartbeatTicks { get; init; } = 60;
-
     /// <summary>
     /// A leader whose storage has not completed a batch for this long steps down if another voter has stored more. It
     /// does not campaign while the storage is stalled.
@@ -57,8 +51,6 @@ public sealed record RaftOptions
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(HeartbeatTicks, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(TicksBeforeRest, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(RestHeartbeatTicks, 1);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ElectionTicks, HeartbeatTicks);
         ArgumentOutOfRangeException.ThrowIfLessThan(StorageStallTicks, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxAppendBytes, 1);

@@ -19,8 +19,7 @@ public sealed record RaftStatus(
     IReadOnlyList<MemberStatus> Members);
 
 /// <summary>A leader's view of a member. <paramref name="InFlight"/> counts unacknowledged append messages.</summary>
-/// <param name="Rests">Its last answer was given at rest, so <paramref name="IsActive"/> may be seconds old.</param>
-public sealed record MemberStatus(MemberId Id, ulong Match, ulong Next, MemberState State, bool IsActive, int InFlight, bool Rests = false);
+public sealed record MemberStatus(MemberId Id, ulong Match, ulong Next, MemberState State, bool IsActive, int InFlight);
 
 public enum RaftRole
 {

@@ -40,9 +40,6 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     /// <summary>How often <see cref="Tick"/> must be called, except at rest. The end of a burst should be noticed soon.</summary>
     public TimeSpan TickPeriod => TimeSpan.FromSeconds(_burst.Holds ? 0.25 : Math.Clamp(_heartbeatPeriod.TotalSeconds / 5, 0.1, 1));
 
-    /// <summary>Whether a tick would only look for timeouts.</summary>
-    public bool IsIdle => _unreported.Count == 0 && !_burst.Holds;
-
     /// <summary>Returns the node's session if its agent has been welcomed.</summary>
     public AgentSession? Find(NodeId node) => _sessions.GetValueOrDefault(node) is { IsWelcome: true } session ? session : null;
 

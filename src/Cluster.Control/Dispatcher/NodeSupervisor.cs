@@ -22,9 +22,6 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     /// </summary>
     public Volumes.VolumeSupervisor Volumes { get; private set; } = new();
 
-    /// <summary>When the next node is down unless it is heard before.</summary>
-    public ClusterTime? NextExpiry => _liveness?.NextExpiry;
-
     public void LeadershipChanged(bool leads, StoreView committed, ClusterTime now)
     {
         (_liveness, _skews, Volumes) = (null, new(), new());
@@ -43,7 +40,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         }
     }
 
-    /// <summary>Marks silent nodes as down. Must be called soon after <see cref="NextExpiry"/>.</summary>
+    /// <summary>Marks silent nodes as down. Must be called several times in each heartbeat period.</summary>
     public void Tick(StoreView committed, ClusterTime now)
     {
         if (_liveness is null) return;

@@ -23,9 +23,6 @@ public static class MembershipLoop
 
         // Make one change at a time: the next only after the last one is committed.
         if (core.Membership.IsJoint || !ReferenceEquals(core.Membership, core.CommittedMembership)) return null;
-
-        // A member at rest counts as active only when it has answered again.
-        if (!MembershipPlan.IsSettled(committed, core.Membership)) core.Wake();
         MembershipStep? step = MembershipPlan.Next(
             committed, core.Self.Value, MembersOf(core.DescribeStatus()), id => core.Membership.IsRemoved(new MemberId(id)));
         if (step is MembershipStep.Change change) core.ProposeConfiguration([change.Wish]);
@@ -40,7 +37,7 @@ public static class MembershipLoop
             MemberStatus? seen = status.Members.FirstOrDefault(member => member.Id == id);
             bool isSelf = id == status.Self;
             return new MembershipEntry(
-                id.Value, status.Membership.IsVoter(id), isSelf || IsCaughtUp(seen, status), isSelf || seen is { IsActive: true, Rests: false });
+                id.Value, status.Membership.IsVoter(id), isSelf || IsCaughtUp(seen, status), isSelf || seen is { IsActive: true });
         }),
     ];
 

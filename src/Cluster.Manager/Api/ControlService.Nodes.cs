@@ -89,7 +89,6 @@ internal sealed partial class ControlService
 
     private async Task<bool> MayGoAsync(ulong memberId, CancellationToken ct)
     {
-        raft.Wake();
         IReadOnlyList<MembershipEntry> members = MembershipLoop.MembersOf(await raft.DescribeAsync(ct));
         bool isAlone = members.Count(member => member.IsVoter) == 1;
         return isAlone || members.All(member => member.Id != memberId) || MembershipPlan.MayRemove(memberId, members);

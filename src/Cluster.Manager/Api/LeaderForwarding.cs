@@ -34,9 +34,8 @@ internal sealed class LeaderForwarding(LeaderClient leader, Authorizer authorize
 /// Sends a call to the leader, whether that is this manager or another, and retries while leadership moves or the
 /// leader is overloaded. It is only for idempotent calls (<c>leader_only</c> in access.proto). Thread-safe.
 /// </summary>
-/// <param name="wakeRaft">Called when the leader is slow to answer, since Raft at rest takes seconds to miss it.</param>
 internal sealed class LeaderClient(
-    Observed<Leadership> leadership, Func<MemberId, string?> addressOf, ManagerChannels channels, Action wakeRaft, TimeProvider timeProvider)
+    Observed<Leadership> leadership, Func<MemberId, string?> addressOf, ManagerChannels channels, TimeProvider timeProvider)
 {
     /// <summary>Longer than an election and shorter than the callers' timeout.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -89,7 +88,6 @@ internal sealed class LeaderClient(
     /// <returns>Whether the call has ended.</returns>
     private async Task<bool> WaitWhileLeaderAsync(MemberId leader, Task call, CancellationToken ct)
     {
-        using ITimer slow = timeProvider.CreateTimer(_ => wakeRaft(), null, FirstDelay, System.Threading.Timeout.InfiniteTimeSpan);
         while (!call.IsCompleted)
         {
             Task moved = leadership.Next;

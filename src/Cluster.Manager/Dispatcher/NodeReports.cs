@@ -33,9 +33,6 @@ internal sealed partial class NodeReports
         _supervisor = new NodeSupervisor(control.Core.Submit, warning => LogWarning(logger, warning));
     }
 
-    /// <summary>How long <see cref="Tick"/> has nothing to do. Must be used on the event loop.</summary>
-    public TimeSpan UntilNextExpiry => _supervisor.NextExpiry is { } next ? next - _control.Core.Now : TimeSpan.MaxValue;
-
     public void LeadershipChanged(bool leads) => _supervisor.LeadershipChanged(leads, _control.Committed.Current, _control.Core.Now);
 
     public void Committed(IReadOnlyList<Change> changes) => _supervisor.Committed(changes, _control.Core.Now);

@@ -16,24 +16,14 @@ internal sealed partial class SessionReporter(
     ManagerEventLoop control, RaftHost raft, AgentSessions sessions, NodeReportsClient leader, TimeProvider timeProvider,
     ILogger<SessionReporter> logger)
 {
-    /// <summary>
-    /// A cut-off leader at rest keeps its agents for seconds longer. With a shorter heartbeat period than this, its successor
-    /// would take them for down meanwhile.
-    /// </summary>
-    private static readonly TimeSpan LeastPeriodToRest = TimeSpan.FromSeconds(5);
-
     private readonly Channel<(IReadOnlyList<SessionReport> Sessions, DiskSpace Room)> _due =
         Channel.CreateBounded<(IReadOnlyList<SessionReport>, DiskSpace)>(1);
     private volatile bool _isReporting, _wasFull;
-
-    /// <summary>Whether a tick would have nothing to report. Must be used on the event loop.</summary>
-    public bool IsIdle => raft.IsResting && sessions.IsIdle && !_wasFull && raft.Room.Current.Obstacle is null;
 
     /// <summary>Runs on the event loop, and returns the time until it must run again.</summary>
     public TimeSpan Tick()
     {
         Leadership leadership = control.Leadership.Current;
-        if (leadership.IsHere && control.Committed.Current.Cluster?.Spec.HeartbeatPeriod < LeastPeriodToRest) raft.Wake();
         int leaderless = sessions.Tick(control.Committed.Current, !leadership.Leader.IsNone, control.Core.Elapsed).Leaderless;
         if (leaderless > 0) LogNoLeader(logger, leaderless);
         if (_isReporting) return sessions.TickPeriod;

@@ -14,9 +14,6 @@ namespace Cluster.Manager.EventLoop;
 /// </summary>
 internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
 {
-    /// <summary>A little more than the usual time between an agent's heartbeats.</summary>
-    private static readonly TimeSpan LongestRest = TimeSpan.FromSeconds(6);
-
     private readonly EventLoopQueue _work;
     private readonly UserReads _userReads;
     private readonly TimeProvider _timeProvider;
@@ -67,15 +64,14 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     /// </summary>
     /// <param name="raft">Takes the proposals.</param>
     /// <param name="tick">Runs on the loop, and returns how often it must.</param>
-    /// <param name="rest">Runs on the loop, and returns how long no tick is worth waking for.</param>
     /// <param name="ct">Ends the loop.</param>
-    public Task RunAsync(RaftHost raft, Func<TimeSpan> tick, Func<TimeSpan> rest, CancellationToken ct)
+    public Task RunAsync(RaftHost raft, Func<TimeSpan> tick, CancellationToken ct)
     {
         _raft = raft;
-        return Task.Factory.StartNew(() => Run(tick, rest, ct), ct, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return Task.Factory.StartNew(() => Run(tick, ct), ct, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    private void Run(Func<TimeSpan> tick, Func<TimeSpan> rest, CancellationToken ct)
+    private void Run(Func<TimeSpan> tick, CancellationToken ct)
     {
         (TimeSpan tickedAt, TimeSpan period) = (TimeSpan.Zero, TimeSpan.Zero);
         while (true)
@@ -92,7 +88,6 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
             // Wait if Raft is far behind. It accepts inputs in order, so waiting for the last one covers all.
             if (!_handedOver.IsCompleted) WaitHandle.WaitAny([((IAsyncResult)_handedOver).AsyncWaitHandle, ct.WaitHandle]);
             TimeSpan untilTick = tickedAt + period - _timeProvider.GetElapsedTime(_startedAt);
-            untilTick = new(Math.Max(untilTick.Ticks, Math.Min(rest().Ticks, LongestRest.Ticks)));
             _work.Wait(next < untilTick ? next.Value : untilTick, ct);
         }
     }

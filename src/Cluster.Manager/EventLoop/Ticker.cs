@@ -13,28 +13,30 @@ internal sealed class Ticker : IAsyncDisposable
     private readonly AutoResetEvent _news = new(false);
     private readonly Task _ticking = Task.CompletedTask;
     private readonly ITimer? _timer;
-    private volatile bool _isStopping;
-    private long _periodTicks;
+    private volatile bool _isPaused, _isStopping;
 
     /// <summary>Ticks until it is disposed. The action must not throw.</summary>
     public Ticker(TimeProvider timeProvider, TimeSpan period, Action tick)
     {
-        _periodTicks = period.Ticks;
         if (timeProvider == TimeProvider.System)
-            _ticking = Task.Factory.StartNew(() => Run(tick), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        else _timer = timeProvider.CreateTimer(_ => tick(), null, period, period);
+            _ticking = Task.Factory.StartNew(() => Run(period, tick), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        else _timer = timeProvider.CreateTimer(_ => TickUnlessPaused(), null, period, period);
+
+        void TickUnlessPaused()
+        {
+            if (!_isPaused) tick();
+        }
     }
 
-    /// <summary>A changed period begins at once, and an infinite one is a pause. One thread at a time may set it.</summary>
-    public TimeSpan Period
+    /// <summary>The ticks of a pause are dropped. One thread at a time may set this.</summary>
+    public bool IsPaused
     {
-        get => new(Volatile.Read(ref _periodTicks));
+        get => _isPaused;
         set
         {
-            if (value == Period) return;
-            Volatile.Write(ref _periodTicks, value.Ticks);
-            _timer?.Change(value, value);
-            _news.Set();
+            if (value == _isPaused) return;
+            _isPaused = value;
+            if (!value) _news.Set();
         }
     }
 
@@ -47,15 +49,14 @@ internal sealed class Ticker : IAsyncDisposable
         _news.Dispose();
     }
 
-    private void Run(Action tick)
+    private void Run(TimeSpan period, Action tick)
     {
         long begin = TimeProvider.System.GetTimestamp();
-        for (TimeSpan period = Period, due = period; !_isStopping;)
+        for (TimeSpan due = period; !_isStopping;)
         {
             TimeSpan left = due - TimeProvider.System.GetElapsedTime(begin);
-            if (_news.WaitOne(period == Timeout.InfiniteTimeSpan ? period : left > TimeSpan.Zero ? left : TimeSpan.Zero))
+            if (_news.WaitOne(_isPaused ? Timeout.InfiniteTimeSpan : left > TimeSpan.Zero ? left : TimeSpan.Zero))
             {
-                period = Period;
                 due = TimeProvider.System.GetElapsedTime(begin) + period;
                 continue;
             }

@@ -33,10 +33,7 @@ internal sealed class PeerConnection : IAsyncDisposable
 
     private readonly SslStream _stream;
 
-    private PeerConnection(SslStream stream, bool knowsRest) => (_stream, KnowsRest) = (stream, knowsRest);
-
-    /// <inheritdoc cref="StreamAnswer.KnowsRest"/>
-    public bool KnowsRest { get; }
+    private PeerConnection(SslStream stream) => _stream = stream;
 
     /// <summary>Connects, sends the header that names caller and callee, and waits for it to be accepted.</summary>
     /// <exception cref="IOException">The member is unreachable or rejected the stream; the message gives the
@@ -55,7 +52,7 @@ internal sealed class PeerConnection : IAsyncDisposable
             await PeerStreams.WriteFrameAsync(stream, PeerHeaders.Of(options, member), either.Token);
             StreamAnswer? answer = await PeerStreams.ReadFrameAsync(stream, StreamAnswer.Parser, either.Token);
             if (answer?.Accepted != true) throw new IOException(answer?.Refusal ?? "it has ended the connection");
-            return new PeerConnection(stream, answer.KnowsRest);
+            return new PeerConnection(stream);
         }
         catch (Exception e)
         {

@@ -141,8 +141,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
             {
                 await _unfinished.WaitAsync(WriteTimeout, options.TimeProvider, ct);
                 _unfinished = Task.CompletedTask;
-                while (Gather(connection))
-                    await connection.WriteAsync(_writer.Written, ct).AsTask().WaitAsync(WriteTimeout, options.TimeProvider, ct);
+                while (Gather()) await connection.WriteAsync(_writer.Written, ct).AsTask().WaitAsync(WriteTimeout, options.TimeProvider, ct);
                 isMine = false;
                 EndWriting();
                 await _work.WaitAsync(ct);
@@ -180,7 +179,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
     {
         try
         {
-            while (Gather(connection))
+            while (Gather())
             {
                 ValueTask write = connection.WriteAsync(_writer.Written, CancellationToken.None);
                 if (!write.IsCompletedSuccessfully)
@@ -200,14 +199,10 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         }
     }
 
-    private bool Gather(PeerConnection connection)
+    private bool Gather()
     {
         _writer.Clear();
-        while (_writer.WrittenCount < WriteBytes && _queue.TryTake(out RaftMessage? message))
-        {
-            if ((connection.KnowsRest ? message : RaftMessageCodec.WithoutRest(message)) is { } known) _writer.Add(known);
-        }
-
+        while (_writer.WrittenCount < WriteBytes && _queue.TryTake(out RaftMessage? message)) _writer.Add(message);
         return _writer.WrittenCount > 0;
     }
 

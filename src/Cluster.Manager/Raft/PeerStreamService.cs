@@ -30,7 +30,7 @@ internal sealed class PeerStreamService(PeerAdmission admission, RaftHost raft, 
             if (connection.Authorization.StatusCode != StatusCode.OK) throw new RpcException(connection.Authorization);
             PeerHeader? header = await PeerStreams.ReadFrameAsync(connection.Stream, PeerHeader.Parser, connection.Ended);
             MemberId from = admission.Admit(header, connection.Peer);
-            await PeerStreams.WriteFrameAsync(connection.Stream, new StreamAnswer { Accepted = true, KnowsRest = true }, connection.Ended);
+            await PeerStreams.WriteFrameAsync(connection.Stream, new StreamAnswer { Accepted = true }, connection.Ended);
             await ReceiveAsync(from, connection.Stream, connection.Ended);
             return;
         }

@@ -40,7 +40,7 @@ internal sealed class RaftHost
     private readonly List<(ulong Batch, TaskCompletionSource Synced)> _awaited = [];
     private int _turnIsTaken = 1;
     private Ticker? _ticker;
-    private volatile bool _isStopping, _isResting;
+    private volatile bool _isStopping;
     private ulong _leader;
     private int _ticksDue;
     private volatile RaftMembership _membership;
@@ -84,9 +84,6 @@ internal sealed class RaftHost
 
     /// <summary>The newest configuration that is known to be committed. Safe on any thread.</summary>
     public RaftMembership CommittedMembership => _committedMembership;
-
-    /// <summary>Whether the group rests, or this leader has no other member. Its end counts as progress. Safe on any thread.</summary>
-    public bool IsResting => _isResting;
 
     /// <summary>The leader, as far as this member knows. Safe on any thread.</summary>
     public MemberId Leader => new(Volatile.Read(ref _leader));
@@ -160,13 +157,6 @@ internal sealed class RaftHost
         await PostAsync(core => answer.SetResult(question(core)), ct);
         await UnlessEndedAsync(answer.Task, ct);
         return await answer.Task;
-    }
-
-    /// <inheritdoc cref="RaftCore.Wake"/>
-    public void Wake()
-    {
-        // With a full queue, Raft is not at rest.
-        if (_inputs.Writer.TryWrite(static (RaftCore core) => core.Wake())) TryRunIterations();
     }
 
     public Task<RaftStatus> DescribeAsync(CancellationToken ct) => AskAsync(static core => core.DescribeStatus(), ct);
@@ -256,12 +246,6 @@ internal sealed class RaftHost
     {
         // After a long pause (a stopped machine) more than one election's worth of ticks would only unseat a good leader.
         int due = Math.Min(Interlocked.Exchange(ref _ticksDue, 0), 5);
-        if (core.IsResting)
-        {
-            for (int i = core.TicksAtOnce; i > 0 && core.IsResting; i--) core.Tick();
-            return;
-        }
-
         for (int i = 0; i < due; i++) core.Tick();
     }
 
@@ -335,12 +319,9 @@ internal sealed class RaftHost
         FollowMembership();
 
         // A leader without other members has no heartbeats to send, and cannot lose its office.
-        bool isAlone = _core.Role == RaftRole.Leader && _membership.Members.Length == 1 && _committedMembership.Members.Length == 1;
-        _ticker!.Period = isAlone ? Timeout.InfiniteTimeSpan : TickLength * _core.TicksAtOnce;
-        bool hasWoken = _isResting && !isAlone && !_core.IsResting;
-        _isResting = isAlone || _core.IsResting;
+        _ticker!.IsPaused = _core.Role == RaftRole.Leader && _membership.Members.Length == 1 && _committedMembership.Members.Length == 1;
         if (ready.Messages.Count > 0) _transport.Send(ready.Messages);
-        if (ready.HasNews || hasWoken) _progressed(ready, snapshot);
+        if (ready.HasNews) _progressed(ready, snapshot);
     }
 
     private void FollowMembership()

@@ -47,14 +47,9 @@ public sealed record CommitNotice(MemberId From, MemberId To, ulong Term, LogPos
 /// <param name="Commit">The commit index, capped at what the leader knows the receiver holds.</param>
 /// <param name="Round">The newest read round. The response confirms leadership for all reads requested before the round
 /// began.</param>
-/// <param name="OffersRest">The leader has had no work for a while; see <see cref="RaftCore.IsResting"/>.</param>
-public sealed record Heartbeat(MemberId From, MemberId To, ulong Term, ulong Commit, ulong Round, bool OffersRest = false)
-    : RaftMessage(From, To, Term);
+public sealed record Heartbeat(MemberId From, MemberId To, ulong Term, ulong Commit, ulong Round) : RaftMessage(From, To, Term);
 
-public sealed record HeartbeatResponse(MemberId From, MemberId To, ulong Term, ulong Round, bool Rests = false) : RaftMessage(From, To, Term);
-
-/// <summary>A follower ends the group's rest. The others must hear it too, or they would not miss a lost leader in time to vote.</summary>
-public sealed record WakeUp(MemberId From, MemberId To, ulong Term) : RaftMessage(From, To, Term);
+public sealed record HeartbeatResponse(MemberId From, MemberId To, ulong Term, ulong Round) : RaftMessage(From, To, Term);
 
 /// <summary>
 /// Installs a snapshot on a member. The content travels separately: the sender's transport streams it on seeing this

@@ -71,15 +71,6 @@ public static class RaftMessageCodec
         }
     }
 
-    /// <summary>Returns what to send to a member whose program does not know the rest, if anything. Its leader then never rests.</summary>
-    public static RaftMessage? WithoutRest(RaftMessage message) => message switch
-    {
-        Heartbeat m => m with { OffersRest = false },
-        HeartbeatResponse m => m with { Rests = false },
-        WakeUp => null,
-        _ => message,
-    };
-
     /// <summary>The entries' data refers to <paramref name="bytes"/>, which must not change afterwards.</summary>
     /// <exception cref="InvalidDataException">The bytes are not a message, or are of a later version.</exception>
     public static RaftMessage Decode(ReadOnlyMemory<byte> bytes)
@@ -100,9 +91,6 @@ public static class RaftMessageCodec
             RaftMessageKind.CommitNotice => new CommitNotice(from, to, term, reader.ReadPosition(), reader.ReadUInt64()),
             RaftMessageKind.Heartbeat => new Heartbeat(from, to, term, reader.ReadUInt64(), reader.ReadUInt64()),
             RaftMessageKind.HeartbeatResponse => new HeartbeatResponse(from, to, term, reader.ReadUInt64()),
-            RaftMessageKind.RestOffer => new Heartbeat(from, to, term, reader.ReadUInt64(), reader.ReadUInt64(), OffersRest: true),
-            RaftMessageKind.RestResponse => new HeartbeatResponse(from, to, term, reader.ReadUInt64(), Rests: true),
-            RaftMessageKind.WakeUp => new WakeUp(from, to, term),
             RaftMessageKind.InstallSnapshot =>
                 new InstallSnapshot(from, to, term, new SnapshotMetadata(reader.ReadPosition(), MembershipCodec.Read(ref reader))),
             RaftMessageKind.TimeoutNow => new TimeoutNow(from, to, term),
@@ -138,9 +126,6 @@ public static class RaftMessageCodec
         AppendRequest => RaftMessageKind.AppendRequest,
         AppendResponse => RaftMessageKind.AppendResponse,
         CommitNotice => RaftMessageKind.CommitNotice,
-        Heartbeat { OffersRest: true } => RaftMessageKind.RestOffer,
-        HeartbeatResponse { Rests: true } => RaftMessageKind.RestResponse,
-        WakeUp => RaftMessageKind.WakeUp,
         Heartbeat => RaftMessageKind.Heartbeat,
         HeartbeatResponse => RaftMessageKind.HeartbeatResponse,
         InstallSnapshot => RaftMessageKind.InstallSnapshot,
@@ -166,7 +151,6 @@ internal enum RaftMessageKind : byte
     ReadIndexRequest = 9,
     ReadIndexResponse = 10,
     CommitNotice = 11,
-    RestOffer = 12,
-    RestResponse = 13,
-    WakeUp = 14,
+
+    // 12, 13 and 14 are reserved. Release d3ed8b64 sends them, but only over a stream whose receiver has set knows_rest (raft.proto).
 }

@@ -26,12 +26,6 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
 
     public void Answered() => (IsActive, HasAnswered) = (true, true);
 
-    /// <summary>The member has said so in its last answer to a heartbeat.</summary>
-    public bool Rests { get; set; }
-
-    /// <summary>The member has not answered since the last heartbeat at rest.</summary>
-    public bool OwesAnswer { get; set; }
-
     public ulong AcknowledgedRound { get; set; }
 
     public InFlightWindow InFlight { get; } = new(options.MaxInFlightAppends, options.MaxInFlightBytes);

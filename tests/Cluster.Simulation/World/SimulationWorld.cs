@@ -68,8 +68,6 @@ internal sealed class SimulationWorld
         {
             ElectionTicks = electionTicks,
             HeartbeatTicks = electionTicks / 5,
-            TicksBeforeRest = 2 * electionTicks,
-            RestHeartbeatTicks = 4 * electionTicks,
             StorageStallTicks = 4 * electionTicks,
             TrailingEntries = Plan.TrailingEntries,
             MaxUncommittedBytes = Plan.MaxUncommittedBytes,

@@ -29,8 +29,6 @@ public sealed class RaftWorld
             MaxUncommittedBytes = 20_000,
             TrailingEntries = Random.Next(0, 50),
             StorageStallTicks = 20,
-            TicksBeforeRest = Random.Next(1, 10),
-            RestHeartbeatTicks = Random.Next(4, 20),
         };
         _network = new SimulatedRaftNetwork(Timeline, Random, Coverage)
         {
@@ -154,7 +152,7 @@ public sealed class RaftWorld
         }
     }
 
-    /// <summary>Now and then the clients pause, so that faults meet a group at rest.</summary>
+    /// <summary>Now and then the clients pause, so that faults meet an idle group.</summary>
     private int ClientPause() => Random.Next(3_000) < Options.ClientMilliseconds ? 2_000 : 0;
 
     private void PlanClient() => Timeline.After(ClientPause() + Random.Next(1, (2 * Options.ClientMilliseconds) + 1), () =>

@@ -136,7 +136,6 @@ public sealed class SimulatedRaftMember
             return;
         if (PausedUntil <= _world.Timeline.Now)
         {
-            if (Core is { IsResting: true, Role: RaftRole.Leader }) _world.Coverage.Count("rest");
             Core.Tick();
             Pump();
         }

@@ -11,19 +11,18 @@ namespace Cluster.UnitTests.Manager;
 public sealed class LeaderClientTests
 {
     [Fact]
-    public async Task Call_to_a_silent_leader_wakes_raft_and_goes_to_the_next_leader()
+    public async Task Call_to_a_silent_leader_goes_to_the_next_leader()
     {
         HeldTime time = new(TimeSpan.FromSeconds(15)); // the call never times out
         Observed<Leadership> leadership = new(new(1, new(1), false));
         using ManagerChannels channels = new(static address => new(new() { Address = RpcAddress.Parse(address) }));
-        TaskCompletionSource woken = new();
         bool isGivenUp = false;
-        LeaderClient client = new(leadership, static _ => "127.0.0.1:9", channels, woken.SetResult, time);
+        LeaderClient client = new(leadership, static _ => "127.0.0.1:9", channels, time);
         AsyncUnaryCall<string> silent = new(
             new TaskCompletionSource<string>().Task, Task.FromResult(new Metadata()), static () => default, static () => [], () => isGivenUp = true);
 
         Task<string> answer = client.CallAsync(_ => silent, static _ => Task.FromResult("here"), mayForward: true, CancellationToken.None);
-        await woken.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.False(answer.IsCompleted);
         leadership.Publish(new(2, new(2), true));
 
         Assert.Equal("here", await answer.WaitAsync(TimeSpan.FromMinutes(1)));

@@ -15,7 +15,7 @@ public sealed class TickerTests
         await using Ticker ticker = new(TimeProvider.System, TimeSpan.FromMilliseconds(1), () =>
         {
             if (!made.Task.IsCompleted) return;
-            made.Task.Result.Period = Timeout.InfiniteTimeSpan;
+            made.Task.Result.IsPaused = true;
             ticks.Release();
         });
         made.SetResult(ticker);
@@ -25,7 +25,7 @@ public sealed class TickerTests
             Assert.True(await ticks.WaitAsync(Patience));
             await Task.Delay(5);
             Assert.Equal(0, ticks.CurrentCount);
-            ticker.Period = TimeSpan.FromMilliseconds(1);
+            ticker.IsPaused = false;
         }
 
         Assert.True(await ticks.WaitAsync(Patience)); // it is disposed during a pause

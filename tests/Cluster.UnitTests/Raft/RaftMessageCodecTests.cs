@@ -7,6 +7,9 @@ namespace Cluster.UnitTests.Raft;
 
 public sealed class RaftMessageCodecTests
 {
+    /// <summary><see cref="From"/>, <see cref="To"/> and term 3 on the wire.</summary>
+    private const string Header = "0100000000000000" + "ffffffffffffffff" + "0300000000000000";
+
     private static readonly MemberId From = new(1);
     private static readonly MemberId To = new(ulong.MaxValue);
 
@@ -20,9 +23,6 @@ public sealed class RaftMessageCodecTests
         new CommitNotice(From, To, 3, new LogPosition(4, 2), 9),
         new Heartbeat(From, To, 3, 8, 9),
         new HeartbeatResponse(From, To, 3, 9),
-        new Heartbeat(From, To, 3, 8, 9, OffersRest: true),
-        new HeartbeatResponse(From, To, 3, 9, Rests: true),
-        new WakeUp(From, To, 3),
         new InstallSnapshot(From, To, 3, new SnapshotMetadata(new LogPosition(4, 2), Membership.OfVoters(From, To))),
         new TimeoutNow(From, To, 3),
         new ReadIndexRequest(From, To, 3, 77),
@@ -70,6 +70,29 @@ public sealed class RaftMessageCodecTests
                 // The only way to refuse.
             }
         }
+    }
+
+    [Fact]
+    public void Exchanges_heartbeats_in_the_bytes_of_the_releases()
+    {
+        var heartbeat = Convert.FromHexString("0105" + Header + "0800000000000000" + "0900000000000000");
+        var response = Convert.FromHexString("0106" + Header + "0900000000000000");
+
+        Assert.Equal(new Heartbeat(From, To, 3, 8, 9), RaftMessageCodec.Decode(heartbeat));
+        Assert.Equal(heartbeat, RaftMessageCodec.Encode(new Heartbeat(From, To, 3, 8, 9)));
+        Assert.Equal(new HeartbeatResponse(From, To, 3, 9), RaftMessageCodec.Decode(response));
+        Assert.Equal(response, RaftMessageCodec.Encode(new HeartbeatResponse(From, To, 3, 9)));
+    }
+
+    /// <summary>Release d3ed8b64 reads these bytes as its own messages, so no new message may take their numbers.</summary>
+    [Theory]
+    [InlineData("010c" + Header + "0800000000000000" + "0900000000000000")]
+    [InlineData("010d" + Header + "0900000000000000")]
+    [InlineData("010e" + Header)]
+    public void Does_not_reuse_the_kinds_that_a_release_had(string hex)
+    {
+        var e = Assert.Throws<InvalidDataException>(() => RaftMessageCodec.Decode(Convert.FromHexString(hex)));
+        Assert.Contains("Unknown Raft message kind", e.Message, StringComparison.Ordinal);
     }
 
     [Fact]

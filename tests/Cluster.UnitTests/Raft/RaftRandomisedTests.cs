@@ -13,7 +13,7 @@ public sealed class RaftRandomisedTests(ITestOutputHelper output)
     [
         "acknowledged", "crash", "crash of leader", "crash of all", "crash with unsynced writes", "disk full", "duplicated", "isolated",
         "isolated one way", "joined sync", "joint change", "lost", "partition", "pause", "proposal lost", "read", "read refused", "simple change",
-        "rest", "slow disk", "snapshot saved", "snapshot sent", "storm", "terms", "transfer", "unreachable",
+        "slow disk", "snapshot saved", "snapshot sent", "storm", "terms", "transfer", "unreachable",
     ];
 
     [Fact]

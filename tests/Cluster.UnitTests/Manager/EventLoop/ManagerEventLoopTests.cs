@@ -175,7 +175,7 @@ public sealed class ManagerEventLoopTests
                 StoreSnapshot.Empty, 0, new SequencerOptions(), new CountingIds(), new Random(1), new StoppedTime(),
                 NullLogger<ManagerEventLoop>.Instance);
             Raft = new(new MemberId(1), _storage, log, new Random(1), NoTransport.Instance, new StoppedTime(), (_, _) => { });
-            _running = Control.RunAsync(Raft, static () => TimeSpan.FromHours(1), static () => TimeSpan.Zero, _stopping.Token);
+            _running = Control.RunAsync(Raft, static () => TimeSpan.FromHours(1), _stopping.Token);
         }
 
         public ManagerEventLoop Control { get; }

@@ -4,6 +4,7 @@ using Cluster.Manager.Raft;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Store;
+using Google.Protobuf;
 using Xunit;
 using ManagerInfo = Cluster.Model.Objects.ManagerInfo;
 using NodeCertificate = Cluster.Model.Objects.NodeCertificate;
@@ -78,6 +79,19 @@ public sealed class PeerAdmissionTests
     [Fact]
     public Task Lets_a_member_in_whose_row_names_its_node() =>
         CheckAsync(null, prepare: member => member.Book.Follow([new Change(Table.Nodes, null, Row(2, PeerMember.NodeOf(2)))]));
+
+    /// <summary>With knows_rest in the answer, a caller of release d3ed8b64 would send messages that this version cannot read.</summary>
+    [Fact]
+    public async Task Accepts_a_stream_without_asking_for_the_reserved_messages()
+    {
+        await using PeerGroup group = new(1);
+        await group.Members[0].StartAsync();
+        await using RawPeer peer = await RawPeer.OpenAsync(group.Members[0].Port, group.Authority.Issue(PeerMember.NodeOf(2)));
+
+        StreamAnswer answer = await peer.AskAsync(HeaderOf(group));
+
+        Assert.Equal(new StreamAnswer { Accepted = true }.ToByteArray(), answer.ToByteArray());
+    }
 
     [Fact]
     public async Task Ends_a_stream_that_brings_what_is_no_message()

@@ -53,22 +53,6 @@ public sealed class PeerGroupTests
     }
 
     [Fact]
-    public async Task Comes_to_rest_and_replaces_a_leader_that_is_lost_then()
-    {
-        await using PeerGroup group = new(3);
-        await group.FormAsync();
-        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(2));
-        PeerMember first;
-        while (!await (first = await group.LeaderAsync()).Raft.AskAsync(static core => core.IsResting, timeout.Token))
-            await Task.Delay(100, timeout.Token);
-        await first.StopAsync();
-
-        await group.WriteAsync("after");
-
-        await group.EvenAsync("after", group.Members.Where(m => m != first));
-    }
-
-    [Fact]
     public async Task Hands_leadership_over_when_asked()
     {
         await using PeerGroup group = new(3);

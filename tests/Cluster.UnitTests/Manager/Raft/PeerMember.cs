@@ -93,8 +93,7 @@ internal sealed class PeerMember(PeerGroup group, ulong id, string directory, Ss
         Book = new PeerBook(new PeerBookFile(directory, options, group.Log.CreateLogger<PeerBookFile>()));
         Transport = new PeerTransport(options, Book, _storage, group.Log);
         Raft = new RaftHost(
-            Id, _storage, recovered, new Random((int)id), Transport, TimeProvider.System, Take,
-            new RaftOptions { TrailingEntries = 0, TicksBeforeRest = 10 });
+            Id, _storage, recovered, new Random((int)id), Transport, TimeProvider.System, Take, new RaftOptions { TrailingEntries = 0 });
         Transport.Attach(Raft);
         Authorizer authorizer = new(group.Authority.Trust, default, () => StoreSnapshot.Empty, () => true, () => true);
         PeerAdmission admission = new(options, Book, Raft, authorizer);

@@ -68,7 +68,9 @@ export default {
   'No task found': 'Kein Task gefunden',
   'On the same node': 'Auf demselben Knoten',
 
-  'Terminal input': 'Eingabe des Terminals',
+  'Terminal input': 'Terminal-Eingabe',
+  'Too much output to announce. Navigate to the rows to read them.':
+    'Zu viel Ausgabe zum Vorlesen. Navigieren Sie zu den Zeilen, um sie zu lesen.',
   'The command exited with code {code}.': 'Der Befehl wurde mit Exit-Code {code} beendet.',
   'The connection was closed.': 'Die Verbindung wurde geschlossen.',
   'Shift+Tab leaves the terminal. Ctrl+C copies selected text, and Ctrl+V pastes.':

@@ -44,7 +44,7 @@ class Session {
       for await (const [name, event] of eventsOf(response)) {
         if (name === 'trouble') return event.error;
         if (name === 'exit') return t('The command exited with code {code}.', event);
-        if (name === 'output') show(decoder.decode(bytesOf(event.data), {stream: true}));
+        if (name === 'output') await show(decoder.decode(bytesOf(event.data), {stream: true}));
         if (name === 'key') this.key = event.key;
         this.flush();
       }
@@ -57,8 +57,7 @@ class Session {
     }
   }
 
-  type(text) {
-    const bytes = new TextEncoder().encode(text);
+  type(bytes) {
     for (let at = 0; at < bytes.length; at += mostBytesInPost) {
       const typed = String.fromCharCode(...bytes.subarray(at, at + mostBytesInPost));
       const last = this.waiting.at(-1);
@@ -129,6 +128,7 @@ class TaskShell extends HTMLElement {
     removeEventListener('pagehide', this.leave);
     this.leave();
     this.terminal?.dispose();
+    this.terminal = null;
     this.bar = null;
   }
 
@@ -139,12 +139,10 @@ class TaskShell extends HTMLElement {
   async open(command, user) {
     this.leave();
     this.terminal?.dispose();
+    this.replaceChildren(this.bar);
     const terminal = this.terminal =
-      new Terminal(text => session.type(text), (columns, rows) => session.send({columns, rows}));
-    this.replaceChildren(terminal.element, this.bar);
-    terminal.fit();
-    const {columns, rows} = terminal.screen;
-    const session = this.session = new Session({task: this.getAttribute('of'), command, user, columns, rows});
+      new Terminal(this, bytes => session.type(bytes), (columns, rows) => session.send({columns, rows}));
+    const session = this.session = new Session({task: this.getAttribute('of'), command, user, ...terminal.size});
     this.draw(null);
     terminal.focus();
     const end = await session.run(text => terminal.write(text));

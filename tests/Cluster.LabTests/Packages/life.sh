@@ -42,6 +42,7 @@ for page in man1/cluster-service-ls.1 man7/cluster-manual.7 man7/cluster-network
     zcat "/usr/share/man/$page.gz" | grep -q '^.SH NAME' || fail "the manual has no page $page"
 done
 [[ -e /usr/share/doc/cluster/quickstart.md && -e /usr/share/doc/cluster/images/dashboard.png ]] || fail "the package lacks pages of docs/"
+grep -q '^npm package @xterm/xterm ' /usr/share/doc/cluster/npm-licences.txt || fail "the package lacks the licence of xterm.js"
 [[ -e /usr/share/man/man8/clusterd.8.gz ]] || fail "the unit names a manual that is not there"
 grep -qx 'LimitCORE=0:infinity' /lib/systemd/system/clusterd.service || fail "the unit lets a process that holds keys leave core dumps"
 # systemd is not here, but on the machine outside, which sees this one's programs for that.

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
+using Cluster.Dashboard;
 using Cluster.UnitTests.Architecture;
 using Xunit;
 
@@ -57,13 +58,25 @@ public sealed partial class PageFileTests
         select $"{script.Name}: {literal.Value}");
 
     [Fact]
-    public void Every_file_that_the_page_names_is_one_of_its_own() => Assert.Empty(
+    public void Every_file_that_the_page_names_is_embedded() => Assert.Empty(
         from file in Files
         from Match reference in Reference().Matches(file.Value)
-        where !Files.ContainsKey(reference.Groups["name"].Value.TrimStart('.', '/'))
+        where PageFile.Find(reference.Groups["name"].Value.TrimStart('.', '/')) is null
         select $"{file.Key}: {reference.Value}");
 
-    /// <summary>The rest of the 300 KB is for the state of a large cluster.</summary>
+    [Theory]
+    [InlineData("xterm.js")]
+    [InlineData("xterm.css")]
+    [InlineData("xterm-fit.js")]
+    [InlineData("xterm-unicode11.js")]
+    public void A_file_of_an_npm_package_starts_with_its_licence(string name)
+    {
+        string header = Encoding.UTF8.GetString(PageFile.Find(name)!.Content).Split("*/")[0];
+        Assert.StartsWith("/*! npm package @xterm/", header, StringComparison.Ordinal);
+        Assert.Contains("Permission is hereby granted", header, StringComparison.Ordinal);
+    }
+
+    /// <summary>The rest of the 300 KB is for the state of a large cluster. xterm.js loads only with a shell.</summary>
     [Fact]
     public void All_files_together_are_small() => Assert.InRange(Files.Values.Sum(PackedSizeOf), 1, 120_000);
 

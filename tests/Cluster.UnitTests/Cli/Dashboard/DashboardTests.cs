@@ -45,6 +45,7 @@ public sealed class DashboardTests : IAsyncLifetime
     [Theory]
     [InlineData("", "text/html", "<cluster-app>")]
     [InlineData("app.js", "text/javascript", "customElements.define")]
+    [InlineData("xterm.js", "text/javascript", " as Terminal}")]
     [InlineData("style.css", "text/css", "color-scheme: light dark")]
     [InlineData("icon.svg", "image/svg+xml", "<svg")]
     public async Task Shows_the_page_where_only_its_own_scripts_run(string path, string type, string part)
@@ -55,6 +56,7 @@ public sealed class DashboardTests : IAsyncLifetime
         Assert.Contains(part, await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         string policy = response.Headers.GetValues("Content-Security-Policy").Single();
         Assert.StartsWith("default-src 'none'; script-src 'self';", policy, StringComparison.Ordinal);
+        Assert.DoesNotContain("unsafe-", policy, StringComparison.Ordinal);
     }
 
     [Theory]

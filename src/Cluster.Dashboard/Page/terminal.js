@@ -9,7 +9,7 @@ import {Unicode11Addon} from './xterm-unicode11.js';
 const scrollbackLines = 1000;
 const hyperlinkCommand = 8;
 
-/** Beyond this backlog the shell stops reading, so that Ctrl+C ends a flood of output soon. */
+/** Beyond this backlog the shell stops reading, which slows the command down. xterm.js would discard a flood. */
 const maxPendingCharacters = 128 * 1024;
 
 const palette = {

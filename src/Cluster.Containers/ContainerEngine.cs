@@ -1,4 +1,3 @@
-using Cluster.Containers.Build;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Copies;
 using Cluster.Containers.Files;
@@ -8,7 +7,6 @@ using Cluster.Containers.Logs.Forwarding;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Registries;
 using Cluster.Containers.Runtime;
-using Cluster.Containers.Snapshots;
 using Cluster.Containers.Spec;
 using Cluster.Model.Objects;
 using Microsoft.Extensions.Logging;
@@ -36,9 +34,7 @@ public sealed class ContainerEngine : IDisposable
     private readonly ImagePuller _puller;
     private readonly ImageStore _images;
     private readonly VolumeStore _volumes;
-    private readonly VolumePool _pool;
-    private readonly ContainerFreezer _freezer;
-    private readonly VolumeSnapshots _snapshots;
+    private readonly MountMaker _mounts;
     private readonly LogCollector _logs;
     private readonly LogCollectorLock? _collectorLock;
     private readonly LogForwarders _forwarders;
@@ -48,8 +44,6 @@ public sealed class ContainerEngine : IDisposable
     private readonly StrayShims _strays;
     private readonly OutputRescue _rescue;
     private readonly ContainerStreams _streams;
-    private readonly ImageBuilder _builder;
-    private readonly VolumeWatchdog _watchdog;
 
     /// <exception cref="ArgumentException">A path is not absolute, or too long for a socket.</exception>
     public ContainerEngine(ContainerEngineOptions options, TimeProvider timeProvider, ILoggerFactory loggers)
@@ -90,64 +84,30 @@ public sealed class ContainerEngine : IDisposable
         SecretsTmpfs secrets = new(_paths.Secrets);
         TaskCalls tasks = new(_client, timeProvider);
         Cgroups cgroups = new(options.Namespace, host.IsCgroupV2);
-        _watchdog = new VolumeWatchdog(Path.Combine(options.RunDirectory, "volume-leases"), cgroups.Parents);
-        _pool = new VolumePool(_paths.Volumes, usesImage: true);
-        _freezer = new ContainerFreezer(options.RunDirectory, cgroups.Gate, timeProvider);
-        NamedVolumes named = new(_volumes, _client, static () => []);
-        _snapshots = new VolumeSnapshots(
-            _volumes, _pool, _freezer,
-            async (volume, ct) => [.. (await named.ContainersAsync(volume, ct)).Select(cgroups.FreezerOf).OfType<string>()],
-            timeProvider, loggers.CreateLogger<VolumeSnapshots>());
-        _snapshots.IsPinned = volume => Needs().Any(need => need.Volumes.Contains(volume));
-        _snapshots.Resume();
         TaskInventory inventory = new(_client, tasks, _volumes, files, _logs);
         TaskSnapshots snapshots = new(_client, _images);
-        BuildImageStore workshop = new(_client, blobs, reader, _images, installer, host.Architecture);
-        LayerMaker layers = new(_client, tasks, blobs, _paths.Builds, timeProvider);
-        Build.Mounts.StepMounts.RemoveLeftovers(_paths.Builds, _paths.Secrets);
-        Build.Mounts.CacheDirectories caches = new(Path.Combine(_paths.Builds, "caches"), timeProvider);
-        RunStep runStep =
-            new(workshop, _images, snapshots, layers, caches, (_paths.Builds, _paths.Secrets), timeProvider);
-        _builder = new ImageBuilder(
-            blobs, _images, workshop, leases, runStep, layers, new StepCache(_client, timeProvider), caches,
-            _paths.Builds, timeProvider);
-        MountMaker mounts = new(_volumes, _snapshots, _images, snapshots, new TaskMounts(_paths.Mounts), files);
+        _mounts = new MountMaker(_volumes, _images, snapshots, new TaskMounts(_paths.Mounts), files);
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
         ShimProcesses shims = new(_paths, options.Namespace);
         _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
         ContainerMaker maker = new(
-            _paths, _client, _images, snapshots, mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays, timeProvider,
+            _paths, _client, _images, snapshots, _mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays, timeProvider,
             loggers.CreateLogger<ContainerMaker>());
         int parallelStarts = options.ParallelStarts > 0 ? options.ParallelStarts : 2 * Environment.ProcessorCount;
         _checker = new HealthChecker(_client, tasks, files, cgroups, parallelStarts, timeProvider);
         CommandRunner commands = new(_client, tasks, files, cgroups, timeProvider);
         _rescue = new OutputRescue(shims, tasks, _streams, _logs, timeProvider, loggers.CreateLogger<OutputRescue>());
         _runtime = new ContainerdRuntime(
-            _client, _images, maker, mounts, tasks, _checker, commands, inventory, _volumes, files, secrets, _logs, _forwarders, _streams, _rescue,
-            cgroups, new ContainerRoots(_images, snapshots, mounts, files, tasks, cgroups), shims.Kill, host, parallelStarts, timeProvider,
+            _client, _images, maker, _mounts, tasks, _checker, commands, inventory, _volumes, files, secrets, _logs, _forwarders, _streams, _rescue,
+            cgroups, new ContainerRoots(_images, snapshots, _mounts, files, tasks, cgroups), shims.Kill, host, parallelStarts, timeProvider,
             loggers.CreateLogger<ContainerdRuntime>());
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
+        Parts = new EngineParts(options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes);
     }
 
     public ILocalRuntime Runtime => _runtime;
 
     public IImageStore Images => _images;
-
-    /// <summary>What the agent needs to copy and move volumes.</summary>
-    public VolumeRuntime VolumeRuntime => new(_snapshots, _watchdog, _volumes.Has, _images.EnsureAsync);
-
-    public IImageBuilder Builder => _builder;
-
-    public IVolumeStore Volumes => new NamedVolumes(_volumes, _client, () => Needs()) { Snapshots = _snapshots };
-
-    /// <summary>The snapshots of volumes, and their files.</summary>
-    public IVolumeFiles Snapshots => _snapshots;
-
-    /// <summary>The way to the snapshots of other nodes. Null if there is none.</summary>
-    public ISnapshotSource? ClusterSnapshots
-    {
-        set => _snapshots.Source = value;
-    }
 
     /// <summary>The directory in which each volume has a subdirectory with its name.</summary>
     public string VolumeDirectory => _paths.Volumes;
@@ -156,7 +116,7 @@ public sealed class ContainerEngine : IDisposable
     /// Returns the needs of containers that are tracked elsewhere and may not be created yet. Their images and volumes
     /// are kept.
     /// </summary>
-    public Func<IEnumerable<ContainerNeeds>> Needs { private get; set; } = static () => [];
+    public Func<IEnumerable<ContainerNeeds>> Needs { internal get; set; } = static () => [];
 
     /// <summary>Raised when a volume is added to <see cref="VolumesOfServices"/>.</summary>
     public event Action? VolumesChanged
@@ -178,6 +138,8 @@ public sealed class ContainerEngine : IDisposable
     {
         set => _puller.ClusterImages = value;
     }
+
+    internal EngineParts Parts { get; }
 
     internal StrayShims Strays => _strays;
 
@@ -224,7 +186,7 @@ public sealed class ContainerEngine : IDisposable
         Task[] parts =
         [
             _supervisor.RunAsync(ending.Token), KeepLogsAsync(ending.Token), _strays.RunAsync(ending.Token), _rescue.RunAsync(ending.Token),
-            Sweeper.RunAsync(ending.Token), _snapshots.RunAsync(ending.Token),
+            Sweeper.RunAsync(ending.Token),
         ];
         await Task.WhenAny(parts);
         await ending.CancelAsync();
@@ -246,14 +208,14 @@ public sealed class ContainerEngine : IDisposable
 
     /// <summary>
     /// Cleans up after tests and benchmarks: removes every container, image, log and volume of this node, and stops a
-    /// supervised containerd and deletes its data. containerd must be responding. Ends <see cref="RunAsync"/>.
+    /// supervised containerd and deletes its data. containerd must be responding, and no volume pool may be mounted.
+    /// Ends <see cref="RunAsync"/>.
     /// </summary>
     public async Task DestroyAsync(CancellationToken ct)
     {
         _collectorLock?.Abolish();
         await _cleaner.CleanAsync(ct);
         await _supervisor.ShutDownAsync(ct);
-        _pool.Release(force: true);
         _cleaner.RemoveDirectories();
     }
 
@@ -267,11 +229,16 @@ public sealed class ContainerEngine : IDisposable
         _images.Dispose();
         _unpacker.Dispose();
         _registry.Dispose();
-        _freezer.Dispose();
         _volumes.Dispose();
         _client.Dispose();
         _collectorLock?.Dispose();
-        _watchdog.Dispose();
+    }
+
+    /// <summary>Enables the containers of backup jobs. Call it before <see cref="RunAsync"/>.</summary>
+    internal void Attach(IVolumeBackups backups)
+    {
+        _images.Backups = backups;
+        _mounts.Backups = backups;
     }
 
     private async Task<Registry?> FindRegistryAsync(string name, CancellationToken ct)

@@ -6,6 +6,8 @@ using Cluster.Agent.Images;
 using Cluster.Agent.Standalone;
 using Cluster.Agent.Volumes;
 using Cluster.Containers;
+using Cluster.Containers.Build;
+using Cluster.Containers.Snapshots;
 using Cluster.Daemon.Metrics;
 using Cluster.Daemon.Wiring;
 using Cluster.Manager.EventLoop;
@@ -88,6 +90,7 @@ internal static partial class DaemonProgram
             },
             time,
             loggers);
+        using VolumeEngine volumes = new(engine, time, loggers);
         using NetworkDriver network = new(
             new NetworkOptions
             {
@@ -109,7 +112,7 @@ internal static partial class DaemonProgram
             VolumeDirectory = engine.VolumeDirectory,
             Runtime = engine.Runtime,
             Images = engine.Images,
-            Volumes = engine.Volumes,
+            Volumes = volumes.Store,
             Networks = network,
             BridgeSubnet = () => network.BridgeSubnet,
             Ids = new SystemIds(),
@@ -117,14 +120,14 @@ internal static partial class DaemonProgram
             Logger = loggers.CreateLogger<StandaloneContainers>(),
         });
         engine.Needs = () => containers.Needs;
-        DaemonRoles roles = new(options, engine, network, containers, heap, Version, time, loggers);
+        DaemonRoles roles = new(options, engine, volumes, network, containers, heap, Version, time, loggers);
         NodeHost host = new(
             node,
             roles,
             [
-                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(engine.Volumes, containers), StandaloneContainers.Bind(containers),
-                StandaloneContainers.BindNetworks(containers), BuildServices.Bind(engine.Builder, containers),
-                new VolumeRequests(engine.Volumes, engine.Snapshots, containers).Bind(),
+                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(volumes.Store, containers), StandaloneContainers.Bind(containers),
+                StandaloneContainers.BindNetworks(containers), BuildServices.Bind(BuildEngine.Create(engine, time), containers),
+                new VolumeRequests(volumes.Store, volumes.Snapshots, containers).Bind(),
             ],
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), time, loggers);
 
@@ -136,7 +139,7 @@ internal static partial class DaemonProgram
             Proxy = proxy,
         };
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct), last = new();
-        Task running = engine.RunAsync(last.Token);
+        Task[] engines = [engine.RunAsync(last.Token), volumes.RunAsync(last.Token)];
         Task[] parts =
         [
             host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token),
@@ -146,7 +149,7 @@ internal static partial class DaemonProgram
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),
             ServeAsync("--metrics-addr", options.MetricsAddress, (address, token) => MetricsServer.RunAsync(address, metrics, roles, token)),
         ];
-        Task first = await Task.WhenAny([running, .. parts]);
+        Task first = await Task.WhenAny([.. engines, .. parts]);
         await ending.CancelAsync();
         bool isShutdown = ct.IsCancellationRequested
             && (File.Exists(Path.Combine(options.RunDirectory, "removing")) // left by the Debian package's prerm
@@ -155,7 +158,7 @@ internal static partial class DaemonProgram
         if (isShutdown) proxy.Dismiss();
         if (isShutdown) await engine.StopAllAsync(CancellationToken.None); // behind the parts: nobody notes that they end, or starts others
         await last.CancelAsync(); // until then somebody keeps the logs: containers write on
-        await EndAsync(WaitTimeout, running);
+        await EndAsync(WaitTimeout, engines);
         await first;
 
         Task EndAsync(TimeSpan timeout, params Task[] ended) =>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Cluster.Containers.Containerd;
+using Cluster.Containers.Images;
 using Cluster.Containers.Wire.Leases;
 using Grpc.Core;
 
@@ -13,7 +14,7 @@ namespace Cluster.Containers.Build;
 internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvider)
 {
     /// <summary>The prefix of the cache's lease ids.</summary>
-    public const string Prefix = "build-step-";
+    public const string Prefix = ImageLeases.BuildStepPrefix;
 
     private const string Digest = "cluster.digest", ChainId = "cluster.chain", Size = "cluster.size", CreatedAt = "cluster.created";
 

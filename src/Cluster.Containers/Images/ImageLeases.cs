@@ -17,6 +17,9 @@ internal sealed partial class ImageLeases(ContainerdClient client, BlobStore blo
     /// <summary>The ids of all these leases begin with this.</summary>
     public const string Prefix = "image-";
 
+    /// <summary>The prefix of the leases that hold the build cache.</summary>
+    public const string BuildStepPrefix = "build-step-";
+
     private static readonly TimeSpan Duration = TimeSpan.FromDays(1);
 
     private readonly ConcurrentDictionary<string, bool> _inUse = new(StringComparer.Ordinal);

@@ -26,6 +26,9 @@ internal sealed partial class ImageStore(
 
     public event Action? Changed;
 
+    /// <summary>Null if this engine has no volume snapshots.</summary>
+    public Mounts.IVolumeBackups? Backups { get; set; }
+
     public async Task<IReadOnlyList<string>> LoadAsync(Stream archive, CancellationToken ct)
     {
         try
@@ -206,7 +209,7 @@ internal sealed partial class ImageStore(
     {
         if (filter == ImageFilter.Any)
         {
-            await leases.EndAsync(Build.StepCache.Prefix, ct);
+            await leases.EndAsync(ImageLeases.BuildStepPrefix, ct);
             await leases.ReleaseAbandonedAsync(ct);
         }
 
@@ -224,9 +227,9 @@ internal sealed partial class ImageStore(
     {
         ImageReference image = Parse(reference);
         if (await TargetAsync(image, ct) is not null) return;
-        if (reference == VolumeSnapshotNames.ResticImage)
+        if (reference == VolumeSnapshotNames.ResticImage && Backups is { } backups)
         {
-            await using Stream archive = await Snapshots.ResticImage.PackAsync(ct);
+            await using Stream archive = await backups.PackImageAsync(ct);
             await LoadAsync(archive, ct);
             return;
         }

@@ -9,7 +9,7 @@ internal sealed class Cgroups(string containerNamespace, bool isV2, string mount
 
     public bool IsV2 => isV2;
 
-    public Snapshots.FreezeGate Gate { get; } = new();
+    public FreezeGate Gate { get; } = new();
 
     public string PathOf(TaskId taskId) => $"/cluster/{containerNamespace}/{taskId}";
 

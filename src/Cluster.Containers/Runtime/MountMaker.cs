@@ -7,8 +7,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>Prepares a container's mounts: volumes, images, and subpaths of them.</summary>
-internal sealed class MountMaker(
-    VolumeStore volumes, Snapshots.VolumeSnapshots views, ImageStore images, TaskSnapshots snapshots, TaskMounts parts, EtcFiles files)
+internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSnapshots snapshots, TaskMounts parts, EtcFiles files)
 {
     private const string Memory = "tmpfs";
 
@@ -16,6 +15,9 @@ internal sealed class MountMaker(
     /// The tmpfs(5) options that have no value. All other options without a value are generic mount options.
     /// </summary>
     private static readonly string[] MemoryWords = ["noswap", "inode32", "inode64"];
+
+    /// <summary>Null if this engine has no volume snapshots.</summary>
+    public IVolumeBackups? Backups { get; set; }
 
     /// <summary>Prevents the removal of the volumes until the container has been created.</summary>
     public IDisposable Hold(MountPlan plan) => volumes.Hold(plan.Volumes.Select(static volume => volume.Name));
@@ -56,7 +58,8 @@ internal sealed class MountMaker(
             return StorageMount.Of(storage, volume.Target, volume.IsReadOnly);
         }
 
-        if (volume.Subpath == VolumeSnapshotNames.Subpath) return MountPlan.Of(volume, await views.ViewAsync(volume.Name, taskId, ct));
+        if (volume.Subpath == VolumeSnapshotNames.Subpath && Backups is { } backups)
+            return MountPlan.Of(volume, await backups.ViewAsync(volume.Name, taskId, ct));
         string path = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
         if (volume.Subpath.Length == 0) return MountPlan.Of(volume, path);
         using SafeFileHandle directory = Interop.OpenDirectoryPath(path);

@@ -2,6 +2,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Standalone;
 using Cluster.Api.Roles;
 using Cluster.Containers;
+using Cluster.Containers.Snapshots;
 using Cluster.Manager;
 using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.EventLoop;
@@ -17,8 +18,8 @@ namespace Cluster.Daemon.Wiring;
 
 /// <summary>Implements a node's roles with Cluster.Manager and Cluster.Agent.</summary>
 internal sealed class DaemonRoles(
-    DaemonOptions options, ContainerEngine engine, NetworkDriver network, StandaloneContainers containers, HeapTrimmer heap, string version,
-    TimeProvider timeProvider, ILoggerFactory loggers)
+    DaemonOptions options, ContainerEngine engine, VolumeEngine volumeEngine, NetworkDriver network, StandaloneContainers containers,
+    HeapTrimmer heap, string version, TimeProvider timeProvider, ILoggerFactory loggers)
     : INodeRoles
 {
     private volatile RunningManager? _manager;
@@ -82,7 +83,7 @@ internal sealed class DaemonRoles(
 
     public Task<IAgentRole> StartAgentAsync(AgentRoleOptions settings, CancellationToken ct) =>
         Task.FromResult<IAgentRole>(_agent = new RunningAgent(
-            settings, options, engine, network, containers, ForgetSecrets, version, timeProvider, loggers));
+            settings, options, engine, volumeEngine, network, containers, ForgetSecrets, version, timeProvider, loggers));
 
     public Task RemoveTasksAsync(CancellationToken ct)
     {

@@ -5,6 +5,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.Standalone;
 using Cluster.Containers;
+using Cluster.Containers.Snapshots;
 using Cluster.Containers.Mounts;
 using Cluster.Metrics;
 using Cluster.Model.Ids;
@@ -30,6 +31,7 @@ internal sealed class RunningAgent : IAgentRole
     private static readonly TimeSpan MaxConnectionAge = TimeSpan.FromHours(1);
 
     private readonly ContainerEngine _engine;
+    private readonly VolumeEngine _volumeEngine;
     private readonly NetworkDriver _network;
     private readonly StandaloneContainers _containers;
     private readonly AgentHost _host;
@@ -42,6 +44,7 @@ internal sealed class RunningAgent : IAgentRole
         AgentRoleOptions settings,
         DaemonOptions options,
         ContainerEngine engine,
+        VolumeEngine volumeEngine,
         NetworkDriver network,
         StandaloneContainers containers,
         Action filesDropped,
@@ -50,6 +53,7 @@ internal sealed class RunningAgent : IAgentRole
         ILoggerFactory loggers)
     {
         (_engine, _network, _containers) = (engine, network, containers);
+        _volumeEngine = volumeEngine;
         Directory.CreateDirectory(settings.StateDirectory);
         DispatcherClient dispatcher = new(new DispatcherClientOptions
         {
@@ -73,7 +77,7 @@ internal sealed class RunningAgent : IAgentRole
             StatePath = Path.Combine(settings.StateDirectory, "tasks"),
             Runtime = containers.RuntimeOfCluster,
             Images = engine.Images,
-            Volumes = engine.VolumeRuntime,
+            Volumes = volumeEngine.Runtime,
             Networks = containers.NetworksOfCluster,
             Others = containers,
             Proxy = network.Proxy,
@@ -97,7 +101,7 @@ internal sealed class RunningAgent : IAgentRole
                     SharedVolumes = volumes.Where(static volume => volume.IsShared).Select(static volume => volume.Name)
                         .Take(NodeDescription.MaxVolumes).ToValueList(),
                     CopiesVolumes = true,
-                    SnapshotLack = engine.Snapshots.Lack ?? "",
+                    SnapshotLack = volumeEngine.Snapshots.Lack ?? "",
                     AllowedPrivileges = options.Allowed.ToValueList(),
                     Generic = options.Generic,
                     Images = await _images.ListAsync(ct),
@@ -112,7 +116,7 @@ internal sealed class RunningAgent : IAgentRole
                     CsiBoot = _csi.Boot,
                 };
             },
-            VolumeRequests = new Agent.Volumes.VolumeRequests(engine.Volumes, engine.Snapshots, containers),
+            VolumeRequests = new Agent.Volumes.VolumeRequests(volumeEngine.Store, volumeEngine.Snapshots, containers),
             FilesDropped = filesDropped,
             TimeProvider = timeProvider,
             Logger = loggers.CreateLogger<AgentHost>(),
@@ -123,7 +127,7 @@ internal sealed class RunningAgent : IAgentRole
         containers.TellManagers = _host.DescribeNow;
         engine.ClusterImages = new ClusterImages(
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
-        engine.ClusterSnapshots = new Agent.Volumes.ClusterSnapshots(
+        volumeEngine.ClusterSnapshots = new Agent.Volumes.ClusterSnapshots(
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
         Completion = RunAsync(settings.DataPathPort, _stopping.Token);
     }
@@ -202,7 +206,7 @@ internal sealed class RunningAgent : IAgentRole
         _engine.VolumesChanged -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
-        _engine.ClusterSnapshots = null;
+        _volumeEngine.ClusterSnapshots = null;
         await Completion.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 }

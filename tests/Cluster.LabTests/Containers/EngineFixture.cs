@@ -3,6 +3,7 @@ using System.Text;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Containers;
+using Cluster.Containers.Snapshots;
 using Cluster.LabTests.Labs;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
@@ -28,6 +29,8 @@ public sealed class EngineFixture : IAsyncLifetime
     };
 
     public ContainerEngine Engine { get; private set; } = null!;
+
+    public VolumeEngine Volumes { get; private set; } = null!;
 
     public IContainerRuntime Runtime => Engine.Runtime;
 
@@ -138,10 +141,11 @@ public sealed class EngineFixture : IAsyncLifetime
     private async Task StartAsync()
     {
         Engine = new ContainerEngine(Options, TimeProvider.System, NullLoggerFactory.Instance);
+        Volumes = new VolumeEngine(Engine, TimeProvider.System, NullLoggerFactory.Instance);
         _running = Engine.RunAsync(_stopping.Token);
 
         // A user's command may come at once, and waits for containerd.
-        await Engine.Volumes.ListAsync(withSize: false, Ct);
+        await Volumes.Store.ListAsync(withSize: false, Ct);
         Task first = await Task.WhenAny(_running, Engine.WaitReadyAsync(Ct));
         await first;
     }
@@ -158,6 +162,7 @@ public sealed class EngineFixture : IAsyncLifetime
             // as asked
         }
 
+        Volumes.Dispose();
         Engine.Dispose();
         _stopping.Dispose();
         _stopping = new CancellationTokenSource();

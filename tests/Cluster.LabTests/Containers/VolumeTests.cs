@@ -13,7 +13,7 @@ public sealed class VolumeTests(EngineFixture fixture)
     [Fact]
     public async Task Keeps_a_volume_as_long_as_a_container_has_it()
     {
-        IVolumeStore volumes = fixture.Engine.Volumes;
+        IVolumeStore volumes = fixture.Volumes.Store;
         await volumes.CreateAsync(Name, VolumeSettings.None, EngineFixture.Ct);
         ContainerPlan plan = EngineFixture.Plan(new ContainerSpec
         {
@@ -52,7 +52,7 @@ public sealed class VolumeTests(EngineFixture fixture)
     [Fact]
     public async Task Is_what_its_options_say_and_goes_by_its_labels()
     {
-        IVolumeStore volumes = fixture.Engine.Volumes;
+        IVolumeStore volumes = fixture.Volumes.Store;
         VolumeSettings settings = new(
             Labels.Empty.With("team", "web"), new VolumeStorage { FileSystem = "tmpfs", Device = "tmpfs", Options = "size=64k,nosuid" });
         await volumes.CreateAsync("memory", settings, EngineFixture.Ct);
@@ -91,7 +91,7 @@ public sealed class VolumeTests(EngineFixture fixture)
     [Fact]
     public async Task Gives_a_container_a_part_of_a_volume()
     {
-        IVolumeStore volumes = fixture.Engine.Volumes;
+        IVolumeStore volumes = fixture.Volumes.Store;
         await volumes.CreateAsync("parts", VolumeSettings.None, EngineFixture.Ct);
         string path = (await volumes.ListAsync(withSize: false, EngineFixture.Ct)).Single(volume => volume.Name == "parts").Path;
         Directory.CreateDirectory(Path.Combine(path, "a", "b"));

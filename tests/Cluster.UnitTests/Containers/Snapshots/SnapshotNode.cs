@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Mounts;
+using Cluster.Containers.Runtime;
 using Cluster.Containers.Snapshots;
 using Cluster.Model.Ids;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,3 +1,4 @@
+using Cluster.Compose.Build;
 using Cluster.Compose.Documents;
 using Cluster.Compose.Sections;
 using Cluster.Compose.Variables;

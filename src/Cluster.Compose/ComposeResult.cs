@@ -1,3 +1,5 @@
+using Cluster.Compose.Build;
+
 namespace Cluster.Compose;
 
 /// <param name="Stack">Null if there is an error.</param>

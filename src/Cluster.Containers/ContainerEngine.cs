@@ -8,6 +8,7 @@ using Cluster.Containers.Mounts;
 using Cluster.Containers.Registries;
 using Cluster.Containers.Runtime;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
 using Cluster.Model.Objects;
 using Microsoft.Extensions.Logging;
 

@@ -1,8 +1,8 @@
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Images;
-using Cluster.Containers.Mounts;
 using Cluster.Containers.Runtime;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
 
 namespace Cluster.Containers;
 

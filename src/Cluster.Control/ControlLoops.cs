@@ -7,6 +7,7 @@ using Cluster.Control.Orchestrator;
 using Cluster.Control.Routes;
 using Cluster.Control.Scaling;
 using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 
 namespace Cluster.Control;
 

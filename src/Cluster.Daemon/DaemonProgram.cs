@@ -5,9 +5,8 @@ using Cluster.Agent.Hosting;
 using Cluster.Agent.Images;
 using Cluster.Agent.Standalone;
 using Cluster.Agent.Volumes;
+using Cluster.Build;
 using Cluster.Containers;
-using Cluster.Containers.Build;
-using Cluster.Containers.Snapshots;
 using Cluster.Daemon.Metrics;
 using Cluster.Daemon.Wiring;
 using Cluster.Manager.EventLoop;
@@ -15,6 +14,7 @@ using Cluster.Network;
 using Cluster.Node;
 using Cluster.Proxy.Hosting;
 using Cluster.Rpc.Server.Listening;
+using Cluster.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon;

@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.DockerApi.Build;
+using Cluster.DockerApi.Build.BuildKit;
 using Cluster.DockerApi.Containers;
+using Cluster.DockerApi.Images;
 using Cluster.DockerApi.Machine;
 using Cluster.DockerApi.Networks;
 using Cluster.DockerApi.Nodes;
@@ -12,6 +14,7 @@ using Cluster.DockerApi.Streams;
 using Cluster.DockerApi.Swarm;
 using Cluster.DockerApi.Tasks;
 using Cluster.DockerApi.Tls;
+using Cluster.DockerApi.Volumes;
 using Cluster.Model.States;
 using Cluster.Rpc.Server.Listening;
 using Grpc.Core;
@@ -57,7 +60,7 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         _options = options;
         _node = Connect(caller: null);
         _router = RoutesOver(_node);
-        new BuildKit.BuildKitRoutes(_node).AddTo(_router); // only connections of the socket can be taken over
+        new BuildKitRoutes(_node).AddTo(_router); // only connections of the socket can be taken over
         WebApplicationBuilder builder = EmbeddedServer.CreateBuilderForClients();
         builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = endPoint => endPoint is UnixDomainSocketEndPoint
             ? UnixListener.Bind(options.SocketPath!, Mode, options.GiveSocket)

@@ -1,5 +1,6 @@
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.DockerFormat;
 

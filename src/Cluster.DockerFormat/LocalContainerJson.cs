@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.DockerFormat.Volumes;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Time;

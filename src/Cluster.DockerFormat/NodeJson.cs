@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.DockerFormat.Csi;
 using Cluster.Model.Objects;
 
 namespace Cluster.DockerFormat;

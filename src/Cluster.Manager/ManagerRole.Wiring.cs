@@ -10,11 +10,14 @@ using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.Csi;
 using Cluster.Manager.Dispatcher;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Images;
+using Cluster.Manager.Logs;
 using Cluster.Manager.Membership;
 using Cluster.Manager.Metrics;
 using Cluster.Manager.NodeRelay;
 using Cluster.Manager.Raft;
 using Cluster.Manager.Routes;
+using Cluster.Manager.Volumes;
 using Cluster.Raft;
 using Cluster.Raft.Members;
 using Cluster.Raft.Storage;
@@ -118,7 +121,7 @@ public sealed partial class ManagerRole
             Services =
             [
                 V1.Control.BindService(control),
-                Logs.BindService(logs),
+                V1.Logs.BindService(logs),
                 V1.Exec.BindService(exec),
                 Watch.BindService(watch),
                 RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Cluster.Agent.Networking;
+using Cluster.Agent.Routes;
 using Cluster.Model.Addresses;
 using Cluster.Model.Routes;
 

@@ -1,4 +1,3 @@
-using Cluster.Agent.Runtime;
 using Cluster.Agent.Standalone;
 using Grpc.Core;
 

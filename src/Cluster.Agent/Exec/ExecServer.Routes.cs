@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Cluster.Agent.Networking;
+using Cluster.Agent.Routes;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Google.Protobuf;

@@ -1,4 +1,5 @@
 using Cluster.Agent.Hosting;
+using Cluster.Agent.Metrics;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Api.Codec;

@@ -4,6 +4,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
+using Cluster.Agent.Volumes;
 using Cluster.Metrics;
 using Microsoft.Extensions.Logging;
 

@@ -1,8 +1,10 @@
 using System.Net.Sockets;
 using Cluster.Agent.Networking;
+using Cluster.Agent.Routes;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.Standalone;
+using Cluster.Agent.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Hosting;

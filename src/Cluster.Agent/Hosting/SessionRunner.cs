@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Cluster.Agent.Exec;
 using Cluster.Agent.Logs;
+using Cluster.Agent.Scaling;
 using Cluster.Agent.Session;
 using Cluster.Agent.Tasks;
 using Microsoft.Extensions.Logging;

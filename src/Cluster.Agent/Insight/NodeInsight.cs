@@ -1,3 +1,4 @@
+using Cluster.Agent.Metrics;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Api.Codec;

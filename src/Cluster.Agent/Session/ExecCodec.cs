@@ -1,5 +1,4 @@
 using Cluster.Agent.Runtime;
-using Cluster.Api.Codec;
 
 namespace Cluster.Agent.Session;
 

@@ -2,6 +2,7 @@ using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Standalone;
 

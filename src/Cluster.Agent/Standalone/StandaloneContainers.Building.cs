@@ -1,3 +1,4 @@
+using Cluster.Agent.Build;
 using Cluster.Agent.Runtime;
 
 namespace Cluster.Agent.Standalone;

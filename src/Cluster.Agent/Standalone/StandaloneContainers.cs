@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cluster.Agent.Build;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Model.Naming;

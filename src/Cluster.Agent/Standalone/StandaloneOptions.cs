@@ -1,5 +1,6 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Standalone;

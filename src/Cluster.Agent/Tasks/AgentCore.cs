@@ -1,6 +1,6 @@
-using Cluster.Agent.Networking;
 using Cluster.Agent.Session;
 using Cluster.Agent.State;
+using Cluster.Agent.Volumes;
 using Cluster.Api.Codec;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 

@@ -1,5 +1,6 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Session;
+using Cluster.Agent.Volumes;
 
 namespace Cluster.Agent.Tasks;
 

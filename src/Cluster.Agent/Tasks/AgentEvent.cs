@@ -1,5 +1,6 @@
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
+using Cluster.Agent.Volumes;
 
 namespace Cluster.Agent.Tasks;
 

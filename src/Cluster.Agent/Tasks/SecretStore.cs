@@ -1,5 +1,3 @@
-using Cluster.Agent.Runtime;
-
 namespace Cluster.Agent.Tasks;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.Tasks;

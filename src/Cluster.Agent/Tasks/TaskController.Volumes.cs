@@ -1,3 +1,4 @@
+using Cluster.Agent.Volumes;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.Tasks;

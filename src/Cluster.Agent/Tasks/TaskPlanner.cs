@@ -1,6 +1,7 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Model.SystemCalls;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Tasks;
 

@@ -3,10 +3,12 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.Standalone;
 using Cluster.Api.V1;
+using Cluster.Model.Volumes;
 using Google.Protobuf;
 using Grpc.Core;
 using ExecInput = Cluster.Agent.Runtime.ExecInput;
 using Task = System.Threading.Tasks.Task;
+using V1 = Cluster.Api.V1;
 
 namespace Cluster.Agent.Volumes;
 
@@ -24,31 +26,31 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
     {
         VolumeRequest request = VolumeRequest.Parser.ParseFrom(message.Span);
         (string volume, string? snapshot) = (request.Volume, request.Snapshot.Length > 0 ? request.Snapshot : null);
-        if (request.Action is VolumeAction.Take or VolumeAction.RemoveSnapshot
+        if (request.Action is V1.VolumeAction.Take or V1.VolumeAction.RemoveSnapshot
             && VolumeSnapshotNames.IsCopy(request.Snapshot))
             throw new RuntimeException(
                 "snapshots whose names begin with copy- belong to copies and moves", IsTemporary: false);
         await (request.Action switch
         {
-            VolumeAction.List => AnswerAsync(client, await ListAsync(request, ct), ct),
-            VolumeAction.Remove => RemoveAsync(volume, ct),
-            VolumeAction.Take => TakeAsync(volume, request.Snapshot, ct),
-            VolumeAction.RemoveSnapshot => files.RemoveAsync(volume, request.Snapshot, ct),
-            VolumeAction.Restore when request.NewVolume.Length > 0 =>
+            V1.VolumeAction.List => AnswerAsync(client, await ListAsync(request, ct), ct),
+            V1.VolumeAction.Remove => RemoveAsync(volume, ct),
+            V1.VolumeAction.Take => TakeAsync(volume, request.Snapshot, ct),
+            V1.VolumeAction.RemoveSnapshot => files.RemoveAsync(volume, request.Snapshot, ct),
+            V1.VolumeAction.Restore when request.NewVolume.Length > 0 =>
                 files.RestoreAsNewAsync(volume, request.Snapshot, request.NewVolume, ct),
-            VolumeAction.Restore => RestoreAsync(request, ct),
-            VolumeAction.Save => SendAsync(client, archive => files.SaveAsync(volume, snapshot, archive, ct), ct),
-            VolumeAction.Load => ReceiveAsync(client, archive => files.LoadAsync(volume, archive, ct), ct),
-            VolumeAction.Find => files.UseAsync(volume, snapshot, tree => tree.Find(request.Path) is { } found
+            V1.VolumeAction.Restore => RestoreAsync(request, ct),
+            V1.VolumeAction.Save => SendAsync(client, archive => files.SaveAsync(volume, snapshot, archive, ct), ct),
+            V1.VolumeAction.Load => ReceiveAsync(client, archive => files.LoadAsync(volume, archive, ct), ct),
+            V1.VolumeAction.Find => files.UseAsync(volume, snapshot, tree => tree.Find(request.Path) is { } found
                 ? AnswerAsync(client, StandaloneContainerService.ToProto(found), ct)
                 : Task.CompletedTask, ct),
-            VolumeAction.Read => files.UseAsync(
+            V1.VolumeAction.Read => files.UseAsync(
                 volume, snapshot, tree =>
                     SendAsync(client, archive => tree.ReadAsync(request.Path, archive, ct), ct), ct),
-            VolumeAction.Write => files.UseAsync(
+            V1.VolumeAction.Write => files.UseAsync(
                 volume, null, tree =>
                     ReceiveAsync(client, archive => tree.WriteAsync(request.Path, archive, ct), ct), ct),
-            VolumeAction.Send =>
+            V1.VolumeAction.Send =>
                 SendAsync(client, output => files.SendAsync(volume, request.Snapshot, request.Bases, output, ct), ct),
             _ => throw new RuntimeException("the node's version of clusterd cannot do this", IsTemporary: false),
         });

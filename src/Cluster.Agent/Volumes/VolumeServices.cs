@@ -2,7 +2,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Standalone;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 using Grpc.Core;
 using static Cluster.Agent.Hosting.LocalRpcErrors;
 

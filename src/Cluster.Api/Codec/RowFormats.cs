@@ -1,4 +1,5 @@
 using Cluster.Model.Csi;
+using Cluster.Model.Volumes;
 using Case = Cluster.Api.Storage.Row.RowOneofCase;
 
 namespace Cluster.Api.Codec;

@@ -1,4 +1,5 @@
 using Cluster.Cli.Backups;
+using Cluster.Cli.Build;
 using Cluster.Cli.Certificates;
 using Cluster.Cli.Completion;
 using Cluster.Cli.Containers;

@@ -5,7 +5,6 @@ using Cluster.Cli.Contexts;
 using Cluster.Cli.Networks;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
-using Cluster.Model.Objects;
 using Grpc.Core;
 using SecretKind = Cluster.Model.States.SecretKind;
 using ServiceMode = Cluster.Model.States.ServiceMode;

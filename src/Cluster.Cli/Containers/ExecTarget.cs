@@ -1,6 +1,5 @@
 using Cluster.Api.V1;
 using Cluster.Model.Naming;
-using Cluster.Model.Objects;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
 

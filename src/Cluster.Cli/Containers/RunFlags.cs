@@ -2,6 +2,7 @@ using Cluster.Cli.Services.Flags;
 using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Containers;
 

@@ -1,10 +1,12 @@
 using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Nodes;
+using Cluster.Cli.Scaling;
 using Cluster.Cli.Services;
 using Cluster.Cli.Stacks;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
+using Cluster.Model.Volumes;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
 using VolumeClaim = Cluster.Api.V1.VolumeClaim;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
-using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;

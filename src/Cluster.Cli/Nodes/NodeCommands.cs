@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Tasks;
 using Cluster.Model.Objects;
+using Cluster.Model.Volumes;
 using Grpc.Core;
 using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 

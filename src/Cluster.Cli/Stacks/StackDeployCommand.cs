@@ -1,8 +1,10 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Build;
 using Cluster.Cli.Routes;
 using Cluster.Cli.Services;
 using Cluster.Cli.Services.Flags;
 using Cluster.Compose;
+using Cluster.Compose.Build;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
 using StackSpec = Cluster.Model.Specs.StackSpec;
 

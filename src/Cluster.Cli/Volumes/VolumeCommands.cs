@@ -1,5 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes.Csi;
+using Cluster.Cli.Csi;
+using Cluster.DockerFormat.Csi;
+using Cluster.DockerFormat.Volumes;
 using Labels = Cluster.Model.Specs.Labels;
 
 namespace Cluster.Cli.Volumes;
@@ -154,7 +156,7 @@ internal sealed class VolumeInspectCommand : VolumeCommand
         json["Node"] = node.Found.NodeName;
         json["Services"] = JsonText.Of(node.Found.Services.GetValueOrDefault(volume.Name, "").Split(',', StringSplitOptions.RemoveEmptyEntries));
         json["Snapshots"] = JsonText.Of(
-            node.SnapshotsOf(volume.Name).Select(static one => one.Name).Where(static name => !Model.Specs.VolumeSnapshotNames.IsCopy(name)));
+            node.SnapshotsOf(volume.Name).Select(static one => one.Name).Where(static name => !Model.Volumes.VolumeSnapshotNames.IsCopy(name)));
         json["SnapshotLack"] = node.Found.Lack;
         (json["Copies"], json["Move"], json["Loss"]) = (state?.Copies ?? "", state?.Progress ?? "", state?.Loss ?? "");
         return json;

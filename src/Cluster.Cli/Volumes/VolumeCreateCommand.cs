@@ -1,8 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes.Csi;
-using Cluster.Model.Validation;
+using Cluster.Cli.Csi;
+using Cluster.Model.Volumes;
 using Labels = Cluster.Model.Specs.Labels;
-using VolumeStorage = Cluster.Model.Specs.VolumeStorage;
+using VolumeStorage = Cluster.Model.Volumes.VolumeStorage;
 
 namespace Cluster.Cli.Volumes;
 

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Csi;
 using Cluster.Rpc;
 using Google.Protobuf;
 using Grpc.Core;
@@ -112,7 +113,7 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
     {
         List<VolumeNode> nodes =
             await ListAsync(daemon, new ListNodeVolumesRequest { Volume = volume, Node = node ?? "" }, ct);
-        if (nodes.All(one => one.Find(volume) is null) && await Csi.CsiVolumeLists.FindAsync(daemon, volume, node, ct) is { } csi)
+        if (nodes.All(one => one.Find(volume) is null) && await CsiVolumeLists.FindAsync(daemon, volume, node, ct) is { } csi)
             throw new CliException($"volume {volume} belongs to the CSI driver {csi.Spec.Driver}: only a service that mounts it reaches its files");
         if (snapshot is null)
             return Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null)
@@ -245,7 +246,7 @@ internal abstract class VolumeCommand : CliCommand
 
     /// <summary>Returns null if the name does not mean a volume of a CSI driver.</summary>
     protected Task<Model.Csi.CsiVolume?> FindCsiAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct) =>
-        Csi.CsiVolumeLists.FindAsync(daemon, name, flags.GetValue(NodeFlag), ct);
+        CsiVolumeLists.FindAsync(daemon, name, flags.GetValue(NodeFlag), ct);
 
     protected Task<List<VolumeNode>> ListNodesAsync(
         ParseResult flags, DaemonConnection daemon, string volume, bool withSize, CancellationToken ct) =>

@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes.Csi;
+using Cluster.Cli.Csi;
 using Cluster.Model.Specs;
+using Cluster.Model.Volumes;
 using Labels = Cluster.Model.Specs.Labels;
 
 namespace Cluster.Cli.Volumes;

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes.Csi;
+using Cluster.Cli.Csi;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Volumes;
 
@@ -67,7 +68,7 @@ internal sealed class SnapshotListCommand : VolumeCommand
         await VolumeNode.WarnAsync(Context, nodes);
         IEnumerable<JsonObject> rows =
             nodes.SelectMany(static node => node.Found.Snapshots.Select(snapshot => (node, snapshot)))
-            .Where(one => flags.GetValue(_all) || !Model.Specs.VolumeSnapshotNames.IsCopy(one.snapshot.Name))
+            .Where(one => flags.GetValue(_all) || !VolumeSnapshotNames.IsCopy(one.snapshot.Name))
             .OrderBy(static one => one.snapshot.Volume, StringComparer.Ordinal)
             .ThenBy(static one => one.snapshot.TakenAtTicks)
             .Select(one => new JsonObject

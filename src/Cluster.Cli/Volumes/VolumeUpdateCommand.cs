@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Csi;
 using CopyPolicy = Cluster.Model.Volumes.CopyPolicy;
 
 namespace Cluster.Cli.Volumes;
@@ -6,7 +7,7 @@ namespace Cluster.Cli.Volumes;
 /// <summary><c>volume update</c>: changes how many copies a volume has, and how often they are made.</summary>
 internal sealed class VolumeUpdateCommand : CliCommand
 {
-    private readonly Csi.CsiUpdateFlags _csi;
+    private readonly CsiUpdateFlags _csi;
     private readonly VolumeCopyFlags _copies;
     private readonly Argument<string> _volume;
 
@@ -14,13 +15,13 @@ internal sealed class VolumeUpdateCommand : CliCommand
         : base(context, "update", "Change the copies of a local volume, or the availability and size of a CSI driver's volume")
     {
         _copies = new VolumeCopyFlags(this, isUpdate: true);
-        _csi = new Csi.CsiUpdateFlags(this);
+        _csi = new CsiUpdateFlags(this);
         _volume = One("VOLUME", "A volume's name");
     }
 
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
         !_csi.AreGiven(flags) ? _copies.UpdateAsync(flags.GetRequiredValue(_volume), flags, daemon, Context, ct)
-        : _copies.AreGiven(flags) ? throw new CliException(Csi.CsiUpdateFlags.NoCopies)
+        : _copies.AreGiven(flags) ? throw new CliException(CsiUpdateFlags.NoCopies)
         : _csi.UpdateAsync(flags.GetRequiredValue(_volume), flags, daemon, Context, ct);
 }
 

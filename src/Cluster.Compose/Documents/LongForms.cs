@@ -1,6 +1,7 @@
 using Cluster.Compose.Export;
 using Cluster.Compose.Sections;
 using Cluster.Compose.Yaml;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Compose.Documents;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Compose.Scaling;
 
 namespace Cluster.Compose.Export;
 
@@ -19,7 +20,7 @@ internal static class DeployWriter
             .Map("rollback_config", Policy(service.Rollback));
         if (!service.Mode.IsGlobal()) map.Number("replicas", service.Replicas, absent: 1);
         if (service.Scaling is { } scaling)
-            map.Map(Sections.ScalingSection.Key, Sections.ScalingSection.Write(scaling));
+            map.Map(ScalingSection.Key, ScalingSection.Write(scaling));
         if (service.Schedule is { } schedule) map.Map("x-cluster-schedule", Schedule(schedule));
         return map;
     }

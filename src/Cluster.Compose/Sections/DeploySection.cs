@@ -1,3 +1,4 @@
+using Cluster.Compose.Scaling;
 using Cluster.Model.Placement;
 
 namespace Cluster.Compose.Sections;

@@ -1,4 +1,6 @@
+using Cluster.Compose.Volumes;
 using Cluster.Model.Csi;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Compose.Sections;
 

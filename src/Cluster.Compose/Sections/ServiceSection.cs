@@ -1,3 +1,5 @@
+using Cluster.Compose.Build;
+using Cluster.Compose.Routes;
 using Cluster.Model.Placement;
 using Cluster.Model.Validation;
 

@@ -1,3 +1,5 @@
+using Cluster.Compose.Build;
+using Cluster.Compose.Volumes;
 using Cluster.Model.Validation;
 
 namespace Cluster.Compose.Sections;

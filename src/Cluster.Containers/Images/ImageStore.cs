@@ -1,10 +1,12 @@
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Registries;
+using Cluster.Containers.Volumes;
 using Cluster.Containers.Wire.Images;
 using Cluster.Containers.Wire.Types;
 using Cluster.Model;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
+using Cluster.Model.Volumes;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -27,7 +29,7 @@ internal sealed partial class ImageStore(
     public event Action? Changed;
 
     /// <summary>Null if this engine has no volume snapshots.</summary>
-    public Mounts.IVolumeBackups? Backups { get; set; }
+    public IVolumeBackups? Backups { get; set; }
 
     public async Task<IReadOnlyList<string>> LoadAsync(Stream archive, CancellationToken ct)
     {

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Cluster.Containers.Images;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Containers.Mounts;
 

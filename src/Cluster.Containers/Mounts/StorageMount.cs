@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Containers.Spec;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Containers.Mounts;
 

@@ -7,6 +7,7 @@ using Cluster.Containers.Logs;
 using Cluster.Containers.Logs.Forwarding;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
 using Cluster.Containers.Wire.Containers;
 using Cluster.Containers.Wire.Tasks;
 using Cluster.Model.Parsing;

@@ -1,4 +1,5 @@
 using Cluster.Containers.Spec;
+using Cluster.Model.Volumes;
 using Grpc.Core;
 
 namespace Cluster.Containers.Runtime;

@@ -1,7 +1,9 @@
 using Cluster.Containers.Devices;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Containers.Runtime;
 

@@ -2,6 +2,8 @@ using Cluster.Containers.Files;
 using Cluster.Containers.Images;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
+using Cluster.Model.Volumes;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Runtime;

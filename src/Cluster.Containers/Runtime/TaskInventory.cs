@@ -1,7 +1,7 @@
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Files;
 using Cluster.Containers.Logs;
-using Cluster.Containers.Mounts;
+using Cluster.Containers.Volumes;
 using Cluster.Containers.Wire.Containers;
 using Cluster.Containers.Wire.Leases;
 using Cluster.Containers.Wire.Snapshots;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Cluster.Control.CertificateAuthority;
+using Cluster.Control.Volumes;
 using Cluster.Model.Validation;
 
 namespace Cluster.Control.Api;

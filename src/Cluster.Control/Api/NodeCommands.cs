@@ -1,5 +1,5 @@
 using Cluster.Control.Allocator;
-using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 using Cluster.Model.Validation;
 
 namespace Cluster.Control.Api;

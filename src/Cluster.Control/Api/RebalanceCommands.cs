@@ -1,5 +1,6 @@
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 
 namespace Cluster.Control.Api;
 

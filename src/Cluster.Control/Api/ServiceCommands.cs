@@ -1,6 +1,7 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Routes;
+using Cluster.Control.Volumes;
 using Cluster.Model.Hashing;
 using Cluster.Model.Scaling;
 

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Cluster.Control.Api;
 using Cluster.Control.Dispatcher;
-using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 using Cluster.Model.Addresses;
 using Cluster.Model.Validation;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Cluster.Control.Allocator;
 using Cluster.Control.CertificateAuthority;
-using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 using Cluster.Model.Addresses;
 using Cluster.Model.Validation;
 

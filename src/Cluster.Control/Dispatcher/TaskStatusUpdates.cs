@@ -1,6 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Orchestrator;
-using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 using Cluster.Model.Validation;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 

@@ -1,6 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Csi;
-using Cluster.Model.Parsing;
+using Cluster.Control.Volumes;
 using Cluster.Model.Placement;
 using Cluster.Model.SystemCalls;
 

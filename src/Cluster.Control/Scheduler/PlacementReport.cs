@@ -1,3 +1,5 @@
+using Cluster.Control.Volumes;
+
 namespace Cluster.Control.Scheduler;
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Cluster.Control.Orchestrator;
+using Cluster.Control.Volumes;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Control.Scheduler;

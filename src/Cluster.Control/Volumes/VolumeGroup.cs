@@ -1,5 +1,3 @@
-using Cluster.Control.Scheduler;
-
 namespace Cluster.Control.Volumes;
 
 /// <summary>

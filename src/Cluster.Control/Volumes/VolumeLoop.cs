@@ -1,5 +1,4 @@
 using Cluster.Control.Orchestrator;
-using Cluster.Control.Scheduler;
 
 namespace Cluster.Control.Volumes;
 

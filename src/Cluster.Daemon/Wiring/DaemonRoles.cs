@@ -2,7 +2,6 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Standalone;
 using Cluster.Api.Roles;
 using Cluster.Containers;
-using Cluster.Containers.Snapshots;
 using Cluster.Manager;
 using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.EventLoop;
@@ -12,6 +11,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Network;
 using Cluster.Node.Roles;
+using Cluster.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon.Wiring;

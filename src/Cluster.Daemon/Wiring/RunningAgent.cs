@@ -5,7 +5,6 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.Standalone;
 using Cluster.Containers;
-using Cluster.Containers.Snapshots;
 using Cluster.Containers.Mounts;
 using Cluster.Metrics;
 using Cluster.Model.Ids;
@@ -15,6 +14,7 @@ using Cluster.Model.States;
 using Cluster.Network;
 using Cluster.Node.Roles;
 using Cluster.Rpc;
+using Cluster.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Daemon.Wiring;

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.DockerApi.Containers;
-using Cluster.DockerApi.Machine;
+using Cluster.DockerApi.Images;
 using Cluster.DockerApi.Services;
 using Cluster.Rpc;
 using Google.Protobuf;

@@ -28,11 +28,11 @@ internal sealed class NodeConnection(string socket, TimeProvider time, IIdSource
 
     public LocalNode.LocalNodeClient Node => new(_channel);
 
-    public Images.ImagesClient Images => new(_channel);
+    public Api.V1.Images.ImagesClient Images => new(_channel);
 
     public Builds.BuildsClient Builds => new(_channel);
 
-    public Volumes.VolumesClient Volumes => new(_channel);
+    public Api.V1.Volumes.VolumesClient Volumes => new(_channel);
 
     /// <summary>The client for this machine's standalone containers.</summary>
     public LocalContainers.LocalContainersClient Containers => new(_channel);

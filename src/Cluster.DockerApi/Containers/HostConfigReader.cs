@@ -4,6 +4,7 @@ using Cluster.DockerApi.Services;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 
 namespace Cluster.DockerApi.Containers;
 

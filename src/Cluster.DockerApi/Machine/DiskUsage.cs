@@ -1,5 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.DockerApi.Containers;
+using Cluster.DockerApi.Images;
+using Cluster.DockerFormat.Volumes;
 using Cluster.Model.Time;
 
 namespace Cluster.DockerApi.Machine;

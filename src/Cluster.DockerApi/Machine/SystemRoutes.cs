@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.DockerApi.Containers;
 using Cluster.DockerApi.Swarm;
+using Cluster.DockerFormat.Volumes;
 using Grpc.Core;
 
 namespace Cluster.DockerApi.Machine;

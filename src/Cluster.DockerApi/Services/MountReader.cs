@@ -1,6 +1,7 @@
 using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.DockerApi.Services;
 

@@ -99,7 +99,7 @@ internal sealed partial class ControlService
         {
             if (request.Node.Length > 0 == request.Service.Length > 0)
                 throw Replies.Refused(ErrorKind.Invalid, "node or service: give one of them");
-            IEnumerable<Model.Objects.VolumeClaim> claims = request.Node.Length > 0
+            IEnumerable<Model.Volumes.VolumeClaim> claims = request.Node.Length > 0
                 ? view.VolumeClaimsOfNode(Lookup.Node(view, request.Node, self).OrThrow().Id)
                 : view.VolumeClaimsOfService(request.Service);
             return new ListVolumeClaimsResponse

@@ -6,6 +6,7 @@ using Cluster.Control.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Images;
 using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
 using Cluster.Model.States;

@@ -4,6 +4,7 @@ using Cluster.Control.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.Dispatcher;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Logs;
 using Cluster.Manager.Membership;
 using Cluster.Manager.NodeRelay;
 using Cluster.Manager.Raft;

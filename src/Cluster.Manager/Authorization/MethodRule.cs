@@ -16,7 +16,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
         {
             V1.CertificateAuthority.Descriptor, V1.Control.Descriptor, V1.Dispatcher.Descriptor, V1.Exec.Descriptor, ExecRelay.Descriptor,
             V1.Insight.Descriptor,
-            ImageRelay.Descriptor, LogRelay.Descriptor, Logs.Descriptor, Managers.Descriptor, RaftPeers.Descriptor, V1.Usage.Descriptor,
+            ImageRelay.Descriptor, LogRelay.Descriptor, V1.Logs.Descriptor, Managers.Descriptor, RaftPeers.Descriptor, V1.Usage.Descriptor,
             VolumeData.Descriptor, VolumeRelay.Descriptor,
             RouteControl.Descriptor,
             Watch.Descriptor,

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Model.Hashing;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Cluster.Model.Addresses;
 using Cluster.Model.Csi;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Model.Objects;
 

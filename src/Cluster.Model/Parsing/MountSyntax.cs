@@ -1,3 +1,5 @@
+using Cluster.Model.Volumes;
+
 namespace Cluster.Model.Parsing;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Cluster.Model.Volumes;
+
 namespace Cluster.Model.Specs;
 
 /// <summary>A mount in a container: a bind mount, a local or cluster volume, a tmpfs or an image's files.</summary>

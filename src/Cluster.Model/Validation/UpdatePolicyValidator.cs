@@ -1,4 +1,5 @@
 using Cluster.Model.Parsing;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Model.Validation;
 

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Threading.Channels;
-using Cluster.Agent.Networking;
+using Cluster.Agent.Routes;
 using Cluster.Api.Codec;
 using Cluster.Metrics;
 using Cluster.Model.Objects;

@@ -3,10 +3,10 @@ using System.Text;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Containers;
-using Cluster.Containers.Snapshots;
 using Cluster.LabTests.Labs;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
+using Cluster.Volumes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,5 +1,7 @@
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using Cluster.Containers.Mounts;
+using Cluster.Containers.Volumes;
 using Cluster.Model.States;
 using Xunit;
 

@@ -1,6 +1,8 @@
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Xunit;
 
 namespace Cluster.LabTests.Containers;

@@ -25,7 +25,7 @@ internal static class ContainerdSearch
         ListTasksResponse tasks = await client.Tasks.ListAsync(new ListTasksRequest(), cancellationToken: ct);
         ListResponse leases = await client.Leases.ListAsync(new ListRequest(), cancellationToken: ct);
         ILookup<bool, Lease> ofBuildCache = leases.Leases.ToLookup(
-            lease => lease.Id.StartsWith(Cluster.Containers.Build.StepCache.Prefix, StringComparison.Ordinal));
+            lease => lease.Id.StartsWith(Cluster.Containers.Images.ImageLeases.BuildStepPrefix, StringComparison.Ordinal));
         IEnumerable<string> cachedLayers = ofBuildCache[true].SelectMany(lease => lease.Labels.Values);
 
         // An interrupted pull keeps its lease and its layers for the next one.

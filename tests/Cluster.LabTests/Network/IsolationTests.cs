@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;

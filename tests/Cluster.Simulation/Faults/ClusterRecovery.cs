@@ -1,6 +1,5 @@
 using Cluster.Control.Api;
 using Cluster.Model.Objects;
-using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Raft;
 using Cluster.Raft.Members;

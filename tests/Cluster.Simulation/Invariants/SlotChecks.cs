@@ -1,6 +1,5 @@
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
-using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Simulation.World;
 using Cluster.Store;

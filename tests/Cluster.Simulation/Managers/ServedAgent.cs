@@ -4,7 +4,6 @@ using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Model.Ids;
-using Cluster.Model.Objects;
 using Cluster.Simulation.Invariants;
 using Cluster.Simulation.World;
 using Cluster.Store;

@@ -1,5 +1,4 @@
 using Cluster.Model.Ids;
-using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 using Cluster.Model.Volumes;

@@ -1,6 +1,7 @@
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.Tasks;
+using Cluster.Agent.Volumes;
 using Cluster.Api.Codec;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;

@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Volumes;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;

@@ -1,6 +1,6 @@
 using Cluster.Control.Api;
 using Cluster.Control.CertificateAuthority;
-using Cluster.Control.Scheduler;
+using Cluster.Control.Volumes;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;

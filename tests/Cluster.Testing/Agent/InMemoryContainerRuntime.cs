@@ -4,6 +4,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Testing.Agent;
 

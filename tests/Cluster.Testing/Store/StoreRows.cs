@@ -5,6 +5,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Time;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Testing.Store;
 

@@ -1,4 +1,4 @@
-using Cluster.Agent.Hosting;
+using Cluster.Agent.Images;
 using Cluster.Agent.Runtime;
 using Cluster.Testing.Agent;
 using Cluster.UnitTests.Testing;

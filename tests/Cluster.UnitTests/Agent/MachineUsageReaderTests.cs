@@ -1,4 +1,4 @@
-using Cluster.Agent.Exec;
+using Cluster.Agent.Metrics;
 using Xunit;
 
 namespace Cluster.UnitTests.Agent;

@@ -20,6 +20,8 @@ public sealed class ReferenceTests
         ["Compose"] = ["Model"],
         ["Agent"] = ["Model", "Api", "Rpc", "Metrics"],
         ["Containers"] = ["Agent", "Model", "Rpc"],
+        ["Volumes"] = ["Containers", "Agent", "Model"],
+        ["Build"] = ["Containers", "Agent", "Model"],
         ["Network"] = ["Agent", "Model"],
         ["Proxy"] = ["Agent", "Model", "Api", "Rpc.Server", "Metrics"],
         ["Manager"] = ["Model", "Rpc", "Rpc.Server", "Api", "Raft", "Store", "Control", "Metrics"],
@@ -31,7 +33,7 @@ public sealed class ReferenceTests
         ["Daemon"] =
         [
             "Node", "Manager", "Agent", "Containers", "Network", "DockerApi", "Dashboard.Server", "Model", "Api", "Rpc",
-            "Rpc.Server", "Metrics", "Proxy",
+            "Rpc.Server", "Metrics", "Proxy", "Volumes", "Build",
         ],
         ["Cli"] = ["Model", "Rpc", "Api", "Compose", "DockerFormat", "Dashboard"],
     };

@@ -2,8 +2,10 @@ using System.Reflection;
 using System.Text.Json.Nodes;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
+using Cluster.Cli.Csi;
 using Cluster.Cli.Output;
 using Cluster.DockerFormat;
+using Cluster.DockerFormat.Csi;
 using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Model;
 using Task = System.Threading.Tasks.Task;
@@ -34,7 +36,7 @@ internal static class FormatSurface
         ["service rebalance"] = typeof(Cluster.Cli.Services.ServiceRebalanceCommand),
         ["service stats --since"] = typeof(Cluster.Cli.Live.FigureTable),
         ["volume backup ls"] = typeof(Cluster.Cli.Volumes.Backups.VolumeBackupListCommand),
-        ["volume ls --cluster"] = typeof(Cluster.Cli.Volumes.Csi.CsiVolumeLists),
+        ["volume ls --cluster"] = typeof(CsiVolumeLists),
         ["volume snapshot ls"] = typeof(Cluster.Cli.Volumes.SnapshotListCommand),
     };
 

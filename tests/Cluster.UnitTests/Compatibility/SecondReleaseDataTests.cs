@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cluster.Agent.Insight;
+using Cluster.Agent.Metrics;
 using Cluster.Control.Routes;
 using Cluster.Manager.Routes;
 using Cluster.Model.Objects;

@@ -6,7 +6,7 @@ using Cluster.Agent.State;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Containers.Logs;
-using Cluster.Containers.Mounts;
+using Cluster.Containers.Volumes;
 using Cluster.Model.States;
 using Cluster.Model.Tokens;
 using Cluster.Node.Keys;

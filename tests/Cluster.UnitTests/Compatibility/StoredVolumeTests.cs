@@ -1,8 +1,8 @@
 using System.Globalization;
-using Cluster.Agent.Runtime;
-using Cluster.Containers.Snapshots;
+using Cluster.Agent.Volumes;
 using Cluster.Model.Volumes;
-using Cluster.UnitTests.Containers.Snapshots;
+using Cluster.UnitTests.Volumes;
+using Cluster.Volumes.Snapshots;
 using Xunit;
 
 namespace Cluster.UnitTests.Compatibility;

@@ -9,6 +9,7 @@ using Cluster.Model.Routes;
 using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.UnitTests.Compose;
 

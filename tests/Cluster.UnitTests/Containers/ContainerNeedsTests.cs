@@ -1,8 +1,8 @@
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Images;
-using Cluster.Containers.Mounts;
 using Cluster.Containers.Wire.Containers;
 using Cluster.Model.Ids;
+using Cluster.Volumes;
 using Xunit;
 
 namespace Cluster.UnitTests.Containers;

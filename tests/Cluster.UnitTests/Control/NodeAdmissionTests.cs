@@ -4,7 +4,6 @@ using Cluster.Control.CertificateAuthority;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
-using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Store;
 using Cluster.Testing.Control;

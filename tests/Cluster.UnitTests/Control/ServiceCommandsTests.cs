@@ -4,6 +4,7 @@ using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Cluster.Store;
 using Cluster.Testing.Control;
 using Xunit;

@@ -27,7 +27,7 @@ using Privileges = Cluster.Model.Specs.Privileges;
 using ResourceRequirements = Cluster.Model.Specs.ResourceRequirements;
 using Resources = Cluster.Model.Specs.Resources;
 using Ulimit = Cluster.Model.Specs.Ulimit;
-using VolumeStorage = Cluster.Model.Specs.VolumeStorage;
+using VolumeStorage = Cluster.Model.Volumes.VolumeStorage;
 using WantedAddress = Cluster.Model.Specs.WantedAddress;
 
 namespace Cluster.UnitTests.DockerApi;

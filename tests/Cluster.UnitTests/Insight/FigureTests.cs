@@ -1,4 +1,4 @@
-using Cluster.Agent.Insight;
+using Cluster.Agent.Metrics;
 using Cluster.Agent.Runtime;
 using Cluster.Manager.NodeRelay;
 using Cluster.Model.Ids;

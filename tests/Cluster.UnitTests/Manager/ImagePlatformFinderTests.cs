@@ -1,4 +1,4 @@
-using Cluster.Manager.Api;
+using Cluster.Manager.Images;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;

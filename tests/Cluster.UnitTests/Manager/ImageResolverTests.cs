@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Api;
+using Cluster.Manager.Images;
 using Cluster.Model;
 using Cluster.Model.Specs;
 using Cluster.Testing.Control;

@@ -3,7 +3,6 @@ using Cluster.Agent.Hosting;
 using Cluster.Agent.Networking;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
-using Cluster.Model.Specs;
 using Cluster.Network;
 using Cluster.Network.Bridge;
 using Cluster.Network.Encryption;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Cluster.Cli.CommandLine;
 using Cluster.Cli.Routes;
-using Cluster.Cli.Services.Flags;
 using Cluster.Model.Routes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;

@@ -1,5 +1,5 @@
-using Cluster.Agent.Metrics;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Scaling;
 using Cluster.Api.Codec;
 using Cluster.Model.Ids;
 using Cluster.Model.Scaling;

@@ -1,3 +1,4 @@
+using Cluster.Cli.Routes;
 using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Services.Flags;

@@ -6,6 +6,7 @@ using Cluster.Cli.Services.Flags;
 using Cluster.Model.Specs;
 using Cluster.Model.Time;
 using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 using Grpc.Core;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 using TaskState = Cluster.Model.States.TaskState;

@@ -1,4 +1,5 @@
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using Cluster.Model.Specs;
 
 namespace Cluster.UnitTests.Cli.Fakes;

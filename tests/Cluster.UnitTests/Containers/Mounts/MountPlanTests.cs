@@ -3,9 +3,11 @@ using Cluster.Agent.Runtime;
 using Cluster.Containers.Images;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
+using Cluster.Containers.Volumes;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Xunit;
 using WireMount = Cluster.Containers.Wire.Types.Mount;
 

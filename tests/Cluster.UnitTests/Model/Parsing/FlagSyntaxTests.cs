@@ -2,6 +2,7 @@ using Cluster.Model;
 using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Xunit;
 
 namespace Cluster.UnitTests.Model.Parsing;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Api.V1;
 using Cluster.Model;
-using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Cluster.Model.Tokens;
 using Cluster.Store;

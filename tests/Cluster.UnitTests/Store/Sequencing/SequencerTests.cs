@@ -1,7 +1,6 @@
 using Cluster.Api.Codec;
 using Cluster.Model;
 using Cluster.Model.Ids;
-using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Cluster.Store.Sequencing;
 using Cluster.Testing.Store;

@@ -1,0 +1,27 @@
+using Cluster.Model.Routes;
+
+namespace Cluster.Agent.Routes;
+
+/// <summary>
+/// The node's proxy for routes. It is level-triggered: only the newest routes and secrets count, and it keeps those of
+/// an earlier clusterd until it is given others. Thread-safe; only reading counters waits for its process.
+/// </summary>
+public interface IRouteProxy
+{
+    /// <summary>The proxy runs only while there are routes.</summary>
+    void UseRoutes(ValueList<RoutedService> services);
+
+    /// <param name="secrets">All secrets of sites, each with its <see cref="SecretContent.SiteName"/>.</param>
+    void UseSecrets(IReadOnlyList<SecretContent> secrets);
+
+    /// <summary>Returns what the proxy said last, without counters.</summary>
+    Api.V1.ProxyStatus Status { get; }
+
+    /// <summary>
+    /// Raised when a request begins to wait for a service that has no task. A handler must not block.
+    /// </summary>
+    event Action? RequestWaits;
+
+    /// <summary>Asks the proxy for its counters. Returns null without routes, or if it does not answer soon.</summary>
+    Task<Api.V1.ProxyStatus?> ReadCountersAsync(CancellationToken ct);
+}

@@ -1,0 +1,240 @@
+using Cluster.Model.Volumes;
+
+namespace Cluster.Agent.Volumes;
+
+/// <summary>
+/// The state machine of one volume on this node: chooses the next operation from the duty and from what the node has.
+/// Nothing of it is stored, so a restarted agent looks again and repeats what it cannot see. It deletes only snapshots
+/// that copies and moves have made, and the volume itself only when a user has removed it.
+/// </summary>
+internal sealed class HeldVolume(VolumeAssignment assignment)
+{
+    /// <summary>The managers hear of an error after this many failures in a row, and then give a move up.</summary>
+    private const int Attempts = 3;
+
+    /// <summary>
+    /// A move stops the tasks after a round that was this short, or hardly shorter than the one before.
+    /// </summary>
+    private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(1.5);
+
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1), LongestRetry = TimeSpan.FromSeconds(15);
+
+    private VolumeListing? _listing;
+    private VolumeCopy[] _copies = [];
+    private VolumeAdvice? _advice;
+    private ValueList<string> _pulled = [];
+    private bool _isListed, _isPrepared, _hasTriedToPrepare, _needsRestart, _isDone;
+    private int _failures;
+    private string _error = "";
+    private ClusterTime _beganAt, _takenAt;
+    private TimeSpan? _lastRound;
+
+    public VolumeAssignment Assignment { get; private set; } = assignment;
+
+    /// <summary>The operation that runs, or null.</summary>
+    public VolumeOperation? Operation { get; private set; }
+
+    public (long Done, long Total) Progress { get; set; }
+
+    /// <summary>No operation begins before this time.</summary>
+    public ClusterTime NotBefore { get; private set; }
+
+    /// <summary>
+    /// The report that has last renewed the lease, and when it was sent. Null before the first renewal.
+    /// </summary>
+    public (long Report, ClusterTime SentAt)? Lease { get; set; }
+
+    /// <summary>Since when this agent has waited for the first renewal. None while the volume needs no lease.</summary>
+    public ClusterTime LeasedSince { get; set; }
+
+    /// <summary>When the agent stops the tasks, unless the lease is renewed.</summary>
+    public ClusterTime? StopAt => Assignment.IsLeased ? (Lease?.SentAt ?? LeasedSince) + VolumeLease.StopAfter : null;
+
+    private CopyStamp Newest => _copies.Length > 0 ? _copies[^1].Stamp : default;
+
+    private VolumeCopy? Complete => Array.FindLast(_copies, copy => !copy.Stamp.IsDraft
+        && _listing!.Snapshots.Any(one => one.IsConsistent && one.Name == NameOf(copy.Stamp)));
+
+    private bool IsMissing => Assignment.MustExist && _listing is { Exists: false };
+
+    private bool WantsPreparation => Assignment.Every > TimeSpan.Zero && !_isPrepared
+        && _listing is { CanSnapshot: true };
+
+    /// <summary>Returns whether the running operation is of no use any more.</summary>
+    public bool Assign(VolumeAssignment next)
+    {
+        VolumeAssignment before = Assignment;
+        Assignment = next;
+        if (!next.IsLeased) (Lease, LeasedSince) = (null, default);
+        if ((before.Epoch, before.Duty) == (next.Epoch, next.Duty)) return false;
+        (_advice, _isDone, _failures, _lastRound, NotBefore, _takenAt) = (null, false, 0, null, default, default);
+        if (next.Duty is not (VolumeDuty.Write or VolumeDuty.Hold)) (_isPrepared, _needsRestart) = (false, false);
+        _hasTriedToPrepare = _isPrepared;
+        _isListed = false; // users may have created or removed the volume since the last look
+        return Operation switch
+        {
+            { Action: VolumeAction.Fetch } fetch => next.Source != fetch.Source,
+            { Action: VolumeAction.Pull } => next.Duty != VolumeDuty.Follow,
+            _ => false,
+        };
+    }
+
+    public void Advise(VolumeAdvice advice) => _advice = advice.Epoch == Assignment.Epoch ? advice : null;
+
+    /// <summary>Says why no task may use the volume now, or returns null. The text is empty for a short wait.</summary>
+    public string? FindWait(ClusterTime now)
+    {
+        bool isHome = Assignment.Duty == VolumeDuty.Write;
+        if (isHome && IsMissing) return "this node has lost the volume";
+        bool isChanging = Operation is { Action: VolumeAction.Prepare or VolumeAction.Restore or VolumeAction.Retire };
+        bool isUnready = isHome && Assignment.Every > TimeSpan.Zero
+            && (_listing is null || (WantsPreparation && !_hasTriedToPrepare));
+        bool lacksLease = Assignment.IsLeased
+            && (Lease is not { } lease || now >= lease.SentAt + (VolumeLease.StopAfter / 2));
+        return Assignment.IsClosed || isChanging || isUnready || lacksLease
+            ? (_failures >= Attempts ? _error : "") : null;
+    }
+
+    /// <summary>Returns the operation that begins now, or null.</summary>
+    /// <param name="isInUse">Whether a task has a container with the volume.</param>
+    public VolumeOperation? Begin(bool isInUse, ClusterTime now)
+    {
+        if (Operation is not null || NotBefore > now) return null;
+        (Operation, Progress, NotBefore, _beganAt) = (Next(isInUse, now), default, default, now);
+        if (Operation is null) _failures = 0;
+        return Operation;
+    }
+
+    /// <param name="error">Null if the operation has succeeded.</param>
+    /// <param name="listing">Null if the host could not look.</param>
+    public void End(string? error, VolumeListing? listing, bool isInUse, ClusterTime now)
+    {
+        VolumeOperation ended = Operation!;
+        Operation = null;
+        if (ended.Action == VolumeAction.Prepare)
+            (_hasTriedToPrepare, _isPrepared, _needsRestart) = (true, error is null, error is not null && isInUse);
+        if (ended.Action is VolumeAction.Restore or VolumeAction.Retire)
+            (_hasTriedToPrepare, _isPrepared) = (false, false);
+        Take(listing);
+        if (error is not null)
+        {
+            (_error, NotBefore) = (error, now + BackOff.After(++_failures, FirstRetry, LongestRetry));
+            return;
+        }
+
+        if (ended.Action != VolumeAction.List) _failures = 0;
+        if (ended.Action == VolumeAction.Take) _takenAt = _beganAt;
+        if (ended.Action == VolumeAction.Pull) _pulled = ended.Images;
+        if (ended.Action == VolumeAction.Restore && ended.KeepAs == Assignment.KeepAs
+            && Assignment.Duty is VolumeDuty.Arrive or VolumeDuty.Return) _isDone = true;
+        if (ended.Action != VolumeAction.Fetch || Assignment.Duty != VolumeDuty.Follow
+            || Newest.Epoch != Assignment.Epoch) return;
+        TimeSpan round = now - _beganAt;
+        _isDone |= _pulled == Assignment.Images && (round <= ShortRound || round >= _lastRound * 0.7);
+        _lastRound = round;
+    }
+
+    public VolumeStatus Status() => new(
+        Assignment.Id, _isListed || _failures >= Attempts ? Assignment.Epoch : 0,
+            Assignment.Duty) // 0 only renews the lease
+    {
+        IsDone = _isDone,
+        Newest = Newest,
+        Copy = Complete,
+        Fetching = Operation is { Action: VolumeAction.Fetch } fetch
+            ? CopyStamp.Parse(Assignment.Id, fetch.Snapshot) : default,
+        FetchedBytes = Progress.Done,
+        TotalBytes = Progress.Total,
+        Error = _failures >= Attempts && !(_needsRestart && Assignment.Duty == VolumeDuty.Write) ? _error : "",
+        HasLease = Lease is not null,
+        IsMissing = Assignment.Duty == VolumeDuty.Retire ? !Has(Assignment.KeepAs) : IsMissing,
+        NeedsRestart = _needsRestart && WantsPreparation,
+    };
+
+    private void Take(VolumeListing? listing)
+    {
+        _isListed = listing is not null;
+        if (listing is null) return;
+        _listing = listing;
+        _isPrepared &= listing.Exists;
+        _copies =
+        [
+            .. listing.Snapshots.Select(snapshot => new VolumeCopy(
+                    CopyStamp.Parse(Assignment.Id, snapshot.Name), ClusterTime.FromUtc(snapshot.TakenAt)))
+                .Where(static copy => !copy.Stamp.IsNone).OrderBy(static copy => copy.Stamp),
+        ];
+    }
+
+    private VolumeOperation? Next(bool isInUse, ClusterTime now)
+    {
+        if (!_isListed) return Do(VolumeAction.List);
+        VolumeAssignment duty = Assignment;
+        bool exists = _listing!.Exists, hasSnapshot = Has(NameOf(duty.Snapshot));
+        if (duty.Duty == VolumeDuty.Write) return Write(now);
+        if (duty.Duty == VolumeDuty.Follow) return Follow();
+        if (duty.Duty == VolumeDuty.Hold || _isDone) return null;
+        if (duty.Duty == VolumeDuty.Arrive && !hasSnapshot) return Do(VolumeAction.Fetch, duty.Snapshot);
+        if (duty.IsClosed && isInUse) return null;
+        VolumeOperation? next = duty.Duty switch
+        {
+            VolumeDuty.Seal when exists => Do(VolumeAction.Retire) with { KeepAs = NameOf(duty.Snapshot) },
+            VolumeDuty.Arrive or VolumeDuty.Return when hasSnapshot =>
+                Do(VolumeAction.Restore, duty.Snapshot) with { KeepAs = duty.KeepAs },
+            VolumeDuty.Prepare when WantsPreparation => Do(VolumeAction.Prepare),
+            VolumeDuty.Retire when exists => Do(VolumeAction.Retire) with { KeepAs = duty.KeepAs },
+
+            // The node had sealed the volume for a move when it was lost.
+            VolumeDuty.Retire when duty.MustExist && !Has(duty.KeepAs) && Complete is { } last =>
+                Do(VolumeAction.Restore, last.Stamp),
+            VolumeDuty.Delete when exists => Do(VolumeAction.Retire),
+            VolumeDuty.Delete or VolumeDuty.Clean or VolumeDuty.Drop when _copies.Length > 0 =>
+                Do(VolumeAction.Remove, _copies[0].Stamp),
+            _ => null,
+        };
+        _isDone = next is null;
+        return next;
+    }
+
+    private VolumeOperation? Write(ClusterTime now)
+    {
+        if (IsMissing) return _advice is null ? null : Consumed(Do(VolumeAction.List));
+        bool isWanted = _advice is { WantsSnapshot: true } && _advice.Newest == Newest;
+        if (WantsPreparation && !(_hasTriedToPrepare && isWanted && _advice!.IsUrgent)) return Do(VolumeAction.Prepare);
+        if (Prune() is { } surplus) return surplus;
+        bool isSound = _isPrepared && _listing!.CanSnapshot;
+        if (!isWanted || !(_advice!.IsUrgent || (isSound && now >= _takenAt + Assignment.Every))) return null;
+        long number = Newest.Epoch == Assignment.Epoch ? Newest.Number + 1 : 1;
+        return Do(VolumeAction.Take, new(Assignment.Epoch, number, IsDraft: !isSound));
+    }
+
+    private VolumeOperation? Follow()
+    {
+        if (Prune() is { } surplus) return surplus;
+        if (_copies.Length > 0 && _pulled != Assignment.Images)
+            return Do(VolumeAction.Pull) with { Images = Assignment.Images };
+        return _advice is { } advice && advice.Newest.IsAfter(Newest) ? Do(VolumeAction.Fetch, advice.Newest) : null;
+    }
+
+    /// <summary>
+    /// Keeps the newest snapshot, the newest complete one, and those from which other nodes continue.
+    /// </summary>
+    private VolumeOperation? Prune() => _advice?.Needed is { } needed
+        && Array.Find(
+        _copies, copy => copy.Stamp != Newest && copy != Complete && !needed.Contains(copy.Stamp)) is { } old
+            ? Do(VolumeAction.Remove, old.Stamp)
+            : null;
+
+    /// <summary>Lets the operation run once for each answer of the leader.</summary>
+    private VolumeOperation Consumed(VolumeOperation operation)
+    {
+        _advice = null;
+        return operation;
+    }
+
+    private VolumeOperation Do(VolumeAction action, CopyStamp stamp = default) =>
+        new(action, Assignment.Name, stamp.IsNone ? "" : NameOf(stamp)) { Source = Assignment.Source };
+
+    private string NameOf(CopyStamp stamp) => stamp.NameFor(Assignment.Id);
+
+    private bool Has(string snapshot) => _listing?.Snapshots.Any(one => one.Name == snapshot) == true;
+}

@@ -1,0 +1,36 @@
+using Cluster.Agent.Runtime;
+
+namespace Cluster.Agent.Volumes;
+
+/// <summary>
+/// The files in this node's volumes and snapshots, for users and other nodes. Failures are
+/// <see cref="RuntimeException"/>s.
+/// </summary>
+public interface IVolumeFiles : IVolumeSnapshots
+{
+    /// <summary>Whether this node has managers, which direct the copies of volumes.</summary>
+    bool IsInCluster { get; }
+
+    /// <summary>Creates a new volume with the content of a snapshot.</summary>
+    Task RestoreAsNewAsync(string volume, string snapshot, string newVolume, CancellationToken ct);
+
+    /// <summary>Writes a tar archive of a snapshot, or of the volume at one moment if none is named.</summary>
+    Task SaveAsync(string volume, string? snapshot, Stream archive, CancellationToken ct);
+
+    /// <summary>Gives a new or empty volume the content of a tar archive, which may be gzipped.</summary>
+    Task LoadAsync(string volume, Stream archive, CancellationToken ct);
+
+    /// <summary>Works on the files of a volume, or on a temporary tree of a snapshot. No path leads outside.</summary>
+    Task UseAsync(string volume, string? snapshot, Func<IContainerFiles, Task> work, CancellationToken ct);
+
+    /// <summary>Writes a snapshot for a node that has the snapshots with the given ids.</summary>
+    Task SendAsync(string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct);
+}
+
+/// <summary>Reads what <see cref="IVolumeFiles.SendAsync"/> writes on another node.</summary>
+public interface ISnapshotSource
+{
+    /// <exception cref="RuntimeException">The node is not reached, refuses, or breaks off.</exception>
+    Task ReadAsync(
+        NodeId from, string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct);
+}

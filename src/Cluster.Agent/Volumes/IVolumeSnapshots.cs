@@ -1,0 +1,57 @@
+using Cluster.Agent.Runtime;
+
+namespace Cluster.Agent.Volumes;
+
+/// <summary>
+/// The snapshots of volumes on this node. A snapshot never changes, and its name means the same content on every
+/// node. A node can have snapshots of a volume without having the volume. Each operation happens completely or not at
+/// all, also when the power fails, and it can be repeated. Failures are <see cref="RuntimeException"/>s.
+/// </summary>
+public interface IVolumeSnapshots
+{
+    /// <summary>The complete snapshots of all volumes.</summary>
+    Task<IReadOnlyList<VolumeSnapshot>> ListAsync(CancellationToken ct);
+
+    /// <summary>
+    /// Says what this node lacks for snapshots of a volume that containers are writing to, or null. Without them, a
+    /// snapshot is a plain copy of the files, which is consistent only while no container uses the volume.
+    /// </summary>
+    string? Lack { get; }
+
+    /// <summary>Creates the volume where snapshots are cheap, or moves an unused volume there.</summary>
+    Task PrepareAsync(string volume, CancellationToken ct);
+
+    /// <summary>Keeps the files of the volume as a power failure would leave them now.</summary>
+    Task<VolumeSnapshot> TakeAsync(string volume, string name, CancellationToken ct);
+
+    /// <summary>
+    /// Copies a snapshot from another node. Only the difference to a snapshot that both nodes have is sent. The
+    /// progress is the number of bytes received, and the number expected.
+    /// </summary>
+    Task<VolumeSnapshot> FetchAsync(
+        string volume, string name, NodeId from, IProgress<(long Done, long Total)> progress, CancellationToken ct);
+
+    /// <summary>
+    /// Gives the volume the content of a snapshot, and creates it if necessary. No container may use it. The former
+    /// content becomes the snapshot <paramref name="keepAs"/>, or is deleted if that is null.
+    /// </summary>
+    Task RestoreAsync(string volume, string name, string? keepAs, CancellationToken ct);
+
+    /// <summary>
+    /// Removes an unused volume from this node, but not its snapshots. Its content becomes the snapshot
+    /// <paramref name="keepAs"/>, or is deleted if that is null.
+    /// </summary>
+    Task RetireAsync(string volume, string? keepAs, CancellationToken ct);
+
+    Task RemoveAsync(string volume, string name, CancellationToken ct);
+}
+
+/// <summary>The files of a volume at one moment. The time is that of the node that took the snapshot.</summary>
+public sealed record VolumeSnapshot(string Volume, string Name, DateTimeOffset TakenAt, long SizeBytes)
+{
+    /// <summary>
+    /// False if containers kept writing while the files were read. That happens only to a busy volume that is not where
+    /// snapshots are cheap. Such a snapshot is a good base for the next one, but no service can go on with it.
+    /// </summary>
+    public bool IsConsistent { get; init; } = true;
+}

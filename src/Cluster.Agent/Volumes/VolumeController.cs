@@ -1,0 +1,160 @@
+using Cluster.Agent.Session;
+using Cluster.Agent.Tasks;
+using Cluster.Model.Volumes;
+
+namespace Cluster.Agent.Volumes;
+
+/// <summary>
+/// Runs the state machines of the volumes that have copies or are moving (<see cref="HeldVolume"/>), reports them to
+/// the leader, and keeps their leases: a task starts only while the leases of its volumes hold, and the watchdog knows
+/// of it before.
+/// </summary>
+internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks, StepBuilder step)
+{
+    private readonly SortedDictionary<VolumeId, HeldVolume> _volumes = [];
+
+    /// <summary>Volumes without an assignment whose last operation has yet to end.</summary>
+    private readonly SortedDictionary<VolumeId, HeldVolume> _dropped = [];
+    private GuardedTask[] _guarded = [];
+    private VolumeStatus[] _reported = [];
+    private long _sequence;
+    private ClusterTime _sentAt, _now;
+    private bool _isAsking, _isConnected;
+
+    public bool IsEmpty => _volumes.Count == 0;
+
+    /// <summary>Whether a move that has stopped the tasks still needs this node.</summary>
+    public bool IsNeeded => _volumes.Values.Any(
+        static volume => volume.Assignment.Duty is VolumeDuty.Hold or VolumeDuty.Seal or VolumeDuty.Return);
+
+    /// <summary>On a drained node, a task keeps running only until its volume is copied to the next home.</summary>
+    public bool IsMovingOut => IsNeeded || tasks.All.Any(
+        task => !task.IsTerminal && Of(task).Any(static volume => volume.Assignment.Duty == VolumeDuty.Write));
+
+    public ClusterTime? NextWake => IsEmpty ? null : _volumes.Values
+        .SelectMany(static volume => (ClusterTime?[])[volume.NotBefore, volume.StopAt])
+        .Append(_isConnected && !_isAsking ? _sentAt + VolumeLease.Period : null)
+        .Where(time => time > _now).Min();
+
+    public void Assign(IReadOnlyList<VolumeAssignment> assignments)
+    {
+        foreach ((VolumeId id, HeldVolume gone) in _volumes.Where(held => assignments.All(one => one.Id != held.Key))
+            .ToArray())
+        {
+            _volumes.Remove(id);
+            if (gone.Operation is null) continue;
+            _dropped[id] = gone;
+            step.Do(new AgentEffect.CancelVolumeOperation(id));
+        }
+
+        foreach (VolumeAssignment assignment in assignments)
+        {
+            if (!_volumes.TryGetValue(assignment.Id, out HeldVolume? volume))
+                _volumes[assignment.Id] = _dropped.Remove(assignment.Id, out volume)
+                    ? volume : volume = new(assignment);
+            if (volume.Assign(assignment)) step.Do(new AgentEffect.CancelVolumeOperation(assignment.Id));
+        }
+    }
+
+    public void Ended(AgentEvent.VolumeOperationEnded ended, ClusterTime now)
+    {
+        if (!_dropped.Remove(ended.VolumeId) && _volumes.TryGetValue(ended.VolumeId, out HeldVolume? volume))
+            volume.End(ended.Error, ended.Listing, IsInUse(volume), now);
+    }
+
+    public void Progressed(AgentEvent.VolumeProgressed progress)
+    {
+        if (_volumes.GetValueOrDefault(progress.VolumeId) is { Operation: not null } volume)
+            volume.Progress = (progress.Done, progress.Total);
+    }
+
+    public void Answered(ManagerMessage.VolumeAnswer answer)
+    {
+        if (!_isAsking || answer.Sequence != _sequence) return;
+        _isAsking = false;
+        foreach (VolumeAdvice advice in answer.Advice)
+        {
+            if (!_volumes.TryGetValue(advice.Id, out HeldVolume? volume)) continue;
+            volume.Advise(advice);
+            if (advice.RenewsLease && volume.Assignment.IsLeased) volume.Lease = (_sequence, _sentAt);
+        }
+    }
+
+    public void SessionClosed() => (_isAsking, _isConnected, _reported) = (false, false, []);
+
+    /// <summary>
+    /// Starts the operations that are due, and tells the watchdog. The agent must know its containers.
+    /// </summary>
+    public void Advance(ClusterTime now)
+    {
+        foreach ((VolumeId id, HeldVolume volume) in _volumes)
+        {
+            if (volume.Operation is null && volume.Begin(IsInUse(volume), now) is { } operation)
+                step.Do(new AgentEffect.StartVolumeOperation(id, operation));
+        }
+
+        if (IsEmpty && _guarded.Length == 0) return;
+        GuardedTask[] guarded = IsEmpty ? [] : [.. tasks.All.Select(Guard).OfType<GuardedTask>()];
+        if (!guarded.SequenceEqual(_guarded)) step.Do(new AgentEffect.GuardTasks(_guarded = guarded));
+    }
+
+    /// <summary>
+    /// Returns the report to send now: one at a time, at once after a change and otherwise once in a period. Must be
+    /// called at the end of every event.
+    /// </summary>
+    public AgentMessage.VolumeReport? TakeReport(bool isConnected, ClusterTime now)
+    {
+        (_now, _isConnected) = (now, isConnected);
+        foreach (HeldVolume volume in _volumes.Values)
+            if (volume is { Assignment.IsLeased: true, LeasedSince.IsNone: true }) volume.LeasedSince = now;
+        if (!isConnected || _isAsking || IsEmpty) return null;
+        VolumeStatus[] statuses = [.. _volumes.Values.Select(static volume => volume.Status())];
+        VolumeStatus[] news = [.. statuses.Select(static status => status with { FetchedBytes = 0, TotalBytes = 0 })];
+        if (now < _sentAt + VolumeLease.Period && news.SequenceEqual(_reported)) return null;
+        (_isAsking, _sentAt, _reported) = (true, now, news);
+        return new(++_sequence, statuses);
+    }
+
+    /// <summary>Returns a volume for which the task must wait, with the error that holds it up, or null.</summary>
+    public (string Volume, string Error)? FindWait(StoredTask task, ClusterTime now)
+    {
+        foreach (HeldVolume volume in Of(task))
+            if (volume.FindWait(now) is { } error) return (volume.Assignment.Name, error);
+        return null;
+    }
+
+    /// <summary>Returns a volume of the task whose lease is about to end, or null.</summary>
+    public string? FindExpired(StoredTask task, ClusterTime now) => Of(task).FirstOrDefault(
+        volume => !volume.LeasedSince.IsNone && volume.StopAt <= now)?.Assignment.Name;
+
+    private GuardedTask? Guard(StoredTask task)
+    {
+        if (task.IsTerminal && !task.MayRun) return null;
+        if (task.Assignment is null) return new(task.Id, 0);
+        long[] reports =
+        [
+            .. Of(task).Where(static volume => volume.Assignment is { IsLeased: true } or { Duty: VolumeDuty.Retire })
+                .Select(static volume => volume.Lease?.Report ?? 0),
+        ];
+
+        // A task that has no process yet waits for the old volume to be gone, and then uses another one.
+        return reports.Length > 0 && (task.MayRun || reports.Min() > 0) ? new(task.Id, reports.Min()) : null;
+    }
+
+    /// <summary>A container whose assignment is unknown may use any volume.</summary>
+    private bool IsInUse(HeldVolume volume) => tasks.All.Any(task =>
+        task.Presence is not (ContainerPresence.None or ContainerPresence.Cleared)
+        && (task.Assignment is null || NamesOf(task).Contains(volume.Assignment.Name)));
+
+    private IEnumerable<HeldVolume> Of(StoredTask task) => IsEmpty || NamesOf(task).Length == 0
+        ? []
+        : _volumes.Values.Where(volume => NamesOf(task).Contains(volume.Assignment.Name));
+
+    private string[] NamesOf(StoredTask task) => task.Assignment is not { } assignment ? [] : task.VolumeNames ??=
+    [
+        .. assignment.Template.Container.Mounts
+            .Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0, Storage: null })
+            .Select(mount => new TaskTemplateExpander(options, assignment).Expand(mount.Source, "volume"))
+            .Where(static name => name.IsOk).Select(static name => name.Value),
+    ];
+}

@@ -1,0 +1,39 @@
+namespace Cluster.Agent.Volumes;
+
+/// <summary>One call of <see cref="IVolumeSnapshots"/>, after which the host looks at what the node has.</summary>
+/// <param name="Snapshot">The snapshot that is taken, fetched, restored or removed.</param>
+public sealed record VolumeOperation(VolumeAction Action, string Volume, string Snapshot = "")
+{
+    /// <summary>The snapshot that keeps the content which is replaced or retired. Null deletes that content.</summary>
+    public string? KeepAs { get; init; }
+
+    public NodeId Source { get; init; }
+
+    public ValueList<string> Images { get; init; } = [];
+}
+
+public enum VolumeAction
+{
+    /// <summary>Only looks.</summary>
+    List,
+    Prepare,
+    Take,
+    Fetch,
+    Restore,
+    Retire,
+    Remove,
+
+    /// <summary>Gets the images, so that a task starts at once on this node. A failure is ignored.</summary>
+    Pull,
+}
+
+/// <summary>What a node has of one volume.</summary>
+/// <param name="Exists">Whether it has the volume itself.</param>
+/// <param name="CanSnapshot">Whether it can take snapshots of prepared volumes that are in use.</param>
+public sealed record VolumeListing(bool Exists, bool CanSnapshot, IReadOnlyList<VolumeSnapshot> Snapshots);
+
+/// <summary>A task that the watchdog kills when the lease of its volumes ends.</summary>
+/// <param name="Report">The lease counts from the time at which the report of this number was sent. 0 keeps the end
+/// that
+/// the watchdog knows, if any.</param>
+public readonly record struct GuardedTask(TaskId TaskId, long Report);

@@ -1,0 +1,162 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Cluster.Build.Dockerfiles;
+
+/// <summary>
+/// Splits and expands the words of instructions, like a shell that knows only quotes, escapes and variables.
+/// </summary>
+/// <param name="escape">The character that makes the next one literal.</param>
+/// <param name="valueOf">Returns a variable's value, or null if it is unset.</param>
+internal sealed class Words(char escape, Func<string, string?> valueOf)
+{
+    /// <summary>The operations that may follow a name in braces, each before its own prefixes.</summary>
+    private static readonly string[] Operations = [":-", ":+", ":?", "-", "+", "?", "##", "#", "%%", "%", "//", "/"];
+
+    private static readonly TimeSpan PatternTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Splits at unquoted whitespace, leaving quotes and variables in place.</summary>
+    public IReadOnlyList<string> Split(string text)
+    {
+        List<string> words = [];
+        StringBuilder word = new();
+        char quote = '\0';
+        for (int i = 0; i < text.Length; i++)
+        {
+            char c = text[i];
+            if (quote == '\0' && char.IsWhiteSpace(c))
+            {
+                if (word.Length > 0) words.Add(word.ToString());
+                word.Clear();
+                continue;
+            }
+
+            word.Append(c);
+            if (c == escape && quote != '\'' && i + 1 < text.Length) word.Append(text[++i]);
+            else if (c == quote) quote = '\0';
+            else if (quote == '\0' && c is '\'' or '"') quote = c;
+        }
+
+        if (word.Length > 0) words.Add(word.ToString());
+        return words;
+    }
+
+    /// <summary>
+    /// Parses <c>a=1 b="two words"</c>, or the legacy form for one pair, <c>a 1</c>. A pair does not see the values of
+    /// the others.
+    /// </summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Pairs(Instruction instruction)
+    {
+        IReadOnlyList<string> words = Split(instruction.Text);
+        if (!words[0].Contains('='))
+        {
+            string value = instruction.Text[words[0].Length..].Trim();
+            if (value.Length == 0) throw instruction.Wrong($"{instruction.Keyword} must have two arguments: a name and a value");
+            return [KeyValuePair.Create(Expand(words[0]), Expand(value))];
+        }
+
+        return [.. words.Select(word =>
+        {
+            string[] pair = word.Split('=', 2);
+            return pair.Length == 2 && pair[0].Length > 0 ? KeyValuePair.Create(Expand(pair[0]), Expand(pair[1]))
+                : throw instruction.Wrong($"Syntax error - can't find = in \"{word}\". Must be of the form: name=value");
+        })];
+    }
+
+    /// <summary>Removes quotes and substitutes variables.</summary>
+    public string Expand(string text)
+    {
+        int at = 0;
+        return Expand(text, ref at, ends: "");
+    }
+
+    /// <summary>
+    /// Expands the variables of a here-document. Quotes stay, and so do backslashes but before $ and \.
+    /// </summary>
+    public string ExpandDocument(string text)
+    {
+        StringBuilder result = new();
+        for (int at = 0; at < text.Length; at++)
+        {
+            if (text.AsSpan(at) is ['\\', '$' or '\\', ..]) result.Append(text[++at]);
+            else if (text[at] == '$') result.Append(Variable(text, ref at));
+            else result.Append(text[at]);
+        }
+
+        return result.ToString();
+    }
+
+    private string Expand(string text, ref int at, string ends)
+    {
+        StringBuilder result = new();
+        char quote = '\0';
+        for (; at < text.Length; at++)
+        {
+            char c = text[at];
+            if (ends.Contains(c) && quote == '\0') return result.ToString();
+            if (c == quote) quote = '\0';
+            else if (quote == '\0' && c is '\'' or '"') quote = c;
+            else if (quote == '\'') result.Append(c);
+            else if (c == '$') result.Append(Variable(text, ref at));
+            else if (c != escape || at + 1 == text.Length) result.Append(c);
+            else if (quote == '"' && text[at + 1] is not ('"' or '$') && text[at + 1] != escape) result.Append(c);
+            else result.Append(text[++at]);
+        }
+
+        return quote == '\0' && ends.Length == 0 ? result.ToString()
+            : throw Wrong("unexpected end of statement while looking for matching "
+                + $"{(quote == '\0' ? ends[^1] : quote)} in '{text}'");
+    }
+
+    /// <param name="at">The index of the dollar sign; on return, that of the variable's last character.</param>
+    private string Variable(string text, ref int at)
+    {
+        bool isBraced = at + 1 < text.Length && text[at + 1] == '{';
+        int begin = at + (isBraced ? 2 : 1), after = begin;
+        while (after < text.Length && (char.IsAsciiLetterOrDigit(text[after]) || text[after] == '_')) after++;
+        string name = text[begin..after];
+        if (!isBraced && name.Length == 0) return "$";
+        string? value = valueOf(name);
+        at = after - 1;
+        if (!isBraced) return value ?? "";
+        string? operation = text.AsSpan(after) is ['}', ..] ? ""
+            : Array.Find(Operations, known => text.AsSpan(after).StartsWith(known, StringComparison.Ordinal));
+        if (name.Length == 0 || operation is null)
+            throw Wrong($"unsupported modifier in substitution '{text}': "
+                + $"after the name write }} or one of {string.Join(' ', Operations)}");
+        at = after + operation.Length;
+        string word = operation.Length == 0 ? "" : Expand(text, ref at, ends: operation[0] == '/' ? "/}" : "}");
+        string replacement = "";
+        if (text[at] == '/')
+        {
+            at++;
+            replacement = Expand(text, ref at, ends: "}");
+        }
+
+        bool isSet = operation is [':', _] ? !string.IsNullOrEmpty(value) : value is not null;
+        value ??= "";
+        return operation.TrimStart(':') switch
+        {
+            "-" => isSet ? value : word,
+            "+" => isSet ? word : "",
+            "?" when !isSet => throw Wrong($"{name}: {(word.Length > 0 ? word : "is not set")}"),
+            "#" or "##" => Pattern("^", word, "", operation).Replace(value, "", 1),
+            "%" or "%%" => Pattern("", word, @"\z", operation).Replace(value, "", 1),
+            "/" or "//" when word.Length > 0 =>
+                Pattern("", word, "", operation).Replace(value, _ => replacement, operation == "/" ? 1 : -1),
+            _ => value,
+        };
+    }
+
+    /// <summary>A pattern of the shell. A single # or % takes the shortest match, and the others the longest.</summary>
+    private static Regex Pattern(string before, string pattern, string after, string operation)
+    {
+        string any = operation is "#" or "%" ? ".*?" : ".*";
+        string body =
+            string.Concat(pattern.Select(c => c switch { '*' => any, '?' => ".", _ => Regex.Escape($"{c}") }));
+        RegexOptions direction = operation[0] == '%' ? RegexOptions.RightToLeft : RegexOptions.None;
+        return new Regex(before + body + after, RegexOptions.Singleline | direction, PatternTimeout);
+    }
+
+    private static RuntimeException Wrong(string message) => new(message, IsTemporary: false);
+}

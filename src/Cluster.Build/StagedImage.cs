@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Cluster.Containers.Images;
+
+namespace Cluster.Build;
+
+/// <summary>
+/// An image under construction: its layers, and its configuration including what it inherits from base images. Pure.
+/// </summary>
+internal sealed class StagedImage
+{
+    private readonly JsonObject _document;
+
+    private StagedImage(JsonObject document, IReadOnlyList<DescriptorDocument> layers, IReadOnlyList<string> diffIds)
+    {
+        (_document, Layers, DiffIds) = (document, layers, diffIds);
+        if (_document["config"] is not JsonObject) _document["config"] = new JsonObject();
+        Settings = new ImageSettings(_document["config"]!.AsObject());
+    }
+
+    public IReadOnlyList<DescriptorDocument> Layers { get; private set; }
+
+    public IReadOnlyList<string> DiffIds { get; private set; }
+
+    public ImageSettings Settings { get; }
+
+    /// <summary>The chain id of the layers. Empty if there are none.</summary>
+    public string ChainId => DiffIds.Count == 0 ? "" : BlobDigest.ChainIds(DiffIds)[^1];
+
+    /// <summary>The container configuration as text, for comparison.</summary>
+    public string Config => _document["config"]!.ToJsonString();
+
+    /// <summary>Returns an image without files.</summary>
+    public static StagedImage Scratch(string architecture) => new(new JsonObject { ["architecture"] = architecture, ["os"] = "linux" }, [], []);
+
+    public static StagedImage On(ImageLayers image, byte[] config) => new(JsonNode.Parse(config)!.AsObject(), image.Layers, image.DiffIds);
+
+    /// <summary>Returns an independent copy.</summary>
+    public StagedImage Copy() => new(_document.DeepClone().AsObject(), Layers, DiffIds);
+
+    /// <summary>Records a step in the history, and adds its layer if it has one.</summary>
+    public void Add(string step, BuiltLayer? layer, string comment = "")
+    {
+        if (layer is not null)
+        {
+            (Layers, DiffIds) = ([.. Layers, layer.Descriptor], [.. DiffIds, layer.Digest]);
+            _document["created"] = layer.CreatedAt.ToString("yyyy-MM-dd'T'HH:mm:ss.fffffff'Z'", CultureInfo.InvariantCulture);
+        }
+
+        JsonNode entry = new JsonObject { ["created"] = _document["created"]?.DeepClone(), ["created_by"] = step };
+        if (comment.Length > 0) entry["comment"] = comment;
+        if (layer is null) entry["empty_layer"] = true;
+        if (_document["history"] is not JsonArray) _document["history"] = new JsonArray();
+        _document["history"]!.AsArray().Add(entry);
+    }
+
+    public void SetAuthor(string author) => _document["author"] = author;
+
+    /// <summary>Returns the image's configuration in its stored form.</summary>
+    public byte[] ToBytes()
+    {
+        _document["rootfs"] = new JsonObject
+        {
+            ["type"] = "layers", ["diff_ids"] = new JsonArray([.. DiffIds.Select(static id => (JsonNode?)JsonValue.Create(id))]),
+        };
+        return Encoding.UTF8.GetBytes(_document.ToJsonString());
+    }
+}

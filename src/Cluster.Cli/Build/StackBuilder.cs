@@ -1,0 +1,147 @@
+using System.Text;
+using Cluster.Api.V1;
+using Cluster.Compose;
+using Cluster.Compose.Build;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Cluster.Cli.Build;
+
+/// <summary>
+/// Builds the images of a stack on this manager. Other nodes get them from here, as they get any image that was built
+/// or loaded. The output of the steps goes to stderr.
+/// </summary>
+internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, bool isQuiet)
+{
+    /// <summary>The name in the archive of a Dockerfile that is inline or outside of the context.</summary>
+    private const string AddedDockerfile = ".compose.Dockerfile";
+
+    /// <summary>
+    /// Decides which images are built. Without <c>--build</c>, a named image is left to its registry, a service that
+    /// runs keeps its image, and only the rest is built.
+    /// </summary>
+    /// <returns>The builds, and the names with digests of the images that are kept.</returns>
+    public async Task<(List<ComposeBuild> Builds, Dictionary<string, string> Kept)> PlanAsync(
+        IReadOnlyList<ComposeBuild> all, bool buildsAll, CancellationToken ct)
+    {
+        List<ComposeBuild> builds = [];
+        Dictionary<string, string> kept = new(StringComparer.Ordinal);
+        List<(Service Service, ServiceCounts Counts)>? services = null;
+        foreach (ComposeBuild build in all.DistinctBy(static build => build.Image))
+        {
+            if (buildsAll || build.IsAlwaysBuilt)
+            {
+                builds.Add(build);
+                continue;
+            }
+
+            if (!build.IsNamed)
+            {
+                services ??= await daemon.ListServicesAsync(ct);
+                string? running = services.Select(static row => row.Service.Spec)
+                    .FirstOrDefault(spec => spec.Name == build.Service)?.Container.Image;
+                string prefix = $"{build.Image}:{ImageReference.DefaultTag}@";
+                if (running?.StartsWith(prefix, StringComparison.Ordinal) != true)
+                {
+                    builds.Add(build);
+                    continue;
+                }
+
+                kept[build.Image] = running;
+            }
+
+            await context.Error.WriteLineAsync($"warning: image {build.Image} is used as it is: add --build to build it");
+        }
+
+        if (builds.Count > 0 && daemon.IsRemote)
+            throw new CliException($"image {builds[0].Image} must be built, which a context cannot do: "
+                + "run this command on a manager, or push the image to a registry and name it under image");
+        builds.ForEach(Check);
+        return (builds, kept);
+    }
+
+    /// <summary>Refuses a build that cannot begin, so that no other image is built first.</summary>
+    private void Check(ComposeBuild build)
+    {
+        foreach (ComposeProblem warning in build.Warnings) context.Error.WriteLine($"warning: {warning}");
+        if (build.Errors.Count > 0) throw new CliException(string.Join("; ", build.Errors));
+        if (!Directory.Exists(build.Context))
+            throw new CliException($"service {build.Service}: there is no directory {build.Context} (build.context)");
+        if (build.InlineDockerfile is null && !File.Exists(build.Dockerfile))
+            throw new CliException($"service {build.Service}: there is no file {build.Dockerfile} (build.dockerfile)");
+        if (build.Contexts.FirstOrDefault(static one => !one.IsImage && !Directory.Exists(one.Source)) is { } missing)
+            throw new CliException(
+                $"service {build.Service}: there is no directory {missing.Source} (build.additional_contexts)");
+    }
+
+    /// <returns>The digest of the image.</returns>
+    public async Task<string> BuildAsync(ComposeBuild build, CancellationToken ct)
+    {
+        (string dockerfile, BuildContext files) = ContextOf(build);
+        BuildStart start = new()
+        {
+            Dockerfile = dockerfile,
+            Names = { build.Tags.Prepend(build.Image).Distinct(StringComparer.Ordinal) },
+            Arguments = { build.Arguments.Items },
+            Labels = { build.Labels.Items },
+            Target = build.Target,
+            NoCache = build.NoCache,
+            Pull = build.Pull,
+            Network = build.Network.ToProto(),
+            Hosts = { build.Hosts },
+            Contexts =
+            {
+                build.Contexts.Select(static one => one.IsImage
+                    ? new BuildNamedContext { Name = one.Name, Image = one.Source }
+                    : new BuildNamedContext { Name = one.Name, Directory = one.Source }),
+            },
+        };
+        foreach (ComposeBuildSecret secret in build.Secrets)
+            start.Secrets[secret.Id] = ByteString.CopyFrom(secret.Content.AsSpan());
+        if (!isQuiet) await context.Error.WriteLineAsync($"building image {build.Image} of service {build.Service}");
+        Decoder decoder = Encoding.UTF8.GetDecoder(); // a character may be split between two messages
+        try
+        {
+            BuildImageResponse end = await new BuildCall(start, files).RunAsync(daemon, PrintAsync, ct);
+            return end.Error.Length == 0 ? end.Digest : throw Failed(build, end.Error);
+        }
+        catch (RpcException e) when (!ct.IsCancellationRequested)
+        {
+            throw Failed(build, e.Status.Detail);
+        }
+
+        async Task PrintAsync(ReadOnlyMemory<byte> output)
+        {
+            if (isQuiet) return;
+            char[] text = new char[Encoding.UTF8.GetMaxCharCount(output.Length)];
+            int count = decoder.GetChars(output.Span, text, flush: false);
+            await context.RawError.WriteAsync(text.AsMemory(0, count), ct);
+            await context.RawError.FlushAsync(ct);
+        }
+    }
+
+    /// <summary>
+    /// An added Dockerfile comes with ignore rules of its own, which keep both files out of the image.
+    /// </summary>
+    private static (string Dockerfile, BuildContext Files) ContextOf(ComposeBuild build)
+    {
+        string path =
+            build.InlineDockerfile is null ? Path.GetRelativePath(build.Context, build.Dockerfile) : AddedDockerfile;
+        if (build.InlineDockerfile is null && !path.StartsWith("../", StringComparison.Ordinal))
+            return (path, new BuildContext(build.Context, path));
+        string? file =
+            IgnoreRules.FilesFor(path).Select(name => Path.Combine(build.Context, name)).FirstOrDefault(File.Exists);
+        string rules = $"{(file is null ? "" : InputFile.ReadText(file))}\n{AddedDockerfile}*\n";
+        return (AddedDockerfile, new BuildContext(build.Context, path)
+        {
+            Added =
+            [
+                (AddedDockerfile, build.InlineDockerfile ?? InputFile.ReadText(build.Dockerfile)),
+                (AddedDockerfile + ".dockerignore", rules),
+            ],
+        });
+    }
+
+    private static CliException Failed(ComposeBuild build, string reason) =>
+        new($"the image of service {build.Service} was not built, so nothing was deployed: {reason}");
+}

@@ -1,0 +1,143 @@
+using Cluster.Control.Scheduler;
+
+namespace Cluster.Control.Volumes;
+
+/// <summary>
+/// The nodes that have a slot's data. The slot's task goes to one of them or waits, since anywhere else it would start
+/// with an empty volume. A slot that has run follows its claims. A service that has not used its volumes yet goes to a
+/// node that already has them, as they may have been filled for it or by another service. Further slots start with
+/// their own volumes.
+/// </summary>
+internal sealed class VolumeAffinity
+{
+    public static readonly VolumeAffinity None = new([], [], isOfClaims: false);
+
+    private readonly Place[] _places;
+
+    private VolumeAffinity(Place[] places, NodeId[] nodes, bool isOfClaims) =>
+        (_places, Nodes, IsOfClaims) = (places, nodes, isOfClaims);
+
+    /// <summary>Whether the task is restricted to <see cref="Nodes"/>.</summary>
+    public bool IsBound => _places.Length > 0;
+
+    /// <summary>The nodes to which a bound task may go. Empty if its volumes are on different nodes.</summary>
+    public IReadOnlyList<NodeId> Nodes { get; }
+
+    /// <summary>
+    /// Whether the affinity comes from the slot's claims. Otherwise it comes from the nodes' volumes, and changes with
+    /// them.
+    /// </summary>
+    public bool IsOfClaims { get; }
+
+    /// <summary>What happens to one of the volumes, and whether it is on its way. Null if nothing does.</summary>
+    private (string Text, bool IsUnderWay)? Move { get; init; }
+
+    /// <param name="view">Contains the claims and nodes.</param>
+    /// <param name="service">The service whose task is being placed.</param>
+    /// <param name="volumes">The task's volumes.</param>
+    /// <param name="slot">The task's slot, or 0 for no particular slot, as in global services.</param>
+    public static VolumeAffinity Of(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot)
+    {
+        if (slot == 0 || volumes.All.Count == 0 || !VolumeClaims.AreKept(view)) return None;
+        VolumeClaim[] own =
+            [.. volumes.All.Select(volume => view.GetVolumeClaim(new(service.Spec.Name, slot, volume))).OfType<VolumeClaim>()];
+        if (own.Length > 0)
+        {
+            Place[] places =
+            [
+                .. own.Where(static claim => !claim.NodeId.IsNone)
+                    .Select(claim => new Place(claim.Key.Volume, claim.NodeId, VolumeClaims.LastNodeOf(view, claim))),
+            ];
+            NodeId[] nodes = [.. places.Select(static place => place.NodeId).Distinct()];
+            return places.Length == 0 ? None : new(places, nodes.Length == 1 ? nodes : [], isOfClaims: true)
+            {
+                Move = places.Select(place => Volumes.VolumeTexts.OfWaiting(view, place.NodeId, place.Volume))
+                    .FirstOrDefault(static text => text is not null),
+            };
+        }
+
+        bool isNew = !view.TasksOfService(service.Id).Any(static task => !task.NodeId.IsNone)
+            && !view.VolumeClaimsOfService(service.Spec.Name).Any();
+        return isNew ? OfNodes(view, PlacementConstraints.Of(service.Spec.Placement), volumes.All) : None;
+    }
+
+    public bool Allows(NodeId node) => !IsBound || Nodes.Contains(node);
+
+    /// <summary>
+    /// Returns the volume that rules out this node and the name of the node that has it, or null if there is none.
+    /// </summary>
+    public (string Volume, string Node)? FindElsewhere(NodeId node) =>
+        !Allows(node) && Array.Find(_places, place => place.NodeId != node) is { } place ? (place.Volume, place.NodeName) : null;
+
+    /// <summary>What a task is told that waits.</summary>
+    /// <param name="load">Knows the nodes.</param>
+    /// <param name="service">Its name.</param>
+    /// <param name="others">What else keeps the task from nodes that are available.</param>
+    /// <param name="unmetOn">The constraints that a node does not meet.</param>
+    public string Explain(NodeSet load, string service, string others, Func<NodeRecord, IEnumerable<string>> unmetOn) =>
+        Move switch
+    {
+        null => ExplainPlace(load, service, others, unmetOn),
+        (var text, true) => $"{Model.Objects.TaskStatus.AwaitingVolume}: {text}",
+        var (text, _) => $"{ExplainPlace(load, service, others, unmetOn)}; {text}",
+    };
+
+    private string ExplainPlace(NodeSet load, string service, string others, Func<NodeRecord,
+        IEnumerable<string>> unmetOn)
+    {
+        string release = $"'cluster service update --release-volumes {service}' starts it elsewhere without that data";
+        if (Nodes.Count != 1)
+        {
+            string places = string.Join(", ", _places.Select(place => $"{place.Volume} on {place.NodeName}").Distinct());
+            return Nodes.Count == 0
+                ? $"no suitable node (its volumes are on different nodes: {places}); {release}"
+                : $"no suitable node (its volumes are on nodes that cannot take it: {places}); {release}";
+        }
+
+        NodeRecord? node = load.Find(Nodes[0])?.Node;
+        Place[] there = [.. _places.Where(place => place.NodeId == Nodes[0])];
+        string name = there[0].NodeName;
+        string volumes = string.Join(" and ", there.Select(static place => place.Volume).Distinct());
+        if (node is { Status: { State: NodeState.Ready, HasLeft: false }, Spec.Availability: NodeAvailability.Active })
+        {
+            string unmet = string.Join(" and ", unmetOn(node));
+            string why = unmet.Length > 0 ? $"does not meet {unmet}" : $"cannot take it: {others}";
+            string remedy = unmet.Length > 0 ? $"give {name} the label or correct the constraint" : $"make room on {name}";
+            return $"no suitable node (its data in volume {volumes} are on {name}, which {why}); {remedy}, or {release}";
+        }
+
+        (string state, string wayBack) = node switch
+        {
+            null => ("was removed from the cluster", $"it resumes there when this machine has joined again as {name}"),
+            { Status.HasLeft: true } => ("has left the cluster", $"it resumes there when {name} has joined again"),
+            { Status.State: not NodeState.Ready } => ("is down", $"it resumes there when {name} is back"),
+            _ =>
+                (node.Spec.Availability == NodeAvailability.Drain ? "is drained" : "is paused",
+                    $"'cluster node update --availability active {name}' resumes it there"),
+        };
+        return $"no suitable node ({name} {state}, and has its data in volume {volumes}); {wayBack}, {release}";
+    }
+
+    /// <summary>
+    /// Among the eligible nodes, takes those on which some service has claimed the volumes, or else all that have the
+    /// volumes. The nodes with the most of the volumes win.
+    /// </summary>
+    private static VolumeAffinity OfNodes(StoreView view, PlacementConstraints constraints, IReadOnlyList<string> volumes)
+    {
+        NodeRecord[] suitable = [.. view.Nodes.Where(constraints.Matches)];
+        Place[] places = PlacesOf(static (view, node) => view.VolumeClaimsOfNode(node.Id).Select(static claim => claim.Key.Volume));
+        if (places.Length == 0) places = PlacesOf(static (_, node) => node.Description.Volumes.Except(node.Description.SharedVolumes));
+        if (places.Length == 0) return None;
+        var nodes = places.GroupBy(static place => place.NodeId).ToArray();
+        int most = nodes.Max(static node => node.Count());
+        return new(places, [.. nodes.Where(node => node.Count() == most).Select(static node => node.Key)], isOfClaims: false);
+
+        Place[] PlacesOf(Func<StoreView, NodeRecord, IEnumerable<string>> volumesOf) =>
+        [
+            .. suitable.SelectMany(node => volumesOf(view, node).Intersect(volumes, StringComparer.Ordinal)
+                .Select(volume => new Place(volume, node.Id, node.Spec.Name))),
+        ];
+    }
+
+    private sealed record Place(string Volume, NodeId NodeId, string NodeName);
+}

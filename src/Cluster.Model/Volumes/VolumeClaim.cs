@@ -1,0 +1,26 @@
+namespace Cluster.Model.Volumes;
+
+/// <summary>
+/// Records which node has the volume data of a service's slot: the node where the slot's task last ran with the volume.
+/// The slot's next task is scheduled there, or waits for that node. Like the volume, the record outlives its service,
+/// so a service recreated under the same name finds its data.
+/// </summary>
+/// <param name="NodeId">The node, even if it was removed, because its machine may rejoin. None if the user has
+/// abandoned the data, so that tasks do not wait.</param>
+/// <param name="Since">The time at which the slot first ran with the volume there, or at which the data was
+/// abandoned.</param>
+/// <param name="FormerNode">The node's name if it was removed. Otherwise the name of the node that had the data before
+/// and may still have the volume, or empty if there is none.</param>
+public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime Since, string FormerNode = "");
+
+/// <param name="Service">The service's name.</param>
+/// <param name="Volume">The volume's name on the node.</param>
+public readonly record struct VolumeClaimKey(string Service, int Slot, string Volume) : IComparable<VolumeClaimKey>
+{
+    public int CompareTo(VolumeClaimKey other)
+    {
+        int order = string.CompareOrdinal(Service, other.Service);
+        if (order == 0) order = Slot.CompareTo(other.Slot);
+        return order == 0 ? string.CompareOrdinal(Volume, other.Volume) : order;
+    }
+}

@@ -1,0 +1,212 @@
+using Cluster.Volumes.Pool;
+using Cluster.Volumes.Transfer;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cluster.Volumes.Snapshots;
+
+/// <summary>
+/// Reads a live tree into a snapshot, in passes. Each pass looks at every name, but reads only the files that have
+/// changed since the pass or the snapshot before. A pass during which nobody writes gives an exact picture. No link is
+/// followed, whatever containers do to the tree meanwhile.
+/// </summary>
+internal sealed class TreeCapture : IDisposable
+{
+    /// <summary>
+    /// A file up to this size is copied instead of shared if it keeps changing, or has a size of whole MiB. Such files
+    /// are the logs of databases, where each commit would otherwise wait for a copy-on-write.
+    /// </summary>
+    public const long LargestBusyFile = 16 << 20;
+
+    /// <summary>The hashes of smaller files are not worth their memory.</summary>
+    private const long SmallestHashedFile = 256 << 10;
+
+    /// <summary>The times of a file are coarse, and a write sets them before its data arrive.</summary>
+    private const int UnsettledSeconds = 2;
+
+    private const int MostBusyFiles = 256;
+
+    private readonly SafeFileHandle _root, _work;
+    private readonly SnapshotShelf _shelf;
+    private readonly VolumePool _pool;
+    private readonly TimeProvider _time;
+    private readonly ulong _mount;
+    private readonly Dictionary<string, Guid> _former = new(StringComparer.Ordinal);
+    private readonly Dictionary<ulong, ContentDraft> _drafts = [];
+    private readonly List<SafeFileHandle> _busy = [];
+    private readonly BlockHasher _hasher = new();
+    private readonly byte[] _buffer = new byte[64 << 10];
+    private Dictionary<ulong, KnownFile> _before = [];
+
+    /// <param name="root">The tree.</param>
+    /// <param name="work">The directory for new content files.</param>
+    /// <param name="shelf">Has the content of <paramref name="former"/>.</param>
+    /// <param name="former">A held snapshot of the volume, or null.</param>
+    /// <param name="known">What the last snapshot or restore has seen of the tree's files.</param>
+    /// <param name="pool">Has <paramref name="work"/> and the shelf.</param>
+    /// <param name="time">The clock that the kernel also uses for the times of files.</param>
+    public TreeCapture(
+        string root, string work, SnapshotShelf shelf, Manifest? former, IReadOnlyDictionary<ulong, KnownFile> known,
+        VolumePool pool, TimeProvider time)
+    {
+        (_root, _work, _shelf, _time) = (Interop.OpenDirectoryPath(root), Interop.OpenDirectoryPath(work), shelf, time);
+        InodeStatus top = Interop.InodeOf(_root, "")!.Value;
+        (_mount, _pool) = (top.Mount, pool);
+        SharesBlocks = pool.CanShare && top.FileSystem == Interop.InodeOf(_work, "")!.Value.FileSystem;
+        foreach (TreeEntry file in former?.Files ?? []) _former[file.Path] = file.Content;
+        HashSet<Guid> held = [.. _former.Values];
+        Known = known.Where(file => held.Contains(file.Value.Entry.Content)).ToDictionary();
+    }
+
+    public bool SharesBlocks { get; }
+
+    /// <summary>The result of the last pass.</summary>
+    public List<TreeEntry> Entries { get; private set; } = [];
+
+    /// <summary>The regular files of the last pass, by inode.</summary>
+    public Dictionary<ulong, KnownFile> Known { get; private set; }
+
+    public void Pass(Writers writers, CancellationToken ct)
+    {
+        (_before, Known, Entries) = (Known, [], []);
+        CloseBusy();
+        Visit(_root, new TreeEntry(0, ".", "."), [], writers, ct);
+    }
+
+    /// <summary>
+    /// Writes what has changed in the busy files since the last pass, so that a frozen pass waits less for the disk.
+    /// </summary>
+    public void Flush()
+    {
+        foreach (SafeFileHandle file in _busy) Interop.WriteBack(file);
+    }
+
+    public void Dispose()
+    {
+        CloseBusy();
+        _root.Dispose();
+        _work.Dispose();
+        _hasher.Dispose();
+    }
+
+    private void CloseBusy()
+    {
+        foreach (SafeFileHandle file in _busy) file.Dispose();
+        _busy.Clear();
+    }
+
+    private void Visit(
+        SafeFileHandle above, TreeEntry place, Dictionary<ulong, int> links, Writers writers, CancellationToken ct)
+    {
+        ct.ThrowIfCancellationRequested();
+        if (Interop.InodeOf(above, place.Name) is not { } status) return;
+        if ((status.Mode & TreeEntry.TypeMask) == TreeEntry.DirectoryType)
+        {
+            VisitDirectory(above, place, links, writers, ct);
+        }
+        else if (status.Links > 1 && links.TryGetValue(status.Number, out int first))
+        {
+            Entries.Add(place with { LinkTo = first, Mode = Entries[first].Mode });
+        }
+        else if (Read(above, place, status, writers, ct) is { } entry)
+        {
+            if (status.Links > 1) links[status.Number] = Entries.Count;
+            Entries.Add(entry);
+        }
+    }
+
+    private void VisitDirectory(
+        SafeFileHandle above, TreeEntry place, Dictionary<ulong, int> links, Writers writers, CancellationToken ct)
+    {
+        if (place.Depth >= Manifest.MaxDepth)
+            throw new IOException($"it has more than {Manifest.MaxDepth} levels of directories");
+        using SafeFileHandle? directory =
+            Interop.OpenEntry(above, place.Name, Interop.OpenReadOnly | Interop.OpenDirectory);
+        if (directory is null || Interop.InodeOf(directory, "") is not { } status) return;
+        Entries.Add(Describe(place, status, Interop.AttributesOf(directory, ".", _buffer)));
+        if (status.Mount != _mount) return; // what is mounted in a volume is not part of it
+        foreach (string name in Interop.ListNames(directory, _buffer))
+            Visit(directory, new TreeEntry(place.Depth + 1, name, $"{place.Path}/{name}"), links, writers, ct);
+    }
+
+    /// <summary>Returns null if the entry has vanished or was replaced, which the next pass sees.</summary>
+    private TreeEntry? Read(
+        SafeFileHandle above, TreeEntry place, InodeStatus seen, Writers writers, CancellationToken ct)
+    {
+        if (_before.GetValueOrDefault(seen.Number) is { } same && same.Matches(seen))
+        {
+            Known[seen.Number] = same;
+            return same.Entry with { Depth = place.Depth, Name = place.Name, Path = place.Path };
+        }
+
+        long now = _time.GetUtcNow().ToUnixTimeSeconds();
+
+        // Opened as a path first, because opening a device or a pipe has effects.
+        using SafeFileHandle? path = Interop.OpenEntry(above, place.Name, Interop.OpenPath);
+        if (path is null || Interop.InodeOf(path, "") is not { } status || status.Number != seen.Number) return null;
+        TreeEntry entry = Describe(place, status, Interop.AttributesOf(above, place.Name, _buffer));
+        if (entry.IsSymbolicLink) return entry with { Target = Interop.TargetOf(path, _buffer) };
+        if (!entry.IsFile) return entry.IsDirectory ? null : entry;
+
+        using SafeFileHandle live = Interop.OpenFile(Interop.PathOf(path));
+        bool isSettled = writers != Writers.Frozen && now - status.Changed.Seconds >= UnsettledSeconds;
+        ContentDraft draft = DraftOf(entry, status);
+        if (writers == Writers.Running && (isSettled || draft.SharesBlocks)) Interop.WriteBack(live);
+        if (writers == Writers.Running && !isSettled && draft.SharesBlocks && _busy.Count < MostBusyFiles)
+            _busy.Add(Interop.OpenFile(Interop.PathOf(path)));
+        draft.Update(live, status.Size, _hasher, isLast: writers != Writers.Running, ct);
+        entry = entry with { Size = status.Size, Content = draft.Content };
+        Known[status.Number] =
+            new KnownFile(
+                entry, isSettled ? status.Changed : null, status.Size < SmallestHashedFile ? null : draft.Hashes);
+        return entry;
+    }
+
+    private ContentDraft DraftOf(TreeEntry entry, InodeStatus status)
+    {
+        // A file that was moved during a pass can be met twice, and a draft has only one state.
+        if (_drafts.TryGetValue(status.Number, out ContentDraft? draft) && !Known.ContainsKey(status.Number))
+            return draft;
+        KnownFile? known = draft is null ? _before.GetValueOrDefault(status.Number) : null;
+        Guid former = known?.Entry.Content ?? _former.GetValueOrDefault(entry.Path);
+        bool isLikeLog = former != Guid.Empty || status.Size % FileRanges.ChunkBytes == 0;
+        bool shares = SharesBlocks && status.Size > (isLikeLog ? LargestBusyFile : SharedFile.Alignment);
+        if (!shares && former == Guid.Empty && status.Size > FileRanges.ChunkBytes)
+            _pool.RequireRoom(status.Blocks * 512);
+        return _drafts[status.Number] = new ContentDraft(_work, _shelf, entry.Path, former, known?.Hashes, shares);
+    }
+
+    private static TreeEntry Describe(TreeEntry place, InodeStatus status, List<(string Name, byte[] Value)> attributes)
+    {
+        // XFS shows each ACL a second time in its own format, and SELinux labels belong to a machine.
+        attributes.RemoveAll(static attribute =>
+            attribute.Name.StartsWith("trusted.SGI_ACL_", StringComparison.Ordinal)
+                || attribute.Name == "security.selinux");
+        return place with
+        {
+            Mode = status.Mode,
+            Uid = status.Uid,
+            Gid = status.Gid,
+            DeviceMajor = status.DeviceMajor,
+            DeviceMinor = status.DeviceMinor,
+            Accessed = status.Accessed,
+            Modified = status.Modified,
+            Attributes = attributes,
+        };
+    }
+}
+
+/// <summary>The state of the containers that use a tree during a pass.</summary>
+internal enum Writers
+{
+    None,
+    Running,
+    Frozen,
+}
+
+/// <summary>A live file as it was last seen, and the content that it had then.</summary>
+/// <param name="Changed">The inode's change time. Null if the file can have changed without getting another.</param>
+internal sealed record KnownFile(TreeEntry Entry, FileTime? Changed, BlockHashes? Hashes)
+{
+    public bool Matches(InodeStatus status) => Changed == status.Changed && Entry.Modified == status.Modified
+        && Entry.Size == status.Size && Entry.Mode == status.Mode;
+}

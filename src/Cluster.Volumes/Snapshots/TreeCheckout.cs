@@ -1,0 +1,83 @@
+using Cluster.Volumes.Transfer;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cluster.Volumes.Snapshots;
+
+/// <summary>
+/// Builds the tree of a snapshot in an empty directory that nobody else uses. Each name is created anew in a directory
+/// that was created here, so no link is ever followed.
+/// </summary>
+internal static class TreeCheckout
+{
+    /// <returns>The regular files by inode, so that the next snapshot need not read them.</returns>
+    public static Dictionary<ulong,
+    KnownFile> Build(Manifest manifest, SnapshotShelf shelf, string target, CancellationToken ct)
+    {
+        Dictionary<ulong, KnownFile> known = [];
+        SafeFileHandle root = Interop.OpenDirectoryPath(target);
+        Stack<(SafeFileHandle Handle, TreeEntry Entry)> open = new([(root, manifest.Entries[0])]);
+        try
+        {
+            foreach (TreeEntry entry in manifest.Entries.Skip(1))
+            {
+                ct.ThrowIfCancellationRequested();
+                while (open.Count > entry.Depth) Close(open);
+                SafeFileHandle above = open.Peek().Handle;
+                if (entry.IsDirectory)
+                {
+                    Interop.CreateDirectory(above, entry.Name);
+                    open.Push((Interop.OpenEntry(above, entry.Name, Interop.OpenPath | Interop.OpenDirectory)!, entry));
+                    continue;
+                }
+
+                TreeEntry inode = entry.LinkTo == 0 ? entry : manifest.Entries[entry.LinkTo];
+                if (entry.LinkTo == 0) Create(above, entry, shelf, ct);
+                else Interop.CreateHardLink(root, inode.Path, above, entry.Name);
+                if (inode is { IsFile: true, LinkTo: 0 } && Interop.InodeOf(above, entry.Name) is { } status)
+                    known[status.Number] = new KnownFile(inode, status.Changed, null);
+            }
+
+            while (open.Count > 0) Close(open);
+            return known;
+        }
+        finally
+        {
+            foreach ((SafeFileHandle handle, _) in open) handle.Dispose();
+        }
+    }
+
+    private static void Create(SafeFileHandle above, TreeEntry entry, SnapshotShelf shelf, CancellationToken ct)
+    {
+        if (entry.IsFile)
+        {
+            using SafeFileHandle content = shelf.Open(entry.Content), file = Interop.CreateFile(above, entry.Name);
+            FileRanges.Copy(content, file, ct);
+        }
+        else if (entry.IsSymbolicLink)
+        {
+            Interop.CreateSymbolicLink(above, entry.Name, entry.Target);
+        }
+        else
+        {
+            Interop.CreateSpecialFile(above, entry.Name, entry.Mode, entry.DeviceMajor, entry.DeviceMinor);
+        }
+
+        Apply(above, entry.Name, entry);
+    }
+
+    /// <summary>A directory gets its metadata last: its entries would change its times and inherit its ACL.</summary>
+    private static void Close(Stack<(SafeFileHandle Handle, TreeEntry Entry)> open)
+    {
+        (SafeFileHandle handle, TreeEntry entry) = open.Pop();
+        using (handle) Apply(handle, ".", entry);
+    }
+
+    /// <summary>The owner comes first, because changing it clears capabilities and some bits of the mode.</summary>
+    private static void Apply(SafeFileHandle above, string name, TreeEntry entry)
+    {
+        Interop.SetOwner(above, name, entry.Uid, entry.Gid);
+        foreach ((string key, byte[] value) in entry.Attributes) Interop.SetAttribute(above, name, key, value);
+        Interop.SetTimes(above, name, entry.Accessed, entry.Modified);
+        if (!entry.IsSymbolicLink) Interop.SetMode(above, name, entry.Mode);
+    }
+}

@@ -1,0 +1,183 @@
+using System.Diagnostics;
+using Cluster.Containers.Copies;
+using Cluster.Containers.Images;
+using Cluster.Containers.Mounts;
+using Cluster.Containers.Volumes;
+using Cluster.Volumes.Pool;
+
+namespace Cluster.Volumes.Snapshots;
+
+/// <summary>Gives users the files of volumes and snapshots: as archives, single paths and new volumes.</summary>
+internal sealed partial class VolumeSnapshots
+{
+    private const string Temporary = "temporary-view";
+
+    private static readonly TimeSpan ViewGrace = TimeSpan.FromMinutes(2);
+
+    private static readonly string[] TarOptions =
+        ["--file=-", "--numeric-owner", "--xattrs", "--xattrs-include=*", "--xattrs-exclude=trusted.SGI_ACL_*",
+            "--xattrs-exclude=security.selinux"];
+
+    public Task RestoreAsNewAsync(string volume, string snapshot, string newVolume, CancellationToken ct) =>
+        InTurnAsync(newVolume, "create", async _ => store.Has(newVolume)
+            ? throw new RuntimeException($"volume {newVolume} already exists on this node", IsTemporary: false)
+            : await RestoreAsync(volume, Checked(snapshot), newVolume, await RequireUnusedAsync(newVolume, ct), ct),
+            ct);
+
+    public Task SaveAsync(string volume, string? snapshot, Stream archive, CancellationToken ct) =>
+        GuardAsync($"save volume {volume}", async () =>
+        {
+            bool isLive = snapshot is null && (await runningAsync(Checked(volume), ct)).Count == 0;
+            return await WithTreeAsync(volume, snapshot, isLive, tree => RunTarAsync(
+                ["--create", "--format=posix", "--sparse", "--one-file-system", $"--directory={tree}", .. TarOptions,
+                    "."],
+                tar => tar.StandardOutput.BaseStream.CopyToAsync(archive, ct), ct), ct);
+        });
+
+    /// <summary>GNU tar creates links that lead outside only at the end, so nothing is written through them.</summary>
+    public Task LoadAsync(string volume, Stream archive, CancellationToken ct) =>
+        InTurnAsync(volume, "load", async state =>
+    {
+        if (store.Has(volume) && !VolumeStore.IsEmpty(PathOf(volume)))
+            throw new RuntimeException(
+                $"volume {volume} is not empty: load the archive into a new volume", IsTemporary: false);
+        await ReplaceAsync(volume, await RequireUnusedAsync(volume, ct), Labels.Empty, tree => RunTarAsync(
+            ["--extract", "--same-permissions", "--ignore-zeros", $"--directory={tree}", .. TarOptions],
+            async tar =>
+            {
+                await using Stream plain = await OciArchive.DecompressAsync(archive, ct);
+                byte[] buffer = new byte[256 << 10];
+                int read = await plain.ReadAsync(buffer, ct);
+                if (read == 0) throw new InvalidDataException("the archive is empty");
+                while (read > 0 && await TryWriteAsync(tar.StandardInput.BaseStream, buffer.AsMemory(0, read), ct))
+                    read = await plain.ReadAsync(buffer, ct);
+                await tar.StandardInput.BaseStream.DisposeAsync();
+            }, ct), ct);
+        state.Known = [];
+        return true;
+    }, ct);
+
+    public Task UseAsync(string volume, string? snapshot, Func<IContainerFiles, Task> work, CancellationToken ct) =>
+        GuardAsync(
+            $"reach the files of volume {volume}", () => WithTreeAsync(volume, snapshot, snapshot is null, async tree =>
+        {
+            using ContainerFiles files = new(Interop.OpenDirectoryPath(tree), null, [], "the volume");
+            await work(files);
+        }, ct));
+
+    /// <summary>Takes a snapshot for a container that is being created, and returns the directory to mount.</summary>
+    public Task<string> ViewAsync(string volume, TaskId container, CancellationToken ct) =>
+        GuardAsync($"read volume {volume}", async () =>
+    {
+        using HeldSnapshot source = await HoldAsync(volume, null, ct);
+        using WorkDirectory work = await OnThreadAsync(pool.Begin);
+        string view = Path.Combine(pool.Views, $"{container}-{volume}");
+        await BuildAsync(volume, source, work, ct);
+        FileTrees.Delete(view);
+        Directory.SetLastWriteTimeUtc(work.Path, time.GetUtcNow().UtcDateTime);
+        Interop.Rename(work.Path, view);
+        return Path.Combine(view, "tree");
+    });
+
+    /// <summary>
+    /// Deletes the views of containers that have ended. A view's container may take a while to start.
+    /// </summary>
+    private async Task RemoveViewsAsync(CancellationToken ct)
+    {
+        foreach (DirectoryInfo view in Directory.Exists(pool.Views)
+            ? new DirectoryInfo(pool.Views).GetDirectories()
+            : [])
+        {
+            if (view.Name.Split('-', 2) is not [var container, var volume]
+                || time.GetUtcNow() - view.LastWriteTimeUtc < ViewGrace) continue;
+            if ((await runningAsync(volume, ct)).Any(file => file.Contains(container, StringComparison.Ordinal)))
+                continue;
+
+            // A container that starts late must find nothing, rather than a part.
+            using WorkDirectory work = pool.Begin();
+            Interop.Rename(view.FullName, Path.Combine(work.Path, view.Name));
+        }
+    }
+
+    private async Task<bool> WithTreeAsync(
+        string volume, string? snapshot, bool isLive, Func<string, Task> work, CancellationToken ct)
+    {
+        if (isLive)
+        {
+            using IDisposable held = store.Hold([Checked(volume)]);
+            await work(PathOf(volume));
+            return true;
+        }
+
+        using HeldSnapshot source = await HoldAsync(volume, snapshot, ct);
+        using WorkDirectory directory = await OnThreadAsync(pool.Begin);
+        await work(await BuildAsync(volume, source, directory, ct));
+        return true;
+    }
+
+    private Task<string> BuildAsync(string volume, HeldSnapshot source, WorkDirectory work, CancellationToken ct) =>
+        OnThreadAsync(() =>
+    {
+        string tree = Directory.CreateDirectory(Path.Combine(work.Path, "tree")).FullName;
+        TreeCheckout.Build(source.Manifest, StateOf(volume).Shelf, tree, ct);
+        return tree;
+    });
+
+    /// <summary>Without a name, takes a snapshot that exists only while it is held.</summary>
+    private Task<HeldSnapshot> HoldAsync(string volume, string? snapshot, CancellationToken ct) =>
+        InTurnAsync(volume, "read", async state =>
+        {
+            if (snapshot is not null) return state.Shelf.Hold(Checked(snapshot)) ?? throw NoSnapshot(volume, snapshot);
+            (string? last, Dictionary<ulong, KnownFile> known) = (state.Last, state.Known);
+            state.Shelf.Remove(Temporary);
+            try
+            {
+                return (await TakeAsync(volume, state, Temporary, ct)).IsConsistent
+                    ? state.Shelf.Hold(Temporary) ?? throw NoSnapshot(volume, Temporary)
+                    : throw new IOException(
+                        "it changes too much to be copied at one moment without reflinks: stop its containers first");
+            }
+            finally
+            {
+                state.Shelf.Remove(Temporary);
+                (state.Last, state.Known) = (last, known);
+            }
+        }, ct);
+
+    /// <summary>Returns false if tar has ended, which then says why.</summary>
+    private static async Task<bool> TryWriteAsync(Stream input, ReadOnlyMemory<byte> bytes, CancellationToken ct)
+    {
+        try
+        {
+            await input.WriteAsync(bytes, ct);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private static async Task RunTarAsync(string[] arguments, Func<Process, Task> pumpAsync, CancellationToken ct)
+    {
+        using Process tar = Process.Start(new ProcessStartInfo("tar", arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            WorkingDirectory = "/",
+        })!;
+        try
+        {
+            Task<string> errors = tar.StandardError.ReadToEndAsync(ct);
+            await pumpAsync(tar);
+            await tar.WaitForExitAsync(ct);
+            if (tar.ExitCode != 0) throw new InvalidDataException((await errors).Split('\n')[0]);
+        }
+        finally
+        {
+            if (!tar.HasExited) tar.Kill();
+            await tar.WaitForExitAsync(CancellationToken.None);
+        }
+    }
+}

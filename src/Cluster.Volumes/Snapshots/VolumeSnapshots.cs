@@ -1,0 +1,385 @@
+using System.Collections.Concurrent;
+using Cluster.Containers.Images;
+using Cluster.Containers.Volumes;
+using Cluster.Model.Volumes;
+using Cluster.Volumes.Pool;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Volumes.Snapshots;
+
+/// <summary>
+/// Takes, copies and restores the snapshots of this node's volumes. The work blocks on the disk, so each operation has
+/// a thread of its own. Operations that read or replace a live volume take turns; transfers run beside them.
+/// </summary>
+/// <param name="store">The node's volumes.</param>
+/// <param name="pool">Holds the snapshots.</param>
+/// <param name="freezer">Pauses containers.</param>
+/// <param name="runningAsync">Returns the freezer file of each running container that uses a volume.</param>
+/// <param name="time">Dates the snapshots.</param>
+/// <param name="logger">Gets the durations, and failures of the pool.</param>
+internal sealed partial class VolumeSnapshots(
+    VolumeStore store, VolumePool pool, ContainerFreezer freezer,
+    Func<string, CancellationToken, Task<IReadOnlyList<string>>> runningAsync, TimeProvider time, ILogger logger)
+    : IVolumeFiles
+{
+    private const int MostPasses = 5;
+    private const string Preparing = "moving-into-the-pool";
+
+    /// <summary>After a pass this short, little is left for the frozen one.</summary>
+    private static readonly TimeSpan ShortPass = TimeSpan.FromMilliseconds(400);
+
+    private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>A volume without reflinks whose passes take longer is copied without a pause, and says so.</summary>
+    private static readonly TimeSpan LongestPlainPause = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan WatchPeriod = TimeSpan.FromMilliseconds(500), IdleTime = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<string, VolumeState> _states = new(StringComparer.Ordinal);
+
+    /// <summary>Null while this node is in no cluster.</summary>
+    public ISnapshotSource? Source { get; set; }
+
+    /// <summary>Whether a standalone container, running or not, has a volume, which then must not leave.</summary>
+    public Func<string, bool> IsPinned { get; set; } = static _ => false;
+
+    public bool IsInCluster => Source is not null;
+
+    public string? Lack => pool.Lack;
+
+    /// <summary>Must be called before containers start. The links of an unmounted pool make their tasks fail.</summary>
+    public void Resume()
+    {
+        Try(freezer.ThawLeftovers);
+        Try(pool.Attach);
+        Try(store.DeleteSpares);
+    }
+
+    /// <summary>Lets the pool grow before it is full, and removes it when it has been empty for a while.</summary>
+    public async Task RunAsync(CancellationToken ct)
+    {
+        if (!pool.HasImage && !Directory.Exists(pool.Root)) await pool.FirstUse.WaitAsync(ct);
+        for (long since = time.GetTimestamp(); ;)
+        {
+            await Task.Delay(pool.HasImage ? WatchPeriod : 4 * WatchPeriod, time, ct);
+            bool isDue = time.GetElapsedTime(since) > IdleTime;
+            if (isDue) since = time.GetTimestamp();
+            if (!Directory.Exists(pool.Root)) continue;
+            try
+            {
+                pool.Attach();
+                pool.MakeRoom(0);
+                if (!isDue) continue;
+                await RemoveViewsAsync(ct);
+                foreach (string volume in Volumes()) StateOf(volume).Shelf.Collect();
+                pool.Release();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or RuntimeException)
+            {
+                LogFailed(logger, e.Message);
+                await Task.Delay(IdleTime, time, ct);
+            }
+        }
+    }
+
+    public Task<IReadOnlyList<VolumeSnapshot>> ListAsync(CancellationToken ct) =>
+        GuardAsync<IReadOnlyList<VolumeSnapshot>>(
+            "list the snapshots", () => Task.Run<IReadOnlyList<VolumeSnapshot>>(() =>
+        {
+            pool.Attach();
+            return [.. Volumes().SelectMany(
+                volume => StateOf(volume).Shelf.List().Select(one => Describe(volume, one.Name, one.Head)))];
+        }, ct));
+
+    /// <summary>Whether a volume has snapshots, which users have taken or copies and moves need.</summary>
+    public bool HasAny(string volume) => VolumeStore.IsName(volume) && StateOf(volume).Shelf.List().Count > 0;
+
+    /// <summary>Whether the managers copy or move a volume, so that only they may remove it.</summary>
+    public bool IsCopied(string volume) => IsInCluster && VolumeStore.IsName(volume)
+        && StateOf(volume).Shelf.List().Any(static one => VolumeSnapshotNames.IsCopy(one.Name));
+
+    public Task<VolumeSnapshot> TakeAsync(string volume, string name, CancellationToken ct) =>
+        InTurnAsync(volume, "take a snapshot of", state => TakeAsync(volume, state, Checked(name), ct), ct);
+
+    public Task PrepareAsync(string volume, CancellationToken ct) => InTurnAsync(volume, "prepare", async state =>
+    {
+        using WorkDirectory work = await OnThreadAsync(pool.Begin);
+        if (store.Has(volume) && (!pool.IsMounted || !pool.CanShare || store.IsLinked(volume))) return true;
+        int uses = await RequireUnusedAsync(volume, ct);
+        if (!store.Has(volume))
+        {
+            await ReplaceAsync(volume, uses, Labels.Empty, static _ => Task.CompletedTask, ct);
+            return true;
+        }
+
+        state.Shelf.Remove(Preparing);
+        try
+        {
+            await TakeAsync(volume, state, Preparing, ct);
+            return await RestoreAsync(volume, Preparing, volume, uses, ct);
+        }
+        finally
+        {
+            state.Shelf.Remove(Preparing);
+        }
+    }, ct);
+
+    public Task RestoreAsync(string volume, string name, string? keepAs, CancellationToken ct) =>
+        InTurnAsync(volume, "restore", async state =>
+        {
+            if (state.Shelf.Find(Checked(name)) is null) throw NoSnapshot(volume, name);
+            int uses = await RequireUnusedAsync(volume, ct);
+            return await KeepingAsync(volume, state, keepAs, () => RestoreAsync(volume, name, volume, uses, ct), ct);
+        }, ct);
+
+    public Task RetireAsync(string volume, string? keepAs, CancellationToken ct) =>
+        InTurnAsync(volume, "retire", async state =>
+    {
+        if (!store.Has(volume)) return true;
+        int uses = await RequireUnusedAsync(volume, ct);
+        RequireUnpinned();
+        return await KeepingAsync(volume, state, keepAs, async () =>
+        {
+            IReadOnlyList<string> users = await store.RemoveAsync(volume, async _ =>
+            {
+                RequireUnpinned();
+                return store.UsesOf(volume) == uses ? await runningAsync(volume, ct) : ["a new container"];
+            }, ct);
+            state.Known = [];
+            return users.Count == 0 ? true : throw InUse(volume);
+        }, ct);
+
+        void RequireUnpinned()
+        {
+            if (keepAs is not null && IsPinned(volume))
+                throw new RuntimeException(
+                    $"a standalone container has volume {volume}: remove it with 'cluster rm'", IsTemporary: true);
+        }
+    }, ct);
+
+    public Task RemoveAsync(string volume, string name, CancellationToken ct) =>
+        GuardAsync($"remove snapshot {name} of volume {volume}", () => OnThreadAsync(() =>
+        {
+            pool.Attach();
+            StateOf(volume).Shelf.Remove(Checked(name), keepsSpares: VolumeSnapshotNames.IsCopy(name) && pool.CanShare);
+            return true;
+        }));
+
+    private async Task<VolumeSnapshot> TakeAsync(string volume, VolumeState state, string name, CancellationToken ct)
+    {
+        if (state.Shelf.Find(name) is { } present) return Describe(volume, name, present);
+        string root = PathOf(volume);
+        using WorkDirectory work = await OnThreadAsync(pool.Begin);
+        using HeldSnapshot? former = state.Shelf.Hold(state.Last)
+            ?? state.Shelf.Hold(state.Shelf.List().LastOrDefault().Name);
+        using TreeCapture capture = new(root, work.Path, state.Shelf, former?.Manifest, state.Known, pool, time);
+        long since = time.GetTimestamp();
+        (DateTimeOffset at, bool isConsistent, TimeSpan paused) = await CaptureAsync(volume, capture, ct);
+        ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
+        await OnThreadAsync(() =>
+        {
+            state.Shelf.Commit(name, new Manifest(head, store.SettingsOf(volume).Labels, capture.Entries), work.Path);
+            return true;
+        });
+        (state.Last, state.Known) = (name, capture.Known);
+        LogLevel level = paused > NoticeablePause ? LogLevel.Information : LogLevel.Debug;
+        LogTaken(logger, level, name, volume, (long)time.GetElapsedTime(since).TotalMilliseconds,
+            (long)paused.TotalMilliseconds);
+        return Describe(volume, name, head);
+    }
+
+    /// <summary>Repeats the last pass if a container has started during it, since that one was not frozen.</summary>
+    private async Task<(DateTimeOffset At, bool IsConsistent, TimeSpan Paused)> CaptureAsync(
+        string volume, TreeCapture capture, CancellationToken ct)
+    {
+        for (int attempt = 0; attempt < MostPasses; attempt++)
+        {
+            IReadOnlyList<string> running = await runningAsync(volume, ct);
+            (DateTimeOffset At, bool IsConsistent, TimeSpan Paused) result =
+                await OnThreadAsync(() => Capture(capture, running, ct));
+            if (!result.IsConsistent || !(await runningAsync(volume, ct)).Except(running).Any()) return result;
+        }
+
+        throw new RuntimeException(
+            $"containers with volume {volume} keep starting during its snapshot", IsTemporary: true);
+    }
+
+    private (DateTimeOffset At, bool IsConsistent, TimeSpan Paused) Capture(
+        TreeCapture capture, IReadOnlyList<string> running, CancellationToken ct)
+    {
+        DateTimeOffset at = time.GetUtcNow();
+        if (running.Count == 0)
+        {
+            capture.Pass(Writers.None, ct);
+            return (at, true, TimeSpan.Zero);
+        }
+
+        TimeSpan last = TimeSpan.MaxValue;
+        for (int pass = 0; pass < MostPasses && last > ShortPass; pass++)
+        {
+            (long since, TimeSpan before) = (time.GetTimestamp(), last);
+            capture.Pass(Writers.Running, ct);
+            last = time.GetElapsedTime(since);
+            if (last * 1.3 > before) break; // more passes gain nothing
+        }
+
+        if (!capture.SharesBlocks && last > LongestPlainPause) return (at, false, TimeSpan.Zero);
+        TimeSpan paused = freezer.WhileFrozen(running, capture.Flush, limit =>
+        {
+            at = time.GetUtcNow();
+            capture.Pass(Writers.Frozen, limit);
+        }, ct);
+        return (at, true, paused);
+    }
+
+    private async Task<bool> RestoreAsync(string volume, string name, string target, int uses, CancellationToken ct)
+    {
+        SnapshotShelf shelf = StateOf(volume).Shelf;
+        using HeldSnapshot held = shelf.Hold(name) ?? throw NoSnapshot(volume, name);
+        Dictionary<ulong, KnownFile> known = [];
+        await ReplaceAsync(
+            target, uses, held.Manifest.Labels,
+            tree => OnThreadAsync(() => known = TreeCheckout.Build(held.Manifest, shelf, tree, ct)), ct);
+        if (target == volume) (StateOf(volume).Last, StateOf(volume).Known) = (name, known);
+        return true;
+    }
+
+    /// <summary>Fills a new tree, in the pool if that is in use, and then gives it the volume's name.</summary>
+    private async Task ReplaceAsync(
+        string volume, int uses, Labels labels, Func<string, Task> fillAsync, CancellationToken ct)
+    {
+        using WorkDirectory? work = pool.IsMounted ? await OnThreadAsync(pool.Begin) : null;
+        string spare = store.CreateSpare(work is null ? null : pool.Trees);
+        try
+        {
+            await fillAsync(spare + "/");
+            await OnThreadAsync(() =>
+            {
+                Interop.SyncFileSystem(spare);
+                return true;
+            });
+            await store.ReplaceAsync(volume, spare, labels, async () =>
+            {
+                if (await RequireUnusedAsync(volume, ct) != uses) throw InUse(volume);
+                StateOf(volume).Swaps++;
+            }, ct);
+        }
+        finally
+        {
+            await OnThreadAsync(() => Try(() => VolumeStore.DeleteTree(spare)));
+        }
+    }
+
+    /// <returns>A number that changes when a container is created with the volume.</returns>
+    private async Task<int> RequireUnusedAsync(string volume, CancellationToken ct)
+    {
+        if (store.Has(volume)) PathOf(volume);
+        int uses = store.UsesOf(volume);
+        return uses >= 0 && (await runningAsync(volume, ct)).Count == 0 ? uses : throw InUse(volume);
+    }
+
+    private string PathOf(string volume)
+    {
+        if (!store.Has(volume))
+            throw new RuntimeException(
+                $"No such volume on this node: {volume}", IsTemporary: false) { IsMissing = true };
+        return store.SettingsOf(volume).Storage is null
+            ? store.PathOf(volume)
+            : throw new RuntimeException(
+                $"volume {volume} stands for a share or another directory, whose files this node does not keep",
+                IsTemporary: false);
+    }
+
+    private IEnumerable<string> Volumes() => Directory.Exists(pool.Snapshots)
+        ? Directory.GetDirectories(pool.Snapshots).Select(static path => Path.GetFileName(path))
+            .Where(VolumeStore.IsName)
+            .Order(StringComparer.Ordinal)
+        : [];
+
+    private VolumeState StateOf(string volume) =>
+        _states.GetOrAdd(
+            Checked(volume), name => new VolumeState(new SnapshotShelf(Path.Combine(pool.Snapshots, name), time)));
+
+    private Task<T> InTurnAsync<T>(
+        string volume, string what, Func<VolumeState, Task<T>> workAsync, CancellationToken ct) =>
+        GuardAsync($"{what} volume {volume}", async () =>
+        {
+            VolumeState state = StateOf(volume);
+            await state.Turn.WaitAsync(ct);
+            try
+            {
+                await Task.Run(pool.Attach, ct);
+                return await workAsync(state);
+            }
+            finally
+            {
+                state.Turn.Release();
+            }
+        });
+
+    private bool Try(Action work)
+    {
+        try
+        {
+            work();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogFailed(logger, e.Message);
+            return false;
+        }
+    }
+
+    private static async Task<T> GuardAsync<T>(string what, Func<Task<T>> workAsync)
+    {
+        try
+        {
+            return await workAsync();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException
+            or FormatException or ImageFormatException)
+        {
+            throw new RuntimeException($"cannot {what}: {e.Message}", IsTemporary: e is IOException, e);
+        }
+    }
+
+    private static Task<T> OnThreadAsync<T>(Func<T> work) => Task.Factory.StartNew(
+        work, CancellationToken.None,
+        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+        TaskScheduler.Default);
+
+    private static string Checked(string name) => VolumeStore.IsName(name) ? name : throw new RuntimeException(
+        $"'{name}' is not a valid name: letters, digits, '_', '.' and '-', the first a letter or digit",
+        IsTemporary: false);
+
+    private static VolumeSnapshot Describe(string volume, string name, ManifestHead head) =>
+        new(volume, name, head.TakenAt, head.SizeBytes) { IsConsistent = head.IsConsistent };
+
+    private static RuntimeException NoSnapshot(string volume, string name) =>
+        new($"volume {volume} has no snapshot {name} on this node", IsTemporary: false) { IsMissing = true };
+
+    private static RuntimeException InUse(string volume) =>
+        new($"volume {volume} is in use: stop its containers first", IsTemporary: true);
+
+    [LoggerMessage(
+        Message = "snapshot {Snapshot} of volume {Volume} took {Milliseconds} ms, with a pause of {Paused} ms")]
+    private static partial void LogTaken(
+        ILogger logger, LogLevel level, string snapshot, string volume, long milliseconds, long paused);
+
+    [LoggerMessage(LogLevel.Warning, "clusterd cannot look after the snapshots of volumes: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string reason);
+
+    private sealed record VolumeState(SnapshotShelf Shelf)
+    {
+        public SemaphoreSlim Turn { get; } = new(1, 1);
+
+        /// <summary>The snapshot that was last taken or restored, and the live files as they were then.</summary>
+        public string? Last { get; set; }
+
+        /// <summary>Grows just before the volume's content is replaced.</summary>
+        public int Swaps { get; set; }
+
+        public Dictionary<ulong, KnownFile> Known { get; set; } = [];
+    }
+}

@@ -1,0 +1,81 @@
+using Cluster.Containers.Volumes;
+using Cluster.Volumes.Backups;
+using Cluster.Volumes.Fencing;
+using Cluster.Volumes.Pool;
+using Cluster.Volumes.Snapshots;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Volumes;
+
+/// <summary>
+/// Adds snapshots, replication and fencing to the volumes of a container engine. Create it before the engine runs: it
+/// mounts the pool that holds replicated volumes, and thaws the containers that a crash has left frozen.
+/// </summary>
+public sealed class VolumeEngine : IVolumeBackups, IDisposable
+{
+    private readonly ContainerFreezer _freezer;
+    private readonly VolumeWatchdog _watchdog;
+    private readonly VolumeSnapshots _snapshots;
+
+    public VolumeEngine(ContainerEngine containers, TimeProvider timeProvider, ILoggerFactory loggers)
+    {
+        EngineParts parts = containers.Parts;
+        string runDirectory = parts.Options.RunDirectory;
+        _watchdog = new VolumeWatchdog(Path.Combine(runDirectory, "volume-leases"), parts.Cgroups.Parents);
+        _freezer = new ContainerFreezer(runDirectory, parts.Cgroups.Gate, timeProvider);
+        _snapshots = new VolumeSnapshots(
+            parts.Volumes,
+            new VolumePool(parts.Paths.Volumes, usesImage: true),
+            _freezer,
+            (volume, ct) => FindFreezerFilesAsync(parts, volume, ct),
+            timeProvider,
+            loggers.CreateLogger<VolumeSnapshots>()
+        );
+        _snapshots.IsPinned = volume => containers.Needs().Any(need => need.Volumes.Contains(volume));
+        _snapshots.Resume();
+
+        Store = new NamedVolumes(parts.Volumes, parts.Client, () => containers.Needs()) { Snapshots = _snapshots };
+        Runtime = new VolumeRuntime(_snapshots, _watchdog, parts.Volumes.Has, parts.Images.EnsureAsync);
+        containers.Attach(this);
+    }
+
+    /// <summary>Lists, creates and removes the volumes of this node.</summary>
+    public IVolumeStore Store { get; }
+
+    /// <summary>What the agent needs to replicate and move volumes.</summary>
+    public VolumeRuntime Runtime { get; }
+
+    /// <summary>The snapshots of volumes, and their files.</summary>
+    public IVolumeFiles Snapshots => _snapshots;
+
+    /// <summary>The source of other nodes' snapshots. Null while this node is in no cluster.</summary>
+    public ISnapshotSource? ClusterSnapshots
+    {
+        set => _snapshots.Source = value;
+    }
+
+    /// <summary>Grows and cleans the pool until cancelled. It must run for as long as the container engine.</summary>
+    public Task RunAsync(CancellationToken ct) => _snapshots.RunAsync(ct);
+
+    public void Dispose()
+    {
+        _freezer.Dispose();
+        _watchdog.Dispose();
+    }
+
+    Task<Stream> IVolumeBackups.PackImageAsync(CancellationToken ct) => ResticImage.PackAsync(ct);
+
+    Task<string> IVolumeBackups.ViewAsync(string volume, TaskId container, CancellationToken ct) =>
+        _snapshots.ViewAsync(volume, container, ct);
+
+    private static async Task<IReadOnlyList<string>> FindFreezerFilesAsync(
+        EngineParts parts,
+        string volume,
+        CancellationToken ct
+    )
+    {
+        NamedVolumes volumes = new(parts.Volumes, parts.Client, static () => []);
+        IReadOnlyList<string> containers = await volumes.ContainersAsync(volume, ct);
+        return [.. containers.Select(parts.Cgroups.FreezerOf).OfType<string>()];
+    }
+}

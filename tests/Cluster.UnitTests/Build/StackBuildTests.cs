@@ -1,0 +1,187 @@
+using System.Formats.Tar;
+using Cluster.Api.V1;
+using Cluster.UnitTests.Cli.Fakes;
+using Xunit;
+using Task = System.Threading.Tasks.Task;
+
+namespace Cluster.UnitTests.Build;
+
+/// <summary><c>stack deploy</c> of files with <c>build</c>.</summary>
+public sealed class StackBuildTests : IAsyncLifetime
+{
+    private const string StackId = "00000000000000000000000k1";
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("stack-").FullName;
+    private FakeDaemon _daemon = null!;
+
+    private IEnumerable<string> Deployed => _daemon.Control.Changes.OfType<DeployStackRequest>()
+        .Where(request => !request.DryRun).SelectMany(request => request.Spec.Services)
+            .Select(spec => spec.Container.Image);
+
+    public async Task InitializeAsync()
+    {
+        _daemon = await FakeDaemon.StartAsync();
+        Directory.CreateDirectory(Path.Combine(_directory, "web"));
+        await File.WriteAllTextAsync(Path.Combine(_directory, "web/Dockerfile"), "FROM lab/web:1");
+        await File.WriteAllTextAsync(Path.Combine(_directory, "Outside"), "FROM lab/outside:1");
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _daemon.DisposeAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task Builds_as_the_file_says_and_deploys_the_digest()
+    {
+        CliResult result = await DeployAsync(
+            "image: shop:1, build: {context: web, target: small, args: [A=1, FROM_SHELL, NOBODY], "
+                + "labels: {l: v}, tags: [shop:2]}",
+            "--build", "--resolve-image", "never");
+        BuildStart start = _daemon.Builds.Start!;
+        Assert.Equal(("Dockerfile", "small", "v"), (start.Dockerfile, start.Target, start.Labels["l"]));
+        Assert.Equal(["shop:1", "shop:2"], start.Names);
+        Assert.Equal((2, "1", "yes"), (start.Arguments.Count, start.Arguments["A"], start.Arguments["FROM_SHELL"]));
+        Assert.Equal([$"shop:1@{FakeBuilds.Digest}"], Deployed);
+        Assert.Contains("Step 1/1", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Gives_a_build_its_secrets_hosts_and_further_contexts()
+    {
+        string shared = Directory.CreateDirectory(Path.Combine(_directory, "shared")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(shared, "file"), "shared text");
+        _daemon.Builds.Questions.Add(new() { Files = new() { Directory = shared, Paths = { "file" } } });
+        CliResult result = await DeployFileAsync("""
+            services:
+              app:
+                build:
+                  context: web
+                  secrets: [npm, {source: token, target: other}]
+                  extra_hosts: {mirror: 192.0.2.9}
+                  additional_contexts: [a=shared, b=docker-image://lab/web:1, c=service:base]
+              base: {build: web}
+            secrets:
+              npm: {file: Outside}
+              token: {environment: FROM_SHELL}
+            """);
+        Assert.True(result.ExitCode == 0, result.Error);
+        BuildStart start = _daemon.Builds.Start!;
+        Assert.Equal(
+            ["npm=FROM lab/outside:1", "other=yes"],
+            start.Secrets.Select(secret => $"{secret.Key}={secret.Value.ToStringUtf8()}")
+                .Order(StringComparer.Ordinal));
+        Assert.Equal(["mirror:192.0.2.9"], start.Hosts);
+        Assert.Equal(
+            [("a", "", shared), ("b", "lab/web:1", ""), ("c", "app-base", "")],
+            start.Contexts.Select(static context => (context.Name, context.Image, context.Directory)));
+        Assert.Contains("shared text", _daemon.Builds.Context, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Refuses_an_external_secret_for_a_build()
+    {
+        CliResult result = await DeployFileAsync(
+            "services: {web: {build: {context: web, secrets: [a]}}}\nsecrets: {a: {external: true}}");
+        Assert.Contains("never gives out the external secret a", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Builds_a_missing_image_without_the_flag()
+    {
+        await DeployAsync("build: web");
+        Assert.Equal([$"app-web:latest@{FakeBuilds.Digest}"], Deployed);
+    }
+
+    [Fact]
+    public async Task Keeps_the_image_of_a_running_service_without_the_flag()
+    {
+        string running = "app-web:latest@sha256:" + new string('b', 64);
+        _daemon.Control.Services.Add(
+            new Service { Spec = new() { Name = "app_web", Container = new() { Image = running } } });
+        _daemon.Control.Counts.Add(new ServiceCounts());
+        Assert.Contains("add --build", (await DeployAsync("build: web")).Error, StringComparison.Ordinal);
+        Assert.Equal([running], Deployed);
+        Assert.Null(_daemon.Builds.Start);
+    }
+
+    [Fact]
+    public async Task Minds_errors_in_the_build_of_a_named_image_only_when_it_builds()
+    {
+        const string Keys = "image: shop:1, build: {context: web, ssh: [default]}";
+        Assert.Contains("ssh is not supported", (await DeployAsync(Keys, "--build")).Error, StringComparison.Ordinal);
+        Assert.Equal(0, (await DeployAsync(Keys)).ExitCode);
+        Assert.Equal(["shop:1"], Deployed);
+        Assert.Null(_daemon.Builds.Start);
+    }
+
+    [Theory]
+    [InlineData("dockerfile_inline: FROM lab/inline", "FROM lab/inline")]
+    [InlineData("dockerfile: ../Outside", "FROM lab/outside:1")]
+    public async Task Sends_a_Dockerfile_that_is_not_in_the_context(string key, string expected)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_directory, "web/.dockerignore"), "Dockerfile");
+        await DeployAsync($"build: {{context: web, {key}}}");
+        Dictionary<string, string> files = [];
+        using TarReader archive = new(new MemoryStream(_daemon.Builds.Archive));
+        while (archive.GetNextEntry() is { } entry) files[entry.Name] = new StreamReader(entry.DataStream!).ReadToEnd();
+        string name = _daemon.Builds.Start!.Dockerfile;
+        Assert.Equal([name, name + ".dockerignore", ".dockerignore"], files.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal((expected, $"Dockerfile\n{name}*\n"), (files[name], files[name + ".dockerignore"]));
+    }
+
+    [Theory]
+    [InlineData("build: web", "was not built, so nothing was deployed: it failed")]
+    [InlineData("build: {context: web, additional_contexts: [a=nowhere]}", "(build.additional_contexts)")]
+    [InlineData("build: {context: web, additional_contexts: [a=service:web]}", "does not need this one first")]
+    [InlineData("image: a, pull_policy: build, build: {context: web, additional_contexts: [a=service:b]}", "'b' must")]
+    [InlineData("build: {context: web, additional_contexts: {a: 'https://example.org'}}", "must be a directory")]
+    [InlineData("build: nowhere", "there is no directory")]
+    [InlineData("build: .", "Dockerfile (build.dockerfile)")]
+    [InlineData("build: 'https://example.org/a.git'", "clone it")]
+    public async Task Deploys_nothing_when_a_build_fails(string keys, string expected)
+    {
+        _daemon.Builds.ExitCode = 7;
+        CliResult result = await DeployAsync(keys);
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(expected, result.Error, StringComparison.Ordinal);
+        Assert.Empty(Deployed);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Keeps_a_built_image_while_a_rollback_can_return_to_it(bool isInHistory)
+    {
+        const string Own = "app-web:app-aaaaaaaaaaaa";
+        _daemon.Images.References.AddRange([Own, "app-web:other-aaaaaaaaaaaa", "app-web:app-1"]);
+        await DeployAsync("build: web");
+        Assert.Equal(("app-web:latest", Own), _daemon.Images.Tagged);
+
+        _daemon.Images.Removed.Clear();
+        ServiceSpec spec = _daemon.Control.Changes.OfType<DeployStackRequest>().Last().Spec.Services[0];
+        if (isInHistory)
+            _daemon.Control.StackRevisions.Add(new Revision { OwnerId = StackId, Number = 1, Services = { spec } });
+        Assert.Equal(0, (await DeployAsync("build: web", "--build")).ExitCode);
+        Assert.Equal(isInHistory ? [] : [Own], _daemon.Images.Removed);
+    }
+
+    [Fact]
+    public async Task Builds_nothing_in_a_dry_run()
+    {
+        CliResult result = await DeployAsync("build: web", "--build", "--dry-run");
+        Assert.StartsWith("would build image app-web\n", result.Output, StringComparison.Ordinal);
+        Assert.Null(_daemon.Builds.Start);
+    }
+
+    private Task<CliResult> DeployAsync(string keys, params string[] flags) =>
+        DeployFileAsync($"services: {{web: {{{keys}}}}}", flags);
+
+    private async Task<CliResult> DeployFileAsync(string text, params string[] flags)
+    {
+        string file = Path.Combine(_directory, "stack.yml");
+        await File.WriteAllTextAsync(file, text);
+        return await _daemon.RunAsync(["stack", "deploy", "-d", .. flags, "-c", file, "app"]);
+    }
+}

@@ -1,0 +1,107 @@
+using System.Diagnostics;
+using System.IO.Compression;
+using Cluster.Agent.Volumes;
+using Cluster.Containers.Mounts;
+using Cluster.Containers.Runtime;
+using Cluster.Containers.Volumes;
+using Cluster.Model.Ids;
+using Cluster.Volumes.Pool;
+using Cluster.Volumes.Snapshots;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Cluster.UnitTests.Volumes;
+
+/// <summary>The volumes and snapshots of one node in a temporary directory, without containerd.</summary>
+internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long Total)>, IDisposable
+{
+    private readonly VolumeStore _store;
+    private readonly ContainerFreezer _freezer;
+
+    public SnapshotNode(bool usesImage = false)
+    {
+        _store = new VolumeStore(Root);
+        Pool = new VolumePool(Root, usesImage);
+        _freezer = new ContainerFreezer(Root, new FreezeGate(), TimeProvider.System);
+        Snapshots = Restart();
+    }
+
+    public string Root { get; } = Directory.CreateTempSubdirectory("volumes-").FullName;
+
+    public VolumePool Pool { get; }
+
+    public VolumeStore Store => _store;
+
+    public VolumeSnapshots Snapshots { get; private set; }
+
+    /// <summary>The freezer files of the containers that run with any volume.</summary>
+    public List<string> Running { get; } = [];
+
+    /// <summary>The data bytes of the last fetch.</summary>
+    public long Fetched { get; private set; }
+
+    /// <summary>The length of the last stream that this node has sent.</summary>
+    public long Sent { get; private set; }
+
+    /// <summary>Changes what this node sends, before it is compressed.</summary>
+    public Func<byte[], byte[]> Tamper { get; set; } = static bytes => bytes;
+
+    public VolumeSnapshots Restart()
+    {
+        Snapshots = new VolumeSnapshots(
+            _store, Pool, _freezer, (_, _) => Task.FromResult<IReadOnlyList<string>>([.. Running]), TimeProvider.System,
+            NullLogger.Instance);
+        Snapshots.Resume();
+        return Snapshots;
+    }
+
+    /// <summary>Runs a shell script in a volume, which is created if necessary.</summary>
+    public string Run(string script, string volume = "db")
+    {
+        string directory = Directory.CreateDirectory(Path.Combine(Root, volume)).FullName;
+        using Process shell = Process.Start(new ProcessStartInfo("bash", ["-ec", script])
+        {
+            WorkingDirectory = directory,
+            RedirectStandardOutput = true,
+            StandardOutputEncoding = System.Text.Encoding.Latin1,
+        })!;
+        string output = shell.StandardOutput.ReadToEnd();
+        shell.WaitForExit();
+        Assert.Equal(0, shell.ExitCode);
+        return output;
+    }
+
+    /// <summary>All names of a volume with their metadata, and the digests of its files.</summary>
+    public string Picture(string volume = "db") => Run(
+        """
+        find . -printf '%p %y %m %U:%G %T@ %l ' \( -type d -printf '\n' -o -printf '%n %s\n' \) | LC_ALL=C sort
+        find . -type f -exec cksum {} + | LC_ALL=C sort
+        """, volume);
+
+    public Task<VolumeSnapshot> FetchAsync(SnapshotNode from, string name)
+    {
+        Snapshots.Source = from;
+        return Snapshots.FetchAsync("db", name, default, this, CancellationToken.None);
+    }
+
+    public async Task ReadAsync(
+        NodeId from, string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct)
+    {
+        using MemoryStream sent = new(), plain = new();
+        await Snapshots.SendAsync(volume, snapshot, bases, sent, ct);
+        (Sent, sent.Position) = (sent.Length, 0);
+        await using (BrotliStream packed = new(sent, CompressionMode.Decompress)) await packed.CopyToAsync(plain, ct);
+        await using BrotliStream again = new(output, CompressionLevel.NoCompression, leaveOpen: true);
+        await again.WriteAsync(Tamper(plain.ToArray()), ct);
+    }
+
+    public void Report((long Done, long Total) value) => Fetched = value.Done;
+
+    public void Dispose()
+    {
+        Pool.Release(force: true);
+        FileTrees.Delete(Root);
+        _freezer.Dispose();
+        _store.Dispose();
+    }
+}

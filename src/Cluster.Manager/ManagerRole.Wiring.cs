@@ -97,8 +97,8 @@ public sealed partial class ManagerRole
         NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, options.Loggers.CreateLogger<ExecService>());
         NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
-        _sites = new SiteCertifier(_control, proxies, options.DnsHook, ids, options.TimeProvider,
-            options.Loggers.CreateLogger<SiteCertifier>());
+        _sites = new CertificateManager(_control, proxies, options.DnsHook, ids, options.TimeProvider,
+            options.Loggers.CreateLogger<CertificateManager>());
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         WatchService watch = new(_control, options.TimeProvider);
         HealthService health = new(_control);

@@ -51,7 +51,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly ExternalSigner _external;
     private readonly AddressedCertificate _addressed;
     private readonly OwnCertificate _own;
-    private readonly SiteCertifier _sites;
+    private readonly CertificateManager _sites;
     private readonly ManagerMetrics _metrics;
     private readonly bool _isStillJoining;
     private Task _running = Task.CompletedTask;

@@ -34,7 +34,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
     /// </summary>
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(2);
 
-    private readonly FigureFiles _figures = new(Path.Combine(directory, "figures"));
+    private readonly MetricsHistory _figures = new(Path.Combine(directory, "figures"));
 
     /// <summary>Each kind of work runs one at a time, and a slow one does not hold up the others.</summary>
     private readonly SemaphoreSlim _readingTurn = new(1, 1), _seriesTurn = new(1, 1), _tracingTurn = new(1, 1);

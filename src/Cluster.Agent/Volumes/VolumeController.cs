@@ -5,16 +5,16 @@ using Cluster.Model.Volumes;
 namespace Cluster.Agent.Volumes;
 
 /// <summary>
-/// Runs the state machines of the volumes that have copies or are moving (<see cref="HeldVolume"/>), reports them to
+/// Runs the state machines of the volumes that have copies or are moving (<see cref="VolumeStateMachine"/>), reports them to
 /// the leader, and keeps their leases: a task starts only while the leases of its volumes hold, and the watchdog knows
 /// of it before.
 /// </summary>
 internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks, StepBuilder step)
 {
-    private readonly SortedDictionary<VolumeId, HeldVolume> _volumes = [];
+    private readonly SortedDictionary<VolumeId, VolumeStateMachine> _volumes = [];
 
     /// <summary>Volumes without an assignment whose last operation has yet to end.</summary>
-    private readonly SortedDictionary<VolumeId, HeldVolume> _dropped = [];
+    private readonly SortedDictionary<VolumeId, VolumeStateMachine> _dropped = [];
     private GuardedTask[] _guarded = [];
     private VolumeStatus[] _reported = [];
     private long _sequence;
@@ -38,7 +38,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
 
     public void Assign(IReadOnlyList<VolumeAssignment> assignments)
     {
-        foreach ((VolumeId id, HeldVolume gone) in _volumes.Where(held => assignments.All(one => one.Id != held.Key))
+        foreach ((VolumeId id, VolumeStateMachine gone) in _volumes.Where(held => assignments.All(one => one.Id != held.Key))
             .ToArray())
         {
             _volumes.Remove(id);
@@ -49,7 +49,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
 
         foreach (VolumeAssignment assignment in assignments)
         {
-            if (!_volumes.TryGetValue(assignment.Id, out HeldVolume? volume))
+            if (!_volumes.TryGetValue(assignment.Id, out VolumeStateMachine? volume))
                 _volumes[assignment.Id] = _dropped.Remove(assignment.Id, out volume)
                     ? volume : volume = new(assignment);
             if (volume.Assign(assignment)) step.Do(new AgentEffect.CancelVolumeOperation(assignment.Id));
@@ -58,7 +58,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
 
     public void Ended(AgentEvent.VolumeOperationEnded ended, ClusterTime now)
     {
-        if (!_dropped.Remove(ended.VolumeId) && _volumes.TryGetValue(ended.VolumeId, out HeldVolume? volume))
+        if (!_dropped.Remove(ended.VolumeId) && _volumes.TryGetValue(ended.VolumeId, out VolumeStateMachine? volume))
             volume.End(ended.Error, ended.Listing, IsInUse(volume), now);
     }
 
@@ -74,7 +74,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
         _isAsking = false;
         foreach (VolumeAdvice advice in answer.Advice)
         {
-            if (!_volumes.TryGetValue(advice.Id, out HeldVolume? volume)) continue;
+            if (!_volumes.TryGetValue(advice.Id, out VolumeStateMachine? volume)) continue;
             volume.Advise(advice);
             if (advice.RenewsLease && volume.Assignment.IsLeased) volume.Lease = (_sequence, _sentAt);
         }
@@ -87,7 +87,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     /// </summary>
     public void Advance(ClusterTime now)
     {
-        foreach ((VolumeId id, HeldVolume volume) in _volumes)
+        foreach ((VolumeId id, VolumeStateMachine volume) in _volumes)
         {
             if (volume.Operation is null && volume.Begin(IsInUse(volume), now) is { } operation)
                 step.Do(new AgentEffect.StartVolumeOperation(id, operation));
@@ -105,7 +105,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     public AgentMessage.VolumeReport? TakeReport(bool isConnected, ClusterTime now)
     {
         (_now, _isConnected) = (now, isConnected);
-        foreach (HeldVolume volume in _volumes.Values)
+        foreach (VolumeStateMachine volume in _volumes.Values)
             if (volume is { Assignment.IsLeased: true, LeasedSince.IsNone: true }) volume.LeasedSince = now;
         if (!isConnected || _isAsking || IsEmpty) return null;
         VolumeStatus[] statuses = [.. _volumes.Values.Select(static volume => volume.Status())];
@@ -118,7 +118,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     /// <summary>Returns a volume for which the task must wait, with the error that holds it up, or null.</summary>
     public (string Volume, string Error)? FindWait(StoredTask task, ClusterTime now)
     {
-        foreach (HeldVolume volume in Of(task))
+        foreach (VolumeStateMachine volume in Of(task))
             if (volume.FindWait(now) is { } error) return (volume.Assignment.Name, error);
         return null;
     }
@@ -142,11 +142,11 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     }
 
     /// <summary>A container whose assignment is unknown may use any volume.</summary>
-    private bool IsInUse(HeldVolume volume) => tasks.All.Any(task =>
+    private bool IsInUse(VolumeStateMachine volume) => tasks.All.Any(task =>
         task.Presence is not (ContainerPresence.None or ContainerPresence.Cleared)
         && (task.Assignment is null || NamesOf(task).Contains(volume.Assignment.Name)));
 
-    private IEnumerable<HeldVolume> Of(StoredTask task) => IsEmpty || NamesOf(task).Length == 0
+    private IEnumerable<VolumeStateMachine> Of(StoredTask task) => IsEmpty || NamesOf(task).Length == 0
         ? []
         : _volumes.Values.Where(volume => NamesOf(task).Contains(volume.Assignment.Name));
 

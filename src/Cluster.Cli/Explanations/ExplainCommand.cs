@@ -33,7 +33,7 @@ internal sealed class ExplainCommand : CliCommand
         await Output.WriteLineAsync(Summary(service, tasks));
         foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
-        IReadOnlyList<TaskTrouble> troubles = TaskTrouble.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));
+        IReadOnlyList<TaskDiagnosis> troubles = TaskDiagnosis.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));
         foreach (string line in await RolledBackUpdate.TellAsync(daemon, service, tasks, troubles, Context.Time, ct))
             await Output.WriteLineAsync("  " + line);
         foreach (string line in await ScalingReport.TellAsync(daemon, service, Context.Time, ct))
@@ -98,11 +98,11 @@ internal sealed class ExplainCommand : CliCommand
     }
 
     /// <summary>Among tasks with the same problem, only the first is shown with its output.</summary>
-    private async Task WriteAsync(DaemonConnection daemon, IReadOnlyList<TaskTrouble> troubles, CancellationToken ct)
+    private async Task WriteAsync(DaemonConnection daemon, IReadOnlyList<TaskDiagnosis> troubles, CancellationToken ct)
     {
         TroubleReport report = new(daemon, Context.Time);
         HashSet<string> told = [];
-        foreach (TaskTrouble trouble in troubles)
+        foreach (TaskDiagnosis trouble in troubles)
         {
             IReadOnlyList<string> lines = await report.TellAsync(trouble, withOutput: told.Add(trouble.Reason), ct);
             foreach (string line in lines) await Output.WriteLineAsync("  " + line);

@@ -10,7 +10,7 @@ internal static class RolledBackUpdate
 
     /// <summary>Returns nothing unless the update was rolled back. Leaves out the lines of a task that one of the troubles shows.</summary>
     public static async Task<IReadOnlyList<string>> TellAsync(
-        DaemonConnection daemon, ServiceRecord service, IEnumerable<TaskRecord> tasks, IEnumerable<TaskTrouble> troubles, TimeProvider time,
+        DaemonConnection daemon, ServiceRecord service, IEnumerable<TaskRecord> tasks, IEnumerable<TaskDiagnosis> troubles, TimeProvider time,
         CancellationToken ct)
     {
         if (service.Update is not { State: UpdateState.RollbackStarted or UpdateState.RollbackCompleted } update) return [];

@@ -17,7 +17,7 @@ internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
     /// <param name="trouble">The problem to report.</param>
     /// <param name="withOutput">Whether to include the program's last lines.</param>
     /// <param name="ct">Cancels the call.</param>
-    public async Task<IReadOnlyList<string>> TellAsync(TaskTrouble trouble, bool withOutput, CancellationToken ct)
+    public async Task<IReadOnlyList<string>> TellAsync(TaskDiagnosis trouble, bool withOutput, CancellationToken ct)
     {
         List<string> lines = [$"{trouble.Name}: {trouble.Describe(ClusterTime.FromUtc(time.GetUtcNow()))}"];
         if (withOutput && trouble.Ended is { } ended)
@@ -36,14 +36,14 @@ internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
         await context.Output.FlushAsync(ct);
         TroubleReport report = new(daemon, context.Time);
         ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
-        TaskTrouble[] troubles =
+        TaskDiagnosis[] troubles =
         [
             .. tasks.GroupBy(static row => row.Service.Id)
-                .SelectMany(service => TaskTrouble.Of(service.First().Service, service.Select(static row => row.Task), now)
+                .SelectMany(service => TaskDiagnosis.Of(service.First().Service, service.Select(static row => row.Task), now)
                     .Where(static trouble => trouble.HasReason).DistinctBy(static trouble => trouble.Reason))
                 .OrderBy(static trouble => trouble.Service.Spec.Name, StringComparer.Ordinal),
         ];
-        foreach (TaskTrouble trouble in troubles.Take(MostBelowAList))
+        foreach (TaskDiagnosis trouble in troubles.Take(MostBelowAList))
         {
             foreach (string line in await report.TellAsync(trouble, withOutput: true, ct)) await context.Error.WriteLineAsync(line);
             if (trouble.WaitsForNode) await context.Error.WriteLineAsync($"  'cluster explain {trouble.Service.Spec.Name}' says what would help");

@@ -181,7 +181,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     {
         // The first failure of an update usually ends the wait, and is reported then.
         int first = progress.Service.Update is { IsGoingOn: true } ? OftenEnough : 1;
-        TaskTrouble? worst = TaskTrouble.Of(progress.Service, progress.Tasks, ClusterTime.FromUtc(context.Time.GetUtcNow()))
+        TaskDiagnosis? worst = TaskDiagnosis.Of(progress.Service, progress.Tasks, ClusterTime.FromUtc(context.Time.GetUtcNow()))
             .Where(trouble => trouble is { IsOver: false, Task.Status.State: not TaskState.Running }
                 && trouble.Ended?.Template == progress.Service.Template)
             .MaxBy(static trouble => trouble.Ends);

@@ -7,7 +7,7 @@ internal static class ReplicatedOrchestrator
     public static bool Reconcile(
         WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context) =>
         taken.Count <= service.Spec.Replicas
-            ? Fill(service with { Template = TrialRules.TemplateOfNewSlots(transaction, service) }, taken, context)
+            ? Fill(service with { Template = DeploymentStrategyRules.TemplateOfNewSlots(transaction, service) }, taken, context)
             : Empty(transaction, service, taken, context);
 
     /// <summary>

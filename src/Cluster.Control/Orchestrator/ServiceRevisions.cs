@@ -32,7 +32,7 @@ internal static class ServiceRevisions
         if (template != service.Template || MovesTasks(transaction, service, changed))
         {
             UpdateStatus update = Begin(transaction, UpdateState.Updating, "update in progress");
-            return changed with { Update = TrialRules.Begin(transaction, service, changed, update) };
+            return changed with { Update = DeploymentStrategyRules.Begin(transaction, service, changed, update) };
         }
 
         if (service.Update is not ({ IsGoingOn: true } or { IsPaused: true })) return changed;
@@ -68,7 +68,7 @@ internal static class ServiceRevisions
         PreviousSpec = previous,
         Update = Begin(transaction, UpdateState.RollbackStarted, reason) with
         {
-            Withdrawn = TrialRules.FindWithdrawn(service, TemplateOf(transaction, service, spec)),
+            Withdrawn = DeploymentStrategyRules.FindWithdrawn(service, TemplateOf(transaction, service, spec)),
         },
     };
 

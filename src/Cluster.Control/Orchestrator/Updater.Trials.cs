@@ -129,7 +129,7 @@ internal sealed partial class Updater
 
         // All new tasks are lost with their nodes. The old ones serve until there are others.
         if (trial.Share == 100 && running == 0 && old.Length > 0) return trial with { Share = 0, ReachedAt = default };
-        int resting = trial.Share is 0 or 100 ? 0 : TrialRules.CountResting(trial.Share, running, old.Length);
+        int resting = trial.Share is 0 or 100 ? 0 : DeploymentStrategyRules.CountResting(trial.Share, running, old.Length);
         return trial with { RestingSlots = resting == 0 ? 0 : old[resting - 1] };
     }
 
@@ -141,7 +141,7 @@ internal sealed partial class Updater
         // Where even the old task has no place, a new one is not waited for.
         UpdateSlot[] slots = [.. _slots.Slots.Where(
             static slot => slot.New is not null || (slot.Old is { } old && !TaskReplacement.HasNoPlace(old)))];
-        int wanted = TrialRules.CountNew(trial.Target, slots.Length);
+        int wanted = DeploymentStrategyRules.CountNew(trial.Target, slots.Length);
         int missing = wanted - slots.Count(static slot => slot.New is not null);
         if (missing > 0 && !Dependencies.Hold(transaction, service))
         {

@@ -4,7 +4,7 @@ namespace Cluster.Control.Volumes;
 
 /// <summary>
 /// Creates and deletes the records of volumes, and takes the next step for each group of volumes
-/// (<see cref="VolumeSteps"/>, <see cref="CopyPlacement"/>). Its keys are the homes. It runs before the loops that
+/// (<see cref="MoveAndFailoverSteps"/>, <see cref="ReplicaPlacement"/>). Its keys are the homes. It runs before the loops that
 /// would stop the tasks of a drained node.
 /// </summary>
 internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
@@ -177,12 +177,12 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
                 (group.Names.Count * (2 + group.Slots.Count)) + (group.Tasks.Count * TaskReplacement.Rows)))
                 return false;
             foreach (string name in group.Names) ApplyPolicy(transaction, group, name, context);
-            VolumeSteps steps = new(transaction, caches.Load, group, context);
+            MoveAndFailoverSteps steps = new(transaction, caches.Load, group, context);
             steps.Take();
             due = ReconcileResult.Earlier(due, steps.Due);
             foreach (VolumeRecord volume in group.Records(transaction))
             {
-                Save(transaction, CopyPlacement.Review(transaction, caches.Load, group, volume, ref due), context);
+                Save(transaction, ReplicaPlacement.Review(transaction, caches.Load, group, volume, ref due), context);
                 if (volume.Move is not null || volume.IsClosed || volume.Failures > 0 || volume.NeedsRestart
                     || volume.Event is { Action: VolumeEvent.Blocked }) _waiting.Add(id);
             }

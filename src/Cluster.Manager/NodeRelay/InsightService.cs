@@ -98,7 +98,7 @@ internal sealed class InsightService(NodeExec exec, Observed<StoreSnapshot> comm
         StoreSnapshot view = committed.Current;
         ServiceRecord service = Lookup.Service(view, request.Service).OrThrow();
         NodeRecord? entry = request.Node.Length > 0 ? Lookup.Node(view, request.Node, self).OrThrow() : null;
-        return new WayTracer(_nodes, [.. view.Nodes], service, [.. view.TasksOfService(service.Id)])
+        return new RequestPathTracer(_nodes, [.. view.Nodes], service, [.. view.TasksOfService(service.Id)])
             .TraceAsync(entry, context.CancellationToken);
     }
 

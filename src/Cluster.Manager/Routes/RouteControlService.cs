@@ -14,7 +14,7 @@ namespace Cluster.Manager.Routes;
 
 /// <summary>Lists the routes with what answers them, and changes the cluster's settings for routes.</summary>
 internal sealed class RouteControlService(
-    ManagerEventLoop control, SiteCertifier certifier, NodeProxies proxies, Authorizer authorizer)
+    ManagerEventLoop control, CertificateManager certifier, NodeProxies proxies, Authorizer authorizer)
     : V1.RouteControl.RouteControlBase
 {
     public override Task<V1.ListRoutesResponse> ListRoutes(V1.ListRoutesRequest request, ServerCallContext context) =>

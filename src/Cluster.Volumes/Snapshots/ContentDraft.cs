@@ -17,7 +17,7 @@ namespace Cluster.Volumes.Snapshots;
 /// <param name="hashes">The hashes of the former content, if they are still known.</param>
 /// <param name="sharesBlocks">The draft is a reflink of the live file, instead of a copy.</param>
 internal sealed class ContentDraft(
-    SafeFileHandle work, SnapshotShelf shelf, string path, Guid former, BlockHashes? hashes, bool sharesBlocks)
+    SafeFileHandle work, SnapshotStore shelf, string path, Guid former, BlockHashes? hashes, bool sharesBlocks)
 {
     private readonly SharedFile _shared = new();
     private bool _isOwn;
@@ -29,7 +29,7 @@ internal sealed class ContentDraft(
 
     public BlockHashes? Hashes { get; private set; } = hashes;
 
-    private string OwnPath => $"{Interop.PathOf(work)}/{SnapshotShelf.FileNameOf(Content)}";
+    private string OwnPath => $"{Interop.PathOf(work)}/{SnapshotStore.FileNameOf(Content)}";
 
     /// <summary>In the last update, the file must not change.</summary>
     public void Update(SafeFileHandle live, long size, BlockHasher hasher, bool isLast, CancellationToken ct)
@@ -43,7 +43,7 @@ internal sealed class ContentDraft(
         if (!_isOwn) (Content, Hashes, _isOwn) = (Manifest.NewId(), null, true);
         using SafeFileHandle draft = File.Exists(OwnPath) || shelf.TryTakeSpare(path, OwnPath)
             ? OpenOwn(ct)
-            : Interop.CreateFile(work, SnapshotShelf.FileNameOf(Content));
+            : Interop.CreateFile(work, SnapshotStore.FileNameOf(Content));
         _shared.Update(live, extents, draft, size, isLast, ct);
     }
 
@@ -81,7 +81,7 @@ internal sealed class ContentDraft(
         if (_isOwn) return Interop.OpenFile(OwnPath, writes: true);
         using SafeFileHandle? source = Content == Guid.Empty ? null : shelf.Open(Content);
         (Content, _isOwn) = (Manifest.NewId(), true);
-        using (SafeFileHandle created = Interop.CreateFile(work, SnapshotShelf.FileNameOf(Content)))
+        using (SafeFileHandle created = Interop.CreateFile(work, SnapshotStore.FileNameOf(Content)))
         {
             if (source is not null) FileRanges.Copy(source, created, ct);
         }

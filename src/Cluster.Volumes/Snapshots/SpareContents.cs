@@ -23,7 +23,7 @@ internal sealed class SpareContents(string directory, TimeProvider time)
     {
         Delete();
         foreach (TreeEntry file in removed.Files.Where(static file => file.Size > TreeCapture.LargestBusyFile))
-            _offered[SnapshotShelf.FileNameOf(file.Content)] = file.Path;
+            _offered[SnapshotStore.FileNameOf(file.Content)] = file.Path;
     }
 
     /// <summary>Moves a content file here that no snapshot needs, or returns false if it is of no use.</summary>

@@ -26,7 +26,7 @@ internal sealed class TreeCapture : IDisposable
     private const int MostBusyFiles = 256;
 
     private readonly SafeFileHandle _root, _work;
-    private readonly SnapshotShelf _shelf;
+    private readonly SnapshotStore _shelf;
     private readonly VolumePool _pool;
     private readonly TimeProvider _time;
     private readonly ulong _mount;
@@ -45,7 +45,7 @@ internal sealed class TreeCapture : IDisposable
     /// <param name="pool">Has <paramref name="work"/> and the shelf.</param>
     /// <param name="time">The clock that the kernel also uses for the times of files.</param>
     public TreeCapture(
-        string root, string work, SnapshotShelf shelf, Manifest? former, IReadOnlyDictionary<ulong, KnownFile> known,
+        string root, string work, SnapshotStore shelf, Manifest? former, IReadOnlyDictionary<ulong, KnownFile> known,
         VolumePool pool, TimeProvider time)
     {
         (_root, _work, _shelf, _time) = (Interop.OpenDirectoryPath(root), Interop.OpenDirectoryPath(work), shelf, time);

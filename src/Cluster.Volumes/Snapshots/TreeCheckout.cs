@@ -11,7 +11,7 @@ internal static class TreeCheckout
 {
     /// <returns>The regular files by inode, so that the next snapshot need not read them.</returns>
     public static Dictionary<ulong,
-    KnownFile> Build(Manifest manifest, SnapshotShelf shelf, string target, CancellationToken ct)
+    KnownFile> Build(Manifest manifest, SnapshotStore shelf, string target, CancellationToken ct)
     {
         Dictionary<ulong, KnownFile> known = [];
         SafeFileHandle root = Interop.OpenDirectoryPath(target);
@@ -46,7 +46,7 @@ internal static class TreeCheckout
         }
     }
 
-    private static void Create(SafeFileHandle above, TreeEntry entry, SnapshotShelf shelf, CancellationToken ct)
+    private static void Create(SafeFileHandle above, TreeEntry entry, SnapshotStore shelf, CancellationToken ct)
     {
         if (entry.IsFile)
         {

@@ -12,7 +12,7 @@ internal sealed partial class VolumeSnapshots
         string volume, string name, NodeId from, IProgress<(long Done, long Total)> progress, CancellationToken ct) =>
         GuardAsync($"copy volume {volume}", async () =>
         {
-            SnapshotShelf shelf = StateOf(volume).Shelf;
+            SnapshotStore shelf = StateOf(volume).Shelf;
             using WorkDirectory work = await OnThreadAsync(pool.Begin);
             if (shelf.Find(Checked(name)) is { } present) return Describe(volume, name, present);
             ISnapshotSource source = Source
@@ -54,7 +54,7 @@ internal sealed partial class VolumeSnapshots
         string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct) =>
         GuardAsync($"send volume {volume}", () => OnThreadAsync(() =>
         {
-            SnapshotShelf shelf = StateOf(volume).Shelf;
+            SnapshotStore shelf = StateOf(volume).Shelf;
             using HeldSnapshot held = shelf.Hold(Checked(snapshot)) ?? throw NoSnapshot(volume, snapshot);
             using HeldSnapshot? common =
                 shelf.Hold(shelf.List().LastOrDefault(one => bases.Contains(one.Head.Id.ToString())).Name);

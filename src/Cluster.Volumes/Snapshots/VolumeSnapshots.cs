@@ -234,7 +234,7 @@ internal sealed partial class VolumeSnapshots(
 
     private async Task<bool> RestoreAsync(string volume, string name, string target, int uses, CancellationToken ct)
     {
-        SnapshotShelf shelf = StateOf(volume).Shelf;
+        SnapshotStore shelf = StateOf(volume).Shelf;
         using HeldSnapshot held = shelf.Hold(name) ?? throw NoSnapshot(volume, name);
         Dictionary<ulong, KnownFile> known = [];
         await ReplaceAsync(
@@ -298,7 +298,7 @@ internal sealed partial class VolumeSnapshots(
 
     private VolumeState StateOf(string volume) =>
         _states.GetOrAdd(
-            Checked(volume), name => new VolumeState(new SnapshotShelf(Path.Combine(pool.Snapshots, name), time)));
+            Checked(volume), name => new VolumeState(new SnapshotStore(Path.Combine(pool.Snapshots, name), time)));
 
     private Task<T> InTurnAsync<T>(
         string volume, string what, Func<VolumeState, Task<T>> workAsync, CancellationToken ct) =>
@@ -370,7 +370,7 @@ internal sealed partial class VolumeSnapshots(
     [LoggerMessage(LogLevel.Warning, "clusterd cannot look after the snapshots of volumes: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
-    private sealed record VolumeState(SnapshotShelf Shelf)
+    private sealed record VolumeState(SnapshotStore Shelf)
     {
         public SemaphoreSlim Turn { get; } = new(1, 1);
 

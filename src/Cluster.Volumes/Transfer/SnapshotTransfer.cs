@@ -15,7 +15,7 @@ internal static class SnapshotTransfer
     private const int RangesAhead = 256;
 
     public static void Send(
-        Manifest manifest, Manifest? common, SnapshotShelf shelf, Stream output, CancellationToken ct)
+        Manifest manifest, Manifest? common, SnapshotStore shelf, Stream output, CancellationToken ct)
     {
         List<(Guid Content, List<FileRange> Ranges)> plan = [];
         foreach ((TreeEntry entry, Guid former) in Missing(manifest, common))
@@ -53,7 +53,7 @@ internal static class SnapshotTransfer
     /// <param name="progress">Gets the data bytes received and expected, first with none received.</param>
     /// <param name="ct">Cancels the operation.</param>
     public static Manifest Receive(
-        Stream input, Func<Guid, Manifest?> holdBase, SnapshotShelf shelf, string work, Action<long, long> progress,
+        Stream input, Func<Guid, Manifest?> holdBase, SnapshotStore shelf, string work, Action<long, long> progress,
         CancellationToken ct)
     {
         using BinaryReader reader = new(new BufferedStream(new BrotliStream(input, CompressionMode.Decompress), 256 << 10));
@@ -106,9 +106,9 @@ internal static class SnapshotTransfer
     }
 
     /// <summary>Creates the content file of an entry, with the former content in it.</summary>
-    private static SafeFileHandle Create(TreeEntry entry, Guid former, SnapshotShelf shelf, string work, CancellationToken ct)
+    private static SafeFileHandle Create(TreeEntry entry, Guid former, SnapshotStore shelf, string work, CancellationToken ct)
     {
-        string name = SnapshotShelf.FileNameOf(entry.Content), path = Path.Combine(work, name);
+        string name = SnapshotStore.FileNameOf(entry.Content), path = Path.Combine(work, name);
         using SafeFileHandle? before = former == Guid.Empty ? null : shelf.Open(former);
         if (before is not null && shelf.TryTakeSpare(entry.Path, path))
         {

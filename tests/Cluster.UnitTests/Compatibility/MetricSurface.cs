@@ -24,7 +24,7 @@ internal static partial class MetricSurface
         }
 
         // Labels of containers are given by whoever has them.
-        surface.Add("metrics", LabelsIn("LabelsOf(", Sources.Read("src/Cluster.Agent/Metrics/ContainerFigures.cs")).Select(Of));
+        surface.Add("metrics", LabelsIn("LabelsOf(", Sources.Read("src/Cluster.Agent/Metrics/ContainerMetrics.cs")).Select(Of));
         surface.Add("metrics", LabelsIn(Sources.Read("src/Cluster.Agent/Standalone/StandaloneContainers.Metrics.cs"), "").Select(Of));
         AddRouteSeries(surface);
 

@@ -83,7 +83,7 @@ public sealed class SecondReleaseDataTests() : StoredDataTests("d3ed8b64")
     [Fact]
     public void Metrics_samples_survive_the_next_append()
     {
-        FigureFiles files = new(Stored.PathOf("state/agent/figures"));
+        MetricsHistory files = new(Stored.PathOf("state/agent/figures"));
 
         // The first append truncates whatever it cannot read.
         files.Append(new V1.FigureSample { AtTicks = Stored.MadeAt.UtcTicks });
@@ -108,7 +108,7 @@ public sealed class SecondReleaseDataTests() : StoredDataTests("d3ed8b64")
 
     private SecretRecord FindSecret(string name) => Stored.Log().Secrets.Single(secret => secret.Name == name);
 
-    private JsonArray ReadSeries(FigureFiles files, string service)
+    private JsonArray ReadSeries(MetricsHistory files, string service)
     {
         V1.SeriesQuestion lastHour = new()
         {

@@ -65,7 +65,7 @@ public sealed class StoredVolumeTests : IDisposable
 
     private static void AssertSnapshot(SnapshotNode node, string name, string orders)
     {
-        SnapshotShelf shelf = new(Path.Combine(node.Pool.Snapshots, Volume), TimeProvider.System);
+        SnapshotStore shelf = new(Path.Combine(node.Pool.Snapshots, Volume), TimeProvider.System);
         using HeldSnapshot? snapshot = shelf.Hold(name);
         Assert.NotNull(snapshot);
         Assert.Equal("orders", snapshot.Manifest.Labels.Get("purpose"));
@@ -94,7 +94,7 @@ public sealed class StoredVolumeTests : IDisposable
         }
     }
 
-    private static string ReadFile(SnapshotShelf shelf, TreeEntry file)
+    private static string ReadFile(SnapshotStore shelf, TreeEntry file)
     {
         using StreamReader reader = new(new FileStream(shelf.Open(file.Content), FileAccess.Read));
         return reader.ReadToEnd();

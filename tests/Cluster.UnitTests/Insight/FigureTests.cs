@@ -56,10 +56,10 @@ public sealed class FigureTests : IDisposable
     [Fact]
     public void Points_are_means_that_survive_a_restart_and_leave_gaps()
     {
-        FigureFiles files = new(_directory);
+        MetricsHistory files = new(_directory);
         foreach ((int minute, float cpus) in new[] { (-1, 9f), (1, 1f), (2, 3f), (5, 4f) })
             files.Append(Sample(minute, cpus));
-        Assert.Equal([(0, 2f), (2, 4f)], Read(new FigureFiles(_directory), stepMinutes: 2));
+        Assert.Equal([(0, 2f), (2, 4f)], Read(new MetricsHistory(_directory), stepMinutes: 2));
         Assert.Equal([(0, 2f), (2, 5f)], Read(files, stepMinutes: 2, open: Sample(6, 6)));
         Assert.Empty(Read(files, stepMinutes: 2, service: "other"));
     }
@@ -67,7 +67,7 @@ public sealed class FigureTests : IDisposable
     [Fact]
     public void A_service_counts_as_zero_for_the_time_that_it_was_not_on_the_node()
     {
-        FigureFiles files = new(_directory);
+        MetricsHistory files = new(_directory);
         V1.FigureSample with = Sample(1, 1);
         with.Services["web"] = new() { Cpus = 3 };
         files.Append(with);
@@ -78,9 +78,9 @@ public sealed class FigureTests : IDisposable
     [Fact]
     public void Files_older_than_a_day_are_deleted()
     {
-        FigureFiles files = new(_directory);
+        MetricsHistory files = new(_directory);
         for (int hour = 0; hour < 40; hour++) files.Append(Sample(60 * hour, 1));
-        Assert.Equal(FigureFiles.KeptHours + 1, Directory.GetFiles(_directory).Length);
+        Assert.Equal(MetricsHistory.KeptHours + 1, Directory.GetFiles(_directory).Length);
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class FigureTests : IDisposable
     [InlineData(1000)]
     public void A_wrong_clock_deletes_no_figures(int hoursOff)
     {
-        FigureFiles files = new(_directory);
+        MetricsHistory files = new(_directory);
         files.Append(Sample(1, 1));
         files.Append(Sample(60 * hoursOff, 2));
         files.Append(Sample(3, 3));
@@ -98,12 +98,12 @@ public sealed class FigureTests : IDisposable
     [Fact]
     public void A_torn_record_costs_only_itself()
     {
-        FigureFiles files = new(_directory);
+        MetricsHistory files = new(_directory);
         files.Append(Sample(1, 1));
         files.Append(Sample(2, 2));
         string path = Assert.Single(Directory.GetFiles(_directory));
         File.WriteAllBytes(path, File.ReadAllBytes(path)[..^3]);
-        FigureFiles restarted = new(_directory);
+        MetricsHistory restarted = new(_directory);
         restarted.Append(Sample(3, 3));
         Assert.Equal([(0, 1f), (2, 3f)], Read(restarted, stepMinutes: 1));
     }
@@ -111,7 +111,7 @@ public sealed class FigureTests : IDisposable
     [Fact]
     public void A_file_of_another_version_is_not_read()
     {
-        FigureFiles files = new(_directory);
+        MetricsHistory files = new(_directory);
         files.Append(Sample(1, 1));
         string path = Assert.Single(Directory.GetFiles(_directory));
         byte[] content = File.ReadAllBytes(path);
@@ -171,7 +171,7 @@ public sealed class FigureTests : IDisposable
         new() { AtTicks = Noon.AddMinutes(minute).UtcTicks, Seconds = 60, Machine = new() { Cpus = cpus } };
 
     private static (int, float)[] Read(
-        FigureFiles files, int stepMinutes, string service = "", V1.FigureSample? open = null) =>
+        MetricsHistory files, int stepMinutes, string service = "", V1.FigureSample? open = null) =>
     [
         .. files.Read(
             new() { FromTicks = Noon.UtcTicks, StepSeconds = 60 * stepMinutes, Steps = 5, ServiceName = service }, open)

@@ -46,7 +46,7 @@ public sealed class NodeQuestionTests
         });
         ServiceRecord service =
             Records.Web().ToModel() with { PublishedPorts = [new(PortProtocol.Tcp, 80, 8080, PublishMode.Ingress)] };
-        V1.TraceWaysResponse trace = await new WayTracer(
+        V1.TraceWaysResponse trace = await new RequestPathTracer(
             questions, [Node(1), Node(2), Node(3), Node(4)], service, [RunningOn(1), RunningOn(2), RunningOn(3)])
             .TraceAsync(entry: null, CancellationToken.None);
         Assert.Equal(inner.TaskId, trace.Ways[0].Targets[0].TaskId);

@@ -66,7 +66,7 @@ public sealed class CopyRoundsTests : IDisposable
         using (SafeFileHandle table = Open(_one, "table")) Change(table);
         await _one.Snapshots.TakeAsync("db", "second", None);
         ManualTime time = new();
-        SnapshotShelf shelf = new(Path.Combine(_one.Pool.Snapshots, "db"), time);
+        SnapshotStore shelf = new(Path.Combine(_one.Pool.Snapshots, "db"), time);
         shelf.Remove("first", keepsSpares: true);
         Assert.Single(SparesOf(_one));
 

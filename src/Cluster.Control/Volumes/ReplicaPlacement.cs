@@ -7,7 +7,7 @@ namespace Cluster.Control.Volumes;
 /// Chooses the nodes that hold the copies of a settled volume. A holder that fails gets a replacement, and gives up its
 /// copy only when enough others have a complete one.
 /// </summary>
-internal static class CopyPlacement
+internal static class ReplicaPlacement
 {
     /// <summary>A holder that is down for less than this, as in a reboot, is not replaced.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

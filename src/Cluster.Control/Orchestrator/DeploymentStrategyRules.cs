@@ -1,7 +1,7 @@
 namespace Cluster.Control.Orchestrator;
 
 /// <summary>Decides when an update has an <see cref="UpdateTrial"/>, and how many tasks each side needs.</summary>
-internal static class TrialRules
+internal static class DeploymentStrategyRules
 {
     /// <summary>
     /// Adds a trial to the status of a new update if the strategy has one. A service without a running old task has

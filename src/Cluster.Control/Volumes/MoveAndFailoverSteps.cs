@@ -9,7 +9,7 @@ namespace Cluster.Control.Volumes;
 /// transaction. The home changes only in <see cref="Commit"/>, when the target has the complete volumes, so whatever
 /// breaks before leaves the old home as the one that counts. An instance serves one step.
 /// </summary>
-internal sealed class VolumeSteps(WorkingTransaction view, NodeSet load, VolumeGroup group, ReconcileContext context)
+internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load, VolumeGroup group, ReconcileContext context)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(5), LongestRetry = TimeSpan.FromMinutes(2);
 

@@ -8,7 +8,7 @@ namespace Cluster.Volumes.Snapshots;
 /// Stores the snapshots of one volume: a manifest for each, and the content files, which snapshots share. A snapshot
 /// exists once its manifest has its name, and all its content is durable before that. Thread-safe.
 /// </summary>
-internal sealed class SnapshotShelf(string directory, TimeProvider time)
+internal sealed class SnapshotStore(string directory, TimeProvider time)
 {
     /// <summary>Beyond this number of files, one sync of the file system is faster than one for each.</summary>
     private const int MostSingleSyncs = 64;

@@ -7,7 +7,7 @@ namespace Cluster.Agent.Volumes;
 /// Nothing of it is stored, so a restarted agent looks again and repeats what it cannot see. It deletes only snapshots
 /// that copies and moves have made, and the volume itself only when a user has removed it.
 /// </summary>
-internal sealed class HeldVolume(VolumeAssignment assignment)
+internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 {
     /// <summary>The managers hear of an error after this many failures in a row, and then give a move up.</summary>
     private const int Attempts = 3;

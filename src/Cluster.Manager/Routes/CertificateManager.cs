@@ -20,9 +20,9 @@ namespace Cluster.Manager.Routes;
 /// leader goes on from them. One order runs at a time, beside the loop.
 /// </summary>
 /// <param name="dnsHook">The program that sets DNS records; empty if this manager has none.</param>
-internal sealed partial class SiteCertifier(
+internal sealed partial class CertificateManager(
     ManagerEventLoop control, NodeProxies proxies, string dnsHook, IIdSource ids, TimeProvider time,
-    ILogger<SiteCertifier> logger)
+    ILogger<CertificateManager> logger)
 {
     private const string Actor = "certificates";
 

@@ -12,7 +12,7 @@ namespace Cluster.Agent.Metrics;
 /// Stores the samples of the last 24 hours, in one <see cref="RecordFile"/> for each hour. Nothing stays in memory.
 /// One thread appends, and any thread may read.
 /// </summary>
-internal sealed class FigureFiles(string directory)
+internal sealed class MetricsHistory(string directory)
 {
     public const int KeptHours = 24;
 

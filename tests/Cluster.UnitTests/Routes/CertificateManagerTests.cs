@@ -10,7 +10,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.UnitTests.Routes;
 
 /// <summary>The leader's work on certificates, as <c>route ls</c> sees it. Real orders are in the long tests.</summary>
-public sealed class SiteCertifierTests
+public sealed class CertificateManagerTests
 {
     [Fact]
     public async Task A_site_keeps_the_clusters_certificate_while_its_order_fails()

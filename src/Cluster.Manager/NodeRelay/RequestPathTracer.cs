@@ -11,7 +11,7 @@ namespace Cluster.Manager.NodeRelay;
 /// through those of the nodes to which its tunnel leads. The desired state only names the ports, and shows what is
 /// missing.
 /// </summary>
-internal sealed class WayTracer(
+internal sealed class RequestPathTracer(
     NodeQuestions questions, IReadOnlyList<NodeRecord> nodes, ServiceRecord service, IReadOnlyList<TaskRecord> tasks)
 {
     private const int MaxPorts = 32;

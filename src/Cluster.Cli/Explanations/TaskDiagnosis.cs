@@ -18,7 +18,7 @@ namespace Cluster.Cli.Explanations;
 /// <param name="Since">The time at which the first of them exited.</param>
 /// <param name="IsAtLeast">Whether the count is a lower bound, because managers before
 /// <see cref="Model.FeatureLevels.Second"/> do not count.</param>
-internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskRecord? Ended, int Ends, ClusterTime Since, bool IsAtLeast)
+internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, TaskRecord? Ended, int Ends, ClusterTime Since, bool IsAtLeast)
 {
     private const int SignalBase = 128, LastSignal = 64;
 
@@ -40,7 +40,7 @@ internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskR
     public string Reason => Ended is not null ? ReasonOf(Ended.Status) : Task.Status.Error;
 
     /// <summary>Returns the tasks that are not running or have exited recently, in slot order.</summary>
-    public static IReadOnlyList<TaskTrouble> Of(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterTime now) =>
+    public static IReadOnlyList<TaskDiagnosis> Of(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterTime now) =>
     [
         .. tasks.Where(task => service.Job?.Includes(task) != false)
             .GroupBy(static task => (task.Slot, task.SlotNode)).OrderBy(static slot => slot.Key.Slot)
@@ -95,7 +95,7 @@ internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskR
 
     private bool IsAwaitingHealth => Task.Status is { State: TaskState.Starting, Message: TaskStatus.AwaitingHealth };
 
-    private static IEnumerable<TaskTrouble> OfSlot(ServiceRecord service, TaskRecord[] newestFirst, ClusterTime now)
+    private static IEnumerable<TaskDiagnosis> OfSlot(ServiceRecord service, TaskRecord[] newestFirst, ClusterTime now)
     {
         TaskRecord[] wanted = [.. newestFirst.Where(static task => task.DesiredState <= TaskState.Running)];
         if (wanted.Length == 0)
@@ -116,7 +116,7 @@ internal sealed record TaskTrouble(ServiceRecord Service, TaskRecord Task, TaskR
         }
     }
 
-    private static TaskTrouble Make(ServiceRecord service, TaskRecord task, TaskRecord? ended, TaskRecord[] newestFirst)
+    private static TaskDiagnosis Make(ServiceRecord service, TaskRecord task, TaskRecord? ended, TaskRecord[] newestFirst)
     {
         if (ended is null) return new(service, task, null, 0, default, IsAtLeast: false);
         bool isItself = task == ended;

@@ -14,8 +14,6 @@ namespace Cluster.Agent.Metrics;
 /// </summary>
 internal sealed class MetricsHistory(string directory)
 {
-    public const int KeptHours = 24;
-
     /// <summary>Enough for an hour of samples with the most rows.</summary>
     private const int MaxFileBytes = 3 << 20;
 
@@ -67,14 +65,10 @@ internal sealed class MetricsHistory(string directory)
         }
     }
 
-    /// <summary>
-    /// Keeps the files that are nearest to this hour. They are counted, so that a wrong clock costs only one of them.
-    /// </summary>
     private void Begin(long hour)
     {
         Directory.CreateDirectory(directory);
-        IEnumerable<long> others = Hours().Where(other => other != hour);
-        foreach (long far in others.OrderBy(other => Math.Abs(other - hour)).Skip(KeptHours)) File.Delete(PathOf(far));
+        foreach (long expired in MetricsRetention.FindExpired(Hours(), hour)) File.Delete(PathOf(expired));
         RecordFile.Mend(PathOf(hour));
     }
 

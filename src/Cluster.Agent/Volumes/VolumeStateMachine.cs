@@ -215,14 +215,8 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         return _advice is { } advice && advice.Newest.IsAfter(Newest) ? Do(VolumeAction.Fetch, advice.Newest) : null;
     }
 
-    /// <summary>
-    /// Keeps the newest snapshot, the newest complete one, and those from which other nodes continue.
-    /// </summary>
-    private VolumeOperation? Prune() => _advice?.Needed is { } needed
-        && Array.Find(
-        _copies, copy => copy.Stamp != Newest && copy != Complete && !needed.Contains(copy.Stamp)) is { } old
-            ? Do(VolumeAction.Remove, old.Stamp)
-            : null;
+    private VolumeOperation? Prune() =>
+        ReplicaRetention.FindPrunable(_copies, Complete, _advice?.Needed) is { } old ? Do(VolumeAction.Remove, old.Stamp) : null;
 
     /// <summary>Lets the operation run once for each answer of the leader.</summary>
     private VolumeOperation Consumed(VolumeOperation operation)

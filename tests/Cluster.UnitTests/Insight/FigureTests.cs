@@ -80,7 +80,7 @@ public sealed class FigureTests : IDisposable
     {
         MetricsHistory files = new(_directory);
         for (int hour = 0; hour < 40; hour++) files.Append(Sample(60 * hour, 1));
-        Assert.Equal(MetricsHistory.KeptHours + 1, Directory.GetFiles(_directory).Length);
+        Assert.Equal(MetricsRetention.KeptHours + 1, Directory.GetFiles(_directory).Length);
     }
 
     [Theory]

@@ -27,7 +27,9 @@ public static class Tool
     public static bool IsInstalled(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(directory => File.Exists(Path.Combine(directory, program)));
 
-    private static Process Start(string program, string package, string[] arguments)
+    /// <summary>Starts a program with pipes for its input, output and errors.</summary>
+    /// <exception cref="MissingProgramException">The program is not installed.</exception>
+    public static Process Start(string program, string package, string[] arguments)
     {
         ProcessStartInfo start = new(program, arguments)
         {

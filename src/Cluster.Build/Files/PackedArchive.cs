@@ -1,6 +1,6 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Compression;
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Archives;
 
 namespace Cluster.Build.Files;
@@ -49,18 +49,13 @@ internal static class PackedArchive
 
     private static Process Start(string program)
     {
-        ProcessStartInfo start = new(program, ["-d", "-c", "-q"])
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-            WorkingDirectory = "/",
-        };
+        string package = program == "xz" ? "xz-utils" : program;
         try
         {
-            return Process.Start(start) ?? throw new IOException($"no process for {program}");
+            return Tool.Start(program, package, ["-d", "-c", "-q"]);
         }
-        catch (Win32Exception e)
+        catch (MissingProgramException e)
         {
-            string package = program == "xz" ? "xz-utils" : program;
             throw new RuntimeException(
                 $"the archive is packed with {program}, which this node lacks: 'apt install {package}' adds it",
                 IsTemporary: false, e);

@@ -1,5 +1,5 @@
-using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Images;
 
 namespace Cluster.Containers.Archives;
@@ -24,17 +24,11 @@ internal sealed class DecompressingProcess : ForwardStream
     public DecompressingProcess(string program, string package, string[] arguments, Stream input)
     {
         _program = program;
-        ProcessStartInfo start = new(program, arguments)
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-            WorkingDirectory = "/",
-        };
-        start.Environment["LC_ALL"] = "C";
         try
         {
-            _process = Process.Start(start) ?? throw new IOException($"no process for {program}");
+            _process = Tool.Start(program, package, arguments);
         }
-        catch (Win32Exception e)
+        catch (MissingProgramException e)
         {
             throw new InvalidDataException(
                 $"it is compressed with {program}, which this node lacks: "

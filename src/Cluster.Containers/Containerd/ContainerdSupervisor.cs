@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Wire.Events;
 using Cluster.Model.Time;
 using Google.Protobuf.WellKnownTypes;
@@ -157,11 +158,7 @@ internal sealed partial class ContainerdSupervisor(
         }
     }
 
-    /// <summary>
-    /// Starts containerd without pipes, which would break when this process exits, and in its own session, so that
-    /// Ctrl-C does not reach it. The core dump limit is restored, because containers inherit it and this process
-    /// lowered it only for itself.
-    /// </summary>
+    /// <summary>Starts containerd. Containers inherit its core dump limit.</summary>
     private Process Launch()
     {
         Directory.CreateDirectory(paths.ContainerdRoot);
@@ -171,16 +168,12 @@ internal sealed partial class ContainerdSupervisor(
         File.SetUnixFileMode(Path.Combine(paths.Run, "containerd"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         File.WriteAllText(paths.ConfigFile, ContainerdConfig.Render(paths));
         CutLog();
-        ProcessStartInfo start = new("/bin/sh")
+        DetachedProcess containerd = new(options.ContainerdBinary, "--config", paths.ConfigFile)
         {
-            ArgumentList =
-            {
-                "-c", "ulimit -Sc $(ulimit -Hc); exec setsid \"$0\" --config \"$1\" >>\"$2\" 2>&1 </dev/null", options.ContainerdBinary,
-                paths.ConfigFile, paths.ContainerdLog,
-            },
-            WorkingDirectory = "/",
+            OutputFile = paths.ContainerdLog,
+            AllowsCoreDumps = true,
         };
-        return Process.Start(start) ?? throw new IOException("no process for containerd");
+        return containerd.Start();
     }
 
     /// <summary>

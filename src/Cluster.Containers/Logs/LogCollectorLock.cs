@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Containerd;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -34,7 +35,7 @@ internal sealed partial class LogCollectorLock(
         try
         {
             await LockAsync(ct);
-            _successor = Launch();
+            _successor = new DetachedProcess("flock", "--no-fork", directory, program, StandbyCollector.Option, directory).Start();
         }
         catch (Exception e) when (e is IOException or Win32Exception)
         {
@@ -54,19 +55,6 @@ internal sealed partial class LogCollectorLock(
                 if (IsCollector(commandLine) && HasOpen(pid, Interop.RealPath(directory))) Interop.Kill(pid, KillSignal);
             await Task.Delay(RetryPeriod, timeProvider, ct);
         }
-    }
-
-    private Process? Launch()
-    {
-        ProcessStartInfo start = new("/bin/sh")
-        {
-            ArgumentList =
-            {
-                "-c", $"exec setsid flock --no-fork \"$0\" \"$1\" {StandbyCollector.Option} \"$0\" </dev/null >/dev/null 2>&1", directory, program,
-            },
-            WorkingDirectory = "/",
-        };
-        return Process.Start(start);
     }
 
     /// <summary>Kills the waiting standby, because there will be no logs to collect.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Logs;
 using Grpc.Core;
@@ -116,8 +117,8 @@ internal sealed partial class OutputRescue(
     /// </summary>
     internal static void Take(string pipe, string log)
     {
-        const string script = "exec setsid flock --nonblock --no-fork \"$0\" cat \"$0\" </dev/null >>\"$1\" 2>/dev/null";
-        using Process? process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", script, pipe, log]) { WorkingDirectory = "/" });
+        DetachedProcess reader = new("flock", "--nonblock", "--no-fork", pipe, "cat", pipe) { OutputFile = log, DiscardsErrors = true };
+        using Process process = reader.Start();
     }
 
     [LoggerMessage(LogLevel.Warning, "the logs of {Count} container outputs had stopped, as after a full disk; they continue, but lines are missing")]

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Cluster.Agent.Hosting;
 using Cluster.Agent.Routes;
 using Cluster.Api.Codec;
 using Cluster.Metrics;
@@ -187,14 +188,10 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
             Directory.CreateDirectory(
                 directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         File.Delete(ProxyProgram.SocketPath(directory));
-        ProcessStartInfo start = new("/bin/sh")
+        DetachedProcess proxy = new(program, ProxyProgram.Option, directory, _version)
         {
-            ArgumentList =
-            {
-                "-c", $"exec setsid \"$0\" {ProxyProgram.Option} \"$1\" \"$2\" </dev/null >\"$1/log\" 2>&1", program,
-                directory, _version,
-            },
-            WorkingDirectory = "/",
+            OutputFile = Path.Combine(directory, "log"),
+            TruncatesOutput = true,
             Environment =
             {
                 ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
@@ -203,7 +200,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
                 ["DOTNET_GCgen0size"] = "400000",
             },
         };
-        using Process process = Process.Start(start)!;
+        using Process process = proxy.Start();
         LogStarted(logger, process.Id);
         while (!await TryConnectAsync(ct))
         {

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using Cluster.Agent.Hosting;
 
 namespace Cluster.Volumes.Fencing;
 
@@ -82,13 +83,6 @@ internal sealed class VolumeWatchdog(string file, Func<IEnumerable<string>> dire
     private void Launch()
     {
         _shell?.Dispose();
-        ProcessStartInfo start = new("/bin/sh")
-        {
-            ArgumentList = { "-c", "exec setsid /bin/sh -c \"$0\" volume-watchdog \"$@\" </dev/null >/dev/null 2>&1",
-                Script, file },
-            WorkingDirectory = "/",
-        };
-        foreach (string directory in directories()) start.ArgumentList.Add(directory);
-        _shell = Process.Start(start);
+        _shell = new DetachedProcess("/bin/sh", ["-c", Script, "volume-watchdog", file, .. directories()]).Start();
     }
 }

@@ -37,7 +37,10 @@ public sealed class DetachedProcess(string program, params string[] arguments)
 
         // The file and the command are parameters of the script, so the shell interprets nothing in them.
         string script = $"{limits}exec setsid \"$@\" </dev/null {output}\"$0\" 2>{errors}";
-        ProcessStartInfo start = new("/bin/sh", ["-c", script, OutputFile, program, .. arguments]) { WorkingDirectory = "/" };
+        ProcessStartInfo start = new("/bin/sh", ["-c", script, OutputFile, program, .. arguments])
+        {
+            WorkingDirectory = "/",
+        };
         foreach ((string name, string value) in Environment)
         {
             start.Environment[name] = value;

@@ -12,7 +12,11 @@ internal static class ReplicaRetention
     /// <param name="snapshots">The replication snapshots on this node, oldest first.</param>
     /// <param name="newestComplete">The snapshot that a failover would restore. Null if there is none.</param>
     /// <param name="needed">What the leader says that other nodes need. Null until it knows.</param>
-    public static VolumeCopy? FindPrunable(IReadOnlyList<VolumeCopy> snapshots, VolumeCopy? newestComplete, ValueList<CopyStamp>? needed)
+    public static VolumeCopy? FindPrunable(
+        IReadOnlyList<VolumeCopy> snapshots,
+        VolumeCopy? newestComplete,
+        ValueList<CopyStamp>? needed
+    )
     {
         if (needed is not { } neededStamps)
         {

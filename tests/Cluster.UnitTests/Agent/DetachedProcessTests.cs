@@ -62,7 +62,17 @@ public sealed class DetachedProcessTests : IDisposable
     [Fact]
     public async Task The_command_line_is_exactly_the_program_and_its_arguments()
     {
-        string[] arguments = ["-c", "cat /proc/$$/cmdline; true", "two words", "it's", "\"quoted\"", "$HOME *", "", "a\nb"];
+        string[] arguments =
+        [
+            "-c",
+            "cat /proc/$$/cmdline; true",
+            "two words",
+            "it's",
+            "\"quoted\"",
+            "$HOME *",
+            "",
+            "a\nb",
+        ];
 
         string commandLine = await RunAsync(new DetachedProcess("sh", arguments) { OutputFile = Log });
 
@@ -105,7 +115,11 @@ public sealed class DetachedProcessTests : IDisposable
     [Fact]
     public async Task Raises_the_core_dump_limit_to_the_hard_limit()
     {
-        DetachedProcess program = new("sh", "-c", "ulimit -Sc; ulimit -Hc") { OutputFile = Log, AllowsCoreDumps = true };
+        DetachedProcess program = new("sh", "-c", "ulimit -Sc; ulimit -Hc")
+        {
+            OutputFile = Log,
+            AllowsCoreDumps = true,
+        };
 
         string[] limits = (await RunAsync(program)).Split('\n');
 

@@ -17,15 +17,12 @@ public sealed class FeatureTableTests
         string[][] features = table[2..];
         Assert.NotEmpty(features);
 
-        Assert.All(
-            features,
-            feature =>
-            {
-                string[] paths = [.. Page.CodeIn(feature[column]).Select(path => $"{directory}/Cluster.{path}")];
-                Assert.True(paths.Length > 0, $"{feature[0]} has no path under '{heading}'");
-                Assert.All(paths, path => Assert.True(HasCode(path), $"{path} is gone: update src/ARCHITECTURE.md"));
-            }
-        );
+        Assert.All(features, feature =>
+        {
+            string[] paths = [.. Page.CodeIn(feature[column]).Select(path => $"{directory}/Cluster.{path}")];
+            Assert.True(paths.Length > 0, $"{feature[0]} has no path under '{heading}'");
+            Assert.All(paths, path => Assert.True(HasCode(path), $"{path} is gone: update src/ARCHITECTURE.md"));
+        });
     }
 
     /// <summary>A directory must contain code, because a move can leave an empty one behind.</summary>

@@ -1,7 +1,5 @@
 using System.Threading.Channels;
 using Cluster.Control.EventLoop;
-using Cluster.Raft;
-using Cluster.Raft.Replication;
 using Cluster.Store;
 using Cluster.Store.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -9,30 +7,11 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Manager.Raft;
 
 /// <summary>
-/// Saves a snapshot after a number of entries or bytes of log, so that the log and memory stay small. With many
-/// tasks it waits for more log (<see cref="IsDue"/>). At rest, it does not wait for so much, and also compacts the log
-/// that it otherwise keeps for slow members. Snapshots are saved in the background. The event loop notifies it.
+/// Saves snapshots in the background, when <see cref="SnapshotPolicy"/> calls for one. The event loop notifies it.
 /// </summary>
 internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex, TimeProvider time, ILogger<SnapshotSaver> logger)
     : IAsyncDisposable
 {
-    public const ulong EntriesBetween = 10_000;
-    public const long BytesBetween = 16L << 20;
-
-    /// <summary>Less log than this is not worth a snapshot at rest.</summary>
-    public const long LeastBytesToCompact = 4L << 20;
-
-    /// <summary>A manager rests when its log has grown by at most this much in the time of <see cref="Rest"/>.</summary>
-    private const long MostBytesAtRest = 256 << 10;
-
-    /// <summary>
-    /// About what a task takes in a snapshot. A busy manager's log may grow to a multiple of that. Each new task
-    /// writes more than twice its size, so a state that grows would otherwise be saved again and again.
-    /// </summary>
-    private const long BytesOfTask = 160, LogPerSnapshot = 3;
-
-    public static readonly TimeSpan Rest = TimeSpan.FromSeconds(30);
-
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _lock = new();
     private AppliedState _latest;
@@ -45,23 +24,15 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         get { lock (_lock) return _latest; }
     }
 
-    /// <summary>Whether so much log since the last snapshot calls for the next one.</summary>
-    public static bool IsDue(ulong entries, long bytes, int tasks) =>
-        (entries >= EntriesBetween || bytes >= BytesBetween) && bytes >= tasks * BytesOfTask * LogPerSnapshot;
-
-    /// <summary>Whether a member that answers still needs the log up to the index.</summary>
-    public static bool IsCatchingUp(MemberStatus member, ulong index) =>
-        member.Match < index && (member.IsActive || member.State == MemberState.Snapshot);
-
     public void Applied(AppliedState applied)
     {
         int tasks = applied.State.CountOf(Table.Tasks);
         lock (_lock)
         {
             _latest = applied;
-            if (_compacting.IsCompleted && applied.LogBytes - _compactedBytes >= Math.Max(LeastBytesToCompact, tasks * BytesOfTask))
+            if (_compacting.IsCompleted && SnapshotPolicy.IsWorthCompacting(applied.LogBytes - _compactedBytes, tasks))
                 _compacting = TryAsync(CompactAtRestAsync);
-            if (!_saving.IsCompleted || !IsDue(applied.Index - _saved.Index, applied.LogBytes - _saved.Bytes, tasks)) return;
+            if (!_saving.IsCompleted || !SnapshotPolicy.IsDue(applied.Index - _saved.Index, applied.LogBytes - _saved.Bytes, tasks)) return;
             _saved = (applied.Index, applied.LogBytes);
         }
 
@@ -94,10 +65,10 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
         do
         {
             rested = Latest;
-            await Task.Delay(Rest, time, ct);
+            await Task.Delay(SnapshotPolicy.IdlePeriod, time, ct);
         }
-        while (Latest.LogBytes - rested.LogBytes > MostBytesAtRest
-            || (await raft.DescribeAsync(ct)).Members.Any(member => IsCatchingUp(member, rested.Index)));
+        while (!SnapshotPolicy.IsIdle(Latest.LogBytes - rested.LogBytes)
+            || (await raft.DescribeAsync(ct)).Members.Any(member => SnapshotPolicy.IsCatchingUp(member, rested.Index)));
 
         lock (_lock)
         {

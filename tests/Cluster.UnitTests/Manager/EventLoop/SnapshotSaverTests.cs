@@ -52,9 +52,9 @@ public sealed class SnapshotSaverTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(SnapshotSaver.EntriesBetween - 1, SnapshotSaver.BytesBetween - 1, false)]
-    [InlineData(SnapshotSaver.EntriesBetween, 0, true)]
-    [InlineData(1, SnapshotSaver.BytesBetween, true)]
+    [InlineData(SnapshotPolicy.EntriesBetween - 1, SnapshotPolicy.BytesBetween - 1, false)]
+    [InlineData(SnapshotPolicy.EntriesBetween, 0, true)]
+    [InlineData(1, SnapshotPolicy.BytesBetween, true)]
     public async Task Saves_after_so_many_entries_or_so_many_bytes(ulong entries, long bytes, bool isDue)
     {
         // The saver is told how far its last snapshot was behind index 1.
@@ -67,12 +67,12 @@ public sealed class SnapshotSaverTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Compacts_the_log_of_large_changes_when_they_have_ended()
     {
-        HeldTime time = new(SnapshotSaver.Rest);
+        HeldTime time = new(SnapshotPolicy.IdlePeriod);
         await using SnapshotSaver saver = new(_host, 0, time, _log.CreateLogger<SnapshotSaver>());
-        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToCompact - 1, StoreSnapshot.Empty));
+        saver.Applied(new AppliedState(1, SnapshotPolicy.MinBytesToCompact - 1, StoreSnapshot.Empty));
         Assert.Equal(0, time.Held.Count);
-        saver.Applied(new AppliedState(1, SnapshotSaver.LeastBytesToCompact, StoreSnapshot.Empty));
-        saver.Applied(new AppliedState(1, 2 * SnapshotSaver.LeastBytesToCompact, StoreSnapshot.Empty));
+        saver.Applied(new AppliedState(1, SnapshotPolicy.MinBytesToCompact, StoreSnapshot.Empty));
+        saver.Applied(new AppliedState(1, 2 * SnapshotPolicy.MinBytesToCompact, StoreSnapshot.Empty));
         (await NextTimerAsync())();
 
         Action endRest = await NextTimerAsync();

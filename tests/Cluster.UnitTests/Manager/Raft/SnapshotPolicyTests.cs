@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Cluster.UnitTests.Manager.Raft;
 
-public sealed class SnapshotSaverTests
+public sealed class SnapshotPolicyTests
 {
     [Theory]
     [InlineData(9_999, 15, 100, false)]
@@ -15,7 +15,7 @@ public sealed class SnapshotSaverTests
     [InlineData(50_000, 400, 1_000_000, false)]
     [InlineData(100, 480, 1_000_000, true)]
     public void A_larger_state_is_saved_more_seldom(ulong entries, long megabytes, int tasks, bool isDue) =>
-        Assert.Equal(isDue, SnapshotSaver.IsDue(entries, megabytes << 20, tasks));
+        Assert.Equal(isDue, SnapshotPolicy.IsDue(entries, megabytes << 20, tasks));
 
     [Theory]
     [InlineData(9, MemberState.Replicate, true, true)]
@@ -23,5 +23,5 @@ public sealed class SnapshotSaverTests
     [InlineData(9, MemberState.Probe, false, false)]
     [InlineData(10, MemberState.Replicate, true, false)]
     public void The_log_stays_for_a_member_that_lags_and_answers(ulong match, MemberState state, bool isActive, bool stays) =>
-        Assert.Equal(stays, SnapshotSaver.IsCatchingUp(new MemberStatus(new MemberId(2), match, match + 1, state, isActive, 0), 10));
+        Assert.Equal(stays, SnapshotPolicy.IsCatchingUp(new MemberStatus(new MemberId(2), match, match + 1, state, isActive, 0), 10));
 }

@@ -45,7 +45,7 @@ public sealed partial class ManagerRole
 
         SystemIds ids = new();
         Random random = new(RandomNumberGenerator.GetInt32(int.MaxValue));
-        AgentSessions sessions = new(ids, random);
+        AgentSessions sessions = new(ids, random, new AssignmentBatcher(AssignmentBatcher.DefaultPausePerSession));
         AssignmentMessages assignments = new();
         _control = new ManagerEventLoop(
             LoadState(recovered), recovered.Snapshot?.Index ?? 0, limits, ids, random, options.TimeProvider,
@@ -183,6 +183,7 @@ public sealed partial class ManagerRole
             sessions.Published(applied.State);
             _snapshots.Applied(applied);
         };
+        core.Readable += _ => core.WakeAt(sessions.SendAssignments(core.Elapsed));
         core.Restored += _snapshots.Restored;
         core.Restored += restored => FollowAll(restored.State);
         FollowAll(_control.Committed.Current);

@@ -8,8 +8,6 @@ namespace Cluster.Control.Dispatcher;
 /// <summary>Applies commits to the sessions. A commit wakes only the sessions of the nodes that it affects.</summary>
 public sealed partial class AgentSessions
 {
-    private readonly HashSet<NodeId> _concerned = [];
-    private readonly PlacementBurst _burst = new();
     private readonly List<AgentSession> _awaited = [];
     private volatile ClusterAssignments _assignments = ClusterAssignments.Of(StoreSnapshot.Empty);
 
@@ -58,7 +56,6 @@ public sealed partial class AgentSessions
     public void Committed(StoreView view, IReadOnlyList<Change> changes)
     {
         _changes.AddRange(changes);
-        _burst.Committed(view, changes, Count);
         bool managersChanged = false, rootsChanged = false;
         foreach (Change change in changes)
         {
@@ -85,23 +82,16 @@ public sealed partial class AgentSessions
     {
         if (_changes.Count > 0)
         {
-            _assignments = _assignments.After(view, _changes, _concerned);
+            _assignments = _assignments.After(view, _changes, batcher.Pending);
             _changes.Clear();
-
-            // Each manager has its own rounds, so a task could be stopped while the nodes of another still send to it.
-            if (!_burst.Holds || _burst.IsFirstRoundDue || _assignments.TakesTrafficAway) WakeConcerned();
-            foreach (NodeId node in _burst.Passing.Where(_concerned.Remove)) Find(node)?.Stream.ChangeAssignments();
-            _burst.Passing.Clear();
         }
 
         WelcomeAwaited(view);
     }
 
-    private void WakeConcerned()
-    {
-        foreach (NodeId node in _concerned.Order()) Find(node)?.Stream.ChangeAssignments();
-        _concerned.Clear();
-    }
+    /// <summary>Wakes the sessions whose assignments have changed, if their batch is due. Called in each iteration of the event loop.</summary>
+    /// <returns>The monotonic time at which an iteration must run even without work, or null.</returns>
+    public TimeSpan? SendAssignments(TimeSpan now) => batcher.Send(Find, now);
 
     private void WelcomeAwaited(StoreView view)
     {

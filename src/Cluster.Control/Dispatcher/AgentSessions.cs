@@ -5,7 +5,7 @@ namespace Cluster.Control.Dispatcher;
 /// every member on the event loop, with the machine's monotonic time. A session lives as long as heartbeats arrive; the
 /// leader decides what its end means for the node (<see cref="NodeSupervisor"/>). The limits are Swarm's.
 /// </summary>
-public sealed partial class AgentSessions(IIdSource ids, Random random)
+public sealed partial class AgentSessions(IIdSource ids, Random random, AssignmentBatcher batcher)
 {
     /// <summary>
     /// Each session's period varies by up to this fraction, so that agents do not send heartbeats in lockstep.
@@ -37,8 +37,8 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
 
     public int Count => _sessions.Count;
 
-    /// <summary>How often <see cref="Tick"/> must be called, except at rest. The end of a burst should be noticed soon.</summary>
-    public TimeSpan TickPeriod => TimeSpan.FromSeconds(_burst.Holds ? 0.25 : Math.Clamp(_heartbeatPeriod.TotalSeconds / 5, 0.1, 1));
+    /// <summary>How often <see cref="Tick"/> must be called.</summary>
+    public TimeSpan TickPeriod => TimeSpan.FromSeconds(Math.Clamp(_heartbeatPeriod.TotalSeconds / 5, 0.1, 1));
 
     /// <summary>Returns the node's session if its agent has been welcomed.</summary>
     public AgentSession? Find(NodeId node) => _sessions.GetValueOrDefault(node) is { IsWelcome: true } session ? session : null;
@@ -120,11 +120,10 @@ public sealed partial class AgentSessions(IIdSource ids, Random random)
     public (int Silent, int Leaderless) Tick(StoreView committed, bool hasLeader, TimeSpan now)
     {
         FollowPeriod(committed);
-        if (_burst.Tick(Count, now)) WakeConcerned();
         int silent = 0;
         for (; _deadlines.Count > 0 && _deadlines.Min.At <= now; silent++) End(_sessions[_deadlines.Min.Node]);
         if (hasLeader) (_leaderSeenAt, _endedWithoutLeader) = (now, 0);
-        else if (_hadLeader && _leaderSeenAt < now - TickPeriod) _leaderSeenAt = now - TickPeriod; // a rest has a leader, but few ticks
+        else if (_hadLeader && _leaderSeenAt < now - TickPeriod) _leaderSeenAt = now - TickPeriod; // ticks can be late
         _hadLeader = hasLeader;
         TimeSpan overdue = now - _leaderSeenAt - TimeoutWithoutLeader;
         return (silent, overdue < TimeSpan.Zero || Count == 0 ? 0 : EndSome(overdue / _heartbeatPeriod));

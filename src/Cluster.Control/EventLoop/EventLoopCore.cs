@@ -39,6 +39,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
     private long _logBytes;
     private bool _passIsOut;
     private ClusterTime? _loopsWake;
+    private TimeSpan? _observerWake;
 
     public EventLoopCore(
         StoreSnapshot start, ulong appliedIndex, SequencerOptions options, ControlLoopOptions loopOptions, IIdSource ids, Random random,
@@ -128,6 +129,16 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         foreach (Action action in work) action();
         Respond();
         if (RunLoops()) Flush();
+        TimeSpan? untilLoops = UntilLoopsAreDue();
+        TimeSpan? untilObserver = _observerWake - _monotonic;
+        return untilLoops is null || untilObserver < untilLoops ? untilObserver : untilLoops;
+    }
+
+    /// <summary>Asks for an iteration at this <see cref="Elapsed"/> time, even without work. Replaces the last request; null withdraws it.</summary>
+    public void WakeAt(TimeSpan? elapsed) => _observerWake = elapsed;
+
+    private TimeSpan? UntilLoopsAreDue()
+    {
         if (Sequencer.State != LeadershipState.Leading) return null;
         if (Loops.HasWork && Sequencer.UnacknowledgedEntries == 0) return TimeSpan.Zero;
         return _loopsWake is not { } wake ? null : wake <= Now ? TimeSpan.Zero : wake - Now < LongestRest ? wake - Now : LongestRest;

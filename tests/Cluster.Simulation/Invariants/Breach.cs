@@ -75,6 +75,9 @@ internal enum Breach
     /// <summary>A manager told an agent less than it knew already.</summary>
     ServedBehind,
 
+    /// <summary>A change of a node's assignments, such as an endpoint, did not reach the node within the bound of the batching rule.</summary>
+    DeliveredLate,
+
     /// <summary>Two managers have different states at one version, or a version follows another one than before.</summary>
     ReplicasDiffer,
 

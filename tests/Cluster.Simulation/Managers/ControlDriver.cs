@@ -44,8 +44,11 @@ internal sealed class ControlDriver(SimulationWorld world, ManagerProcess proces
         _core.BatchCommitted += (_, changes) => process.Supervisor.Committed(changes, Core.Now);
         _core.Applied += process.Raft.Applied;
         _core.Applied += applied => process.Sessions.Published(applied.State);
+        _core.Applied += _ => process.Deliveries.Published();
+        _core.Readable += _ => Core.WakeAt(process.Sessions.SendAssignments(Core.Elapsed));
         _core.Restored += restored => world.History.CheckRestored(process.Name, restored.State);
         _core.Restored += restored => process.Sessions.Restored(restored.State);
+        _core.Restored += _ => process.Deliveries.Published();
     }
 
     /// <summary>Runs the action in the next turn.</summary>

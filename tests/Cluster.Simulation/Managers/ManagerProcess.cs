@@ -1,6 +1,8 @@
 using Cluster.Control.Api;
 using Cluster.Control.Dispatcher;
 using Cluster.Control.Membership;
+using Cluster.Model.Time;
+using Cluster.Simulation.Invariants;
 using Cluster.Simulation.World;
 using Cluster.Store;
 
@@ -28,7 +30,8 @@ internal sealed class ManagerProcess
         Raft = new RaftDriver(world, this);
         Control = new ControlDriver(world, this);
         Leader = new LeaderCalls(world, this);
-        Sessions = new AgentSessions(world.Ids, new Random(world.Random.Next()));
+        Sessions = new AgentSessions(world.Ids, new Random(world.Random.Next()), new AssignmentBatcher(world.Plan.PausePerSession));
+        Deliveries = new DeliveryChecks(world, this);
         Supervisor = new NodeSupervisor(
             (actor, command) =>
             {
@@ -58,6 +61,8 @@ internal sealed class ManagerProcess
 
     public NodeSupervisor Supervisor { get; }
 
+    public DeliveryChecks Deliveries { get; }
+
     /// <summary>Of agents, in the order in which they came.</summary>
     public List<SimulatedConnection> Connections { get; } = [];
 
@@ -65,6 +70,9 @@ internal sealed class ManagerProcess
 
     /// <summary>How long it still stands still.</summary>
     public TimeSpan Pause => _life.PausedUntil > _world.Queue.Now ? _life.PausedUntil - _world.Queue.Now : TimeSpan.Zero;
+
+    /// <summary>The end of its latest pause, which may be over.</summary>
+    public ClusterTime PausedUntil => _life.PausedUntil;
 
     public void Start()
     {

@@ -133,6 +133,8 @@ internal sealed partial class ServedAgent : IAgentStream
             _inventory = null;
         }
 
-        if (delta is not null) _connection.SayToAgent(delta.ToMessage());
+        if (delta is null) return;
+        _connection.SayToAgent(delta.ToMessage());
+        _process.Deliveries.Watch(_connection, _node);
     }
 }

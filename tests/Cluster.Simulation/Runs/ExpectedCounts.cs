@@ -41,7 +41,7 @@ internal static class ExpectedCounts
         "agent: has left the cluster", "news: None", "news: Leaving", "news: Left", "read: answered", "read: not confirmed", "read: on a follower",
         "volume: task with its data",
         "volume: given up", "volume: forgotten with its service and node", "check: caches", "check: holdings", "check: idle loops",
-        "check: histories of objects",
+        "check: histories of objects", "check: delivery in time",
     ];
 
     /// <summary>The same for the seeds with volumes.</summary>

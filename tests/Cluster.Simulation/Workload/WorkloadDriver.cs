@@ -57,15 +57,21 @@ internal sealed partial class WorkloadDriver
     /// <summary>Whether somebody has given up data that the service waits for.</summary>
     public bool HasReleased(string service) => _released.Contains(service);
 
-    public void Start()
+    public void FoundAndJoin()
     {
         Found();
         foreach (AgentNode node in _world.Agents.Skip(1)) JoinLater(node, _random.OneIn(4) ? _random.Between(5, 120) : _random.Between(0.5, 10));
+    }
+
+    public void Start()
+    {
         PlanNext();
         PlanRead();
         if (_world.HasReleases) PlanVisits();
         PlanNodeChange();
     }
+
+    public void CreateService(ServiceSpec spec) => _client.Issue(Create(spec));
 
     /// <summary>With a key of its own; asked again and again with the same key it stays one node.</summary>
     public void JoinLater(AgentNode node, TimeSpan delay) => _world.Queue.Schedule(delay, () =>

@@ -1,3 +1,5 @@
+using Cluster.Model.Time;
+
 namespace Cluster.Simulation.World;
 
 /// <summary>One direction of a connection: what is said arrives later, in order, and not while the way is cut.</summary>
@@ -7,6 +9,9 @@ internal sealed class OrderedPipe(SimulationWorld world, Endpoint from, Endpoint
 
     private readonly Queue<object> _underWay = new();
     private bool _isPlanned;
+
+    /// <summary>Until when a cut or a slow network has delayed messages beyond the usual latency.</summary>
+    public ClusterTime DelayedUntil { get; private set; }
 
     public void Send(object message)
     {
@@ -18,6 +23,7 @@ internal sealed class OrderedPipe(SimulationWorld world, Endpoint from, Endpoint
     {
         if (_isPlanned) return;
         _isPlanned = true;
+        if (world.Network.Slowness > 1 || world.Network.IsCut(from, to)) DelayedUntil = world.Queue.Now + delay;
         world.Queue.Schedule(delay, Arrive);
     }
 

@@ -1,3 +1,5 @@
+using Cluster.Model.Time;
+
 namespace Cluster.Simulation.World;
 
 /// <summary>
@@ -31,6 +33,11 @@ internal sealed class SimulatedConnection
     public Action OnAgentEnd { get; set; } = () => { };
 
     public bool IsOpenAtManager => !_managerHasEnded;
+
+    public bool IsOpen => !_managerHasEnded && !_agentHasEnded;
+
+    /// <summary>Until when a fault of the network has delayed messages to the agent.</summary>
+    public ClusterTime DelayedUntil => _toAgent.DelayedUntil;
 
     public void SayToManager(object message)
     {

@@ -1,4 +1,5 @@
 using Cluster.Control;
+using Cluster.Control.Dispatcher;
 using Cluster.Model.Specs;
 using Cluster.Simulation.Faults;
 using Cluster.Store.Sequencing;
@@ -69,6 +70,9 @@ internal sealed record SimulationPlan
 
     /// <summary>What the machines do all the time until the calm.</summary>
     public required SimulatedFaults Machines { get; init; }
+
+    /// <summary>A longer pause than the product's makes a few agents wait for their batches as thousands would.</summary>
+    public TimeSpan PausePerSession { get; init; } = AssignmentBatcher.DefaultPausePerSession;
 
     public static SimulationPlan Draw(Random random)
     {

@@ -49,11 +49,13 @@ internal sealed class SimulationWorld
     private readonly AssignmentChecks _assignments;
     private readonly ConvergenceCheck _convergence;
 
-    public SimulationWorld(ulong seed, TextWriter? trace)
+    public SimulationWorld(ulong seed, TextWriter? trace, Func<SimulationPlan, SimulationPlan>? changePlan = null)
     {
         Seed = seed;
         Random = Chance.FromSeed(seed);
         Plan = SimulationPlan.Draw(Random);
+        if (seed % 3 == 0) Plan = Plan with { PausePerSession = TimeSpan.FromMilliseconds(400) };
+        if (changePlan is not null) Plan = changePlan(Plan);
         if (seed >= FirstVolumeSeed)
             (Plan, Data, Volumes) =
                 (Plan.ForVolumes(), new DataChecks(this), new VolumeFaults(this, new Random(Random.Next())));
@@ -173,12 +175,19 @@ internal sealed class SimulationWorld
 
     public void BeginGroup(ulong incarnation) => Group = new ManagerGroup(incarnation);
 
-    /// <summary>Runs to the end, or throws what was broken.</summary>
-    public void Run()
+    /// <summary>Founds the cluster and lets the nodes join. Starts no workload and no faults.</summary>
+    public void StartCluster()
     {
         Trace.Line("world", $"seed {Seed}: {Plan}");
         Managers[0].Start();
         foreach (ManagerMachine manager in Managers) new RoleKeeper(this, manager, Workload).Start();
+        Workload.FoundAndJoin();
+    }
+
+    /// <summary>Runs to the end, or throws what was broken.</summary>
+    public void Run()
+    {
+        StartCluster();
         Workload.Start();
         _faults.Start();
         Volumes?.Start();

@@ -14,9 +14,10 @@ namespace Cluster.UnitTests.Control;
 public sealed class AgentSessionsTests
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PausePerSession = TimeSpan.FromMilliseconds(100);
 
     private readonly ControlScene _scene = new();
-    private readonly AgentSessions _sessions = new(new CountingIds(), new Random(1));
+    private readonly AgentSessions _sessions = new(new CountingIds(), new Random(1), new AssignmentBatcher(PausePerSession));
     private readonly NodeId _node;
     private TimeSpan _now = TimeSpan.FromDays(1);
 
@@ -130,7 +131,7 @@ public sealed class AgentSessionsTests
     }
 
     [Fact]
-    public void A_rest_without_ticks_does_not_count_as_time_without_a_leader()
+    public void A_stall_without_ticks_does_not_count_as_time_without_a_leader()
     {
         Welcome();
         Tick();
@@ -188,132 +189,60 @@ public sealed class AgentSessionsTests
     }
 
     [Theory]
-    [InlineData(199, 4000)]
-    [InlineData(200, 1999)]
-    public void Few_sessions_or_few_tasks_are_told_at_once(int sessions, int tasks)
+    [InlineData(1, 100)]
+    [InlineData(4, 400)]
+    [InlineData(30, 1000)]
+    public void Pause_after_a_batch_grows_with_its_sessions_up_to_a_second(int count, int milliseconds)
     {
-        AgentSession session = WelcomeMany(sessions);
-        Place(tasks);
+        AgentSession[] sessions = [.. Enumerable.Range(0, count).Select(_ => Welcome(_scene.AddNode()))];
+        PlaceOn([.. sessions.Select(static session => session.NodeId)]);
+        Assert.Null(_sessions.SendAssignments(_now));
+        Assert.All(sessions, static session => Assert.Equal(["welcome", "assignments"], SaidTo(session)));
+
+        TimeSpan due = _now + TimeSpan.FromMilliseconds(milliseconds);
+        PlaceOn(sessions[0].NodeId);
+        Assert.Equal(due, _sessions.SendAssignments(_now));
+        PlaceOn(sessions[0].NodeId);
+        Assert.Equal(due, _sessions.SendAssignments(due - TimeSpan.FromTicks(1)));
+        Assert.Equal(["welcome", "assignments"], SaidTo(sessions[0]));
+
+        Assert.Null(_sessions.SendAssignments(due));
+        Assert.Equal(["welcome", "assignments", "assignments"], SaidTo(sessions[0]));
+        Assert.All(sessions[1..], static session => Assert.Equal(["welcome", "assignments"], SaidTo(session)));
+    }
+
+    [Fact]
+    public void Nodes_of_other_managers_cause_no_pause()
+    {
+        AgentSession session = Welcome();
+        PlaceOn(_scene.AddNode(), _scene.AddNode());
+        _sessions.SendAssignments(_now);
+
+        PlaceOn(_node);
+        Assert.Null(_sessions.SendAssignments(_now));
         Assert.Equal(["welcome", "assignments"], SaidTo(session));
     }
 
-    [Fact]
-    public void Many_sessions_hear_of_a_burst_of_tasks_when_it_is_over()
+    private void WelcomeMany(int sessions)
     {
-        AgentSession session = WelcomeMany(200);
-        Place(2000);
+        for (int i = 0; i < sessions; i++) Welcome(_scene.AddNode());
         Tick();
-        Place(499);
-        _now += TimeSpan.FromSeconds(0.5);
-        Tick();
-        Tick(); // they come in bunches on a busy manager
-        Assert.Equal(["welcome"], SaidTo(session));
-        _now += TimeSpan.FromSeconds(1);
-        Tick();
-        Assert.Equal(["welcome", "assignments"], SaidTo(session));
-        Place(1);
-        Assert.Equal(["welcome", "assignments", "assignments"], SaidTo(session));
     }
 
-    [Fact]
-    public void Burst_that_goes_on_is_told_in_rounds()
+    private AgentSession Welcome(NodeId node)
     {
-        AgentSession session = WelcomeMany(200);
-        List<int> told = [];
-        for (int tick = 0; tick < 12; tick++)
-        {
-            Place(2000);
-            _now += TimeSpan.FromMilliseconds(200);
-            Tick();
-            told.Add(SaidTo(session).Count(said => said == "assignments"));
-        }
-
-        Assert.Equal([0, 0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2], told);
+        AgentSession session = _sessions.Open(node, default, new RecordedStream(), _scene.State, hasLeader: true, ControlScene.Start, _now).Session!;
+        _sessions.Begin(session, _scene.State.Version, _scene.State);
+        return session;
     }
 
-    [Fact]
-    public void First_round_begins_with_the_last_task_of_a_very_large_service()
+    /// <summary>Publishes that each of the nodes gets a task.</summary>
+    private void PlaceOn(params NodeId[] nodes)
     {
-        AgentSession session = WelcomeMany(200);
-        ServiceId service = _scene.AddService("large", 2001);
+        ServiceId service = _scene.AddService($"s{_scene.State.Version}", 1);
         _scene.Settle();
-        Change[] placed = [.. _scene.State.TasksOfService(service).Select(task => Change.Of(null, task with { NodeId = _node }))];
-        foreach (Change[] changes in placed.Chunk(2000))
-        {
-            Assert.Equal(["welcome"], SaidTo(session));
-            _sessions.Committed(_scene.State, changes);
-            _sessions.Published(_scene.State);
-            Tick();
-        }
-
-        Assert.Equal(["welcome", "assignments"], SaidTo(session));
-    }
-
-    [Fact]
-    public void Replacement_for_a_task_of_a_lost_node_passes_a_burst()
-    {
-        AgentSession session = WelcomeMany(200);
-        Place(2000);
-        _scene.AgentsObey();
-        _scene.SetState(_scene.State.Tasks.First(task => task.NodeId != _node).NodeId, NodeState.Down);
-        _scene.Pass();
-        _sessions.Committed(_scene.State, [.. _scene.LastPass.Select(
-            change => change is { Before: null, After: TaskRecord next } ? Change.Of(null, next with { NodeId = _node }) : change)]);
-        _sessions.Published(_scene.State);
-        Assert.Equal(["welcome", "assignments"], SaidTo(session));
-    }
-
-    [Theory]
-    [InlineData(3, 0)]
-    [InlineData(200, 1)]
-    public void Some_tasks_of_small_services_and_restarts_pass_a_burst(int replicas, long startAfter)
-    {
-        AgentSession session = WelcomeMany(200);
-        Place(2000);
-        Place(200, replicas, new(startAfter));
-        Place(1, replicas, new(startAfter));
-        Assert.Equal(["welcome", "assignments"], SaidTo(session));
-        Tick();
-        Place(1, replicas, new(startAfter));
-        Assert.Equal(["welcome", "assignments", "assignments"], SaidTo(session));
-    }
-
-    [Theory]
-    [InlineData(TaskState.Shutdown, TaskState.Running)]
-    [InlineData(TaskState.Running, TaskState.Failed)]
-    public void Burst_does_not_delay_the_news_that_a_task_takes_no_more_traffic(TaskState desired, TaskState state)
-    {
-        ServiceId web = _scene.AddService("web", 1, static s => s with { Ports = [new(PortProtocol.Tcp, 80, 80, PublishMode.Ingress)] });
-        _scene.Settle();
-        _scene.AgentsObey();
-        _sessions.Restored(_scene.State);
-        AgentSession session = WelcomeMany(200);
-        Place(2000);
-        Assert.Equal(["welcome"], SaidTo(session));
-
-        TaskRecord task = _scene.TasksOf(web)[0];
-        Commit(t => t.Put(task with { DesiredState = desired, Status = task.Status with { State = state } }));
-        Assert.Equal(["welcome", "assignments"], SaidTo(session));
-        Place(2000);
-        Assert.Equal(["welcome", "assignments"], SaidTo(session));
-    }
-
-    /// <summary>Returns the session of the test's own node.</summary>
-    private AgentSession WelcomeMany(int sessions)
-    {
-        for (int i = 1; i < sessions; i++)
-            _sessions.Open(_scene.AddNode(), default, new RecordedStream(), _scene.State, hasLeader: true, ControlScene.Start, _now);
-        Tick();
-        return Welcome();
-    }
-
-    /// <summary>Commits that the test's own node gets so many tasks.</summary>
-    private void Place(int tasks, int replicas = 200, Cluster.Model.Time.ClusterTime startAfter = default)
-    {
-        ServiceId service = _scene.AddService($"s{_scene.State.Version}", replicas);
-        _scene.Settle();
-        TaskRecord task = _scene.TasksOf(service)[0] with { NodeId = _node, StartAfter = startAfter };
-        _sessions.Committed(_scene.State, [.. Enumerable.Repeat(new Change(Table.Tasks, null, task), tasks)]);
+        TaskRecord task = _scene.TasksOf(service)[0];
+        _sessions.Committed(_scene.State, [.. nodes.Select(node => Change.Of(null, task with { NodeId = node }))]);
         _sessions.Published(_scene.State);
     }
 
@@ -327,6 +256,7 @@ public sealed class AgentSessionsTests
         });
         _sessions.Committed(_scene.State, changes);
         _sessions.Published(_scene.State);
+        if (_sessions.SendAssignments(_now) is { } due) _sessions.SendAssignments(_now = due);
     }
 
     private (int Silent, int Leaderless) Tick(bool hasLeader = true) => _sessions.Tick(_scene.State, hasLeader, _now);
@@ -336,12 +266,7 @@ public sealed class AgentSessionsTests
 
     private AgentSession Open() => Try(default).Session!;
 
-    private AgentSession Welcome()
-    {
-        AgentSession session = Open();
-        _sessions.Begin(session, _scene.State.Version, _scene.State);
-        return session;
-    }
+    private AgentSession Welcome() => Welcome(_node);
 
     private static List<string> SaidTo(AgentSession session) => ((RecordedStream)session.Stream).Said;
 

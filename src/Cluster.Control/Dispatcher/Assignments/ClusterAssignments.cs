@@ -23,9 +23,6 @@ public sealed class ClusterAssignments
     private ClusterAssignments(StoreView view, EndpointDirectory endpoints, ConcurrentDictionary<NodeId, Versions> changedAt, ulong beganAt) =>
         (_view, _endpoints, _changedAt, _beganAt) = (view, endpoints, changedAt, beganAt);
 
-    /// <summary>Whether the changes that led to this instance took traffic away from a task.</summary>
-    public bool TakesTrafficAway { get; private init; }
-
     /// <summary>Builds the assignments from scratch, as after a start or a snapshot restore.</summary>
     public static ClusterAssignments Of(StoreView view)
     {
@@ -56,7 +53,7 @@ public sealed class ClusterAssignments
             if (change is { IsDeletion: true, Before: NodeRecord removed }) _changedAt.TryRemove(removed.Id, out _);
         if (affected.IsEverybody) concerned.UnionWith(view.Nodes.Select(static node => node.Id));
         else if (affected.Networks.Count > 0) concerned.UnionWith(endpoints.NodesOn(affected.Networks));
-        return new(view, endpoints, _changedAt, _beganAt) { TakesTrafficAway = affected.TakesTrafficAway };
+        return new(view, endpoints, _changedAt, _beganAt);
 
         Versions Touch(NodeId node)
         {
@@ -91,8 +88,6 @@ public sealed class ClusterAssignments
 internal sealed class AffectedNodes
 {
     public bool IsEverybody { get; set; }
-
-    public bool TakesTrafficAway { get; set; }
 
     /// <summary>Every node on one of these networks is affected.</summary>
     public SortedSet<NetworkId> Networks { get; } = [];

@@ -69,7 +69,6 @@ internal sealed class EndpointDirectory
             EndpointGroup after = new(items);
             if (items.Items.IsEmpty) services.Remove(id);
             else services[id] = after;
-            affected.TakesTrafficAway |= changed.Any(item => LosesTraffic(before.Items.Get(item.Key), item.Value));
             affected.IsEverybody |= before.IsPublished || after.IsPublished;
             affected.Networks.UnionWith(before.Networks.Concat(after.Networks));
             isOther = true;
@@ -77,13 +76,6 @@ internal sealed class EndpointDirectory
 
         return isOther ? new(nodes, networks, routes, services.ToImmutable()) : this;
     }
-
-    private static bool LosesTraffic(AssignmentItem? before, AssignmentItem? after) => (before?.Content, after?.Content) switch
-    {
-        (TaskEndpoint { TakesConnections: true }, not TaskEndpoint { TakesConnections: true }) => true,
-        (TaskEndpoint { IsOnlyRouted: true }, not TaskEndpoint { IsOnlyRouted: true }) => true,
-        _ => false,
-    };
 
     private void Tell(AffectedNodes affected, ItemGroup networks)
     {

@@ -35,6 +35,7 @@ internal static class Program
         ("lab", LabBenchmark.RunAsync),
         ("memory", MemoryBenchmark.RunAsync),
         ("fleet", FleetBenchmark.RunAsync),
+        ("fleet-updates", FleetUpdateBenchmark.RunAsync),
         ("routes", RouteBenchmark.RunAsync),
         ("network", NetworkBenchmark.RunAsync),
         ("balancers", BalancerBenchmark.RunAsync),
@@ -53,6 +54,7 @@ internal static class Program
         if (args is [GroupMember.Verb, .. string[] own]) return await GroupMember.RunAsync(own);
         if (args is [DotNextMember.Verb, .. string[] dotNext]) return await DotNextMember.RunAsync(dotNext);
         if (args is [FleetBenchmark.Verb]) return await FleetBenchmark.MeasureAsync();
+        if (args is [FleetUpdateBenchmark.Verb]) return await FleetUpdateBenchmark.MeasureAsync();
         if (args is [RouteBenchmark.Verb]) return await RouteBenchmark.MeasureAsync();
         if (args is [BalancerBenchmark.Verb]) return await BalancerBenchmark.MeasureAsync();
 

@@ -19,9 +19,9 @@ namespace Cluster.Benchmarks.Fleet;
 
 /// <summary>
 /// An agent without containers. It has its own certificate and connection, sends heartbeats, chooses managers as a real
-/// agent does, and reports each task as running when it gets it.
+/// agent does, and reports the states that <paramref name="tasks"/> gives its tasks.
 /// </summary>
-internal sealed class FleetAgent(int number, FleetCounts counts)
+internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tasks)
 {
     private const int MostUpdates = 1000;
 
@@ -31,7 +31,8 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
     private static readonly SemaphoreSlim Connecting = new(64);
 
     private readonly Dictionary<(AssignmentKind Kind, UInt128 Id), UInt128> _held = [];
-    private readonly List<string> _unreported = [];
+    private readonly List<(string Task, TaskState State)> _unreported = [];
+    private readonly Lock _reporting = new();
     private readonly Hello _hello = new()
     {
         Description = new NodeDescription
@@ -44,6 +45,12 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
     private SslStreamCertificateContext? _certificate;
     private volatile SessionCall? _call;
     private TimeSpan _period, _beatAt = TimeSpan.MaxValue, _giveUpAt = TimeSpan.MaxValue;
+
+    /// <summary>The first so many of <see cref="_unreported"/> are sent and not yet acknowledged. Null without a session.</summary>
+    private int? _sent;
+    private ulong _sequence;
+
+    public int Number => number;
 
     public static TimeSpan Now => TimeProvider.System.GetElapsedTime(0);
 
@@ -58,7 +65,7 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         byte[] csr = new CertificateRequest("", key, HashAlgorithmName.SHA256).CreateSigningRequest();
-        IssueNodeCertificateResponse issued = await FleetBenchmark.RepeatAsync(
+        IssueNodeCertificateResponse issued = await AgentFleet.RepeatAsync(
             () => new CertificateAuthority.CertificateAuthorityClient(manager).IssueNodeCertificateAsync(
                 new() { CsrDer = ByteString.CopyFrom(csr), Token = token, Description = _hello.Description },
                 cancellationToken: ct),
@@ -96,6 +103,33 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
         _call?.Send(new AgentMessage { Heartbeat = new() { WallClockTicks = TimeProvider.System.GetUtcNow().UtcTicks } });
     }
 
+    /// <summary>Queues a status for the next <see cref="SendReports"/>.</summary>
+    public void Report(string task, TaskState state)
+    {
+        lock (_reporting) _unreported.Add((task, state));
+    }
+
+    /// <summary>Sends the queued statuses, unless earlier ones still wait for their acknowledgement.</summary>
+    public void SendReports()
+    {
+        lock (_reporting)
+        {
+            if (_sent != 0 || _unreported.Count == 0) return;
+            _sent = Math.Min(_unreported.Count, MostUpdates);
+            _call!.Send(Statuses(++_sequence, _unreported[.._sent.Value]));
+        }
+    }
+
+    private void Acknowledge()
+    {
+        lock (_reporting)
+        {
+            Interlocked.Add(ref counts.Running, _unreported.Take(_sent!.Value).Count(static report => report.State == TaskState.Running));
+            _unreported.RemoveRange(0, _sent.Value);
+            _sent = 0;
+        }
+    }
+
     private async Task ServeAsync(string manager, CancellationToken ct)
     {
         await Connecting.WaitAsync(ct);
@@ -114,29 +148,23 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
 
         _beatAt = Now + _period;
         Interlocked.Increment(ref counts.Sessions);
+        lock (_reporting) _sent = 0;
         try
         {
-            for ((ulong sequence, int sent) = (0, 0); ;)
+            while (true)
             {
                 _giveUpAt = TimeSpan.MaxValue;
                 ManagerMessage message = await call.ReceiveAsync();
                 if (message.Assignments is { } assignments) Take(assignments);
                 if (message.InventoryRequest is not null) call.Send(Inventory());
-                if (message.StatusAck is not null)
-                {
-                    _unreported.RemoveRange(0, sent);
-                    Interlocked.Add(ref counts.Running, sent);
-                    sent = 0;
-                }
-
-                if (sent > 0 || _unreported.Count == 0) continue;
-                sent = Math.Min(_unreported.Count, MostUpdates);
-                call.Send(Report(++sequence, _unreported[..sent]));
+                if (message.StatusAck is not null) Acknowledge();
+                SendReports();
             }
         }
         finally
         {
             _beatAt = TimeSpan.MaxValue;
+            lock (_reporting) _sent = null;
             Interlocked.Decrement(ref counts.Sessions);
         }
     }
@@ -151,9 +179,8 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
         foreach (AssignmentItem item in change.Put)
         {
             CollectionsMarshal.GetValueRefOrAddDefault(_held, KeyOf(item), out bool isKnown) = AssignmentCodec.DigestToModel(item.Digest);
-            if (isKnown || item.Kind != AssignmentKind.Task) continue;
-            _unreported.Add(item.Id);
-            Interlocked.Increment(ref counts.Assigned);
+            if (!isKnown && item.Kind == AssignmentKind.Task) Interlocked.Increment(ref counts.Assigned);
+            tasks.Take(this, item, isKnown);
         }
 
         if (!change.More)
@@ -176,18 +203,19 @@ internal sealed class FleetAgent(int number, FleetCounts counts)
         },
     };
 
-    private AgentMessage Report(ulong sequence, List<string> tasks)
+    private AgentMessage Statuses(ulong sequence, List<(string Task, TaskState State)> reports) => new()
     {
-        Api.V1.TaskStatus running = new() { State = TaskState.Running, Message = "started", Pid = 1000 + number };
-        return new()
+        Statuses = new()
         {
-            Statuses = new()
+            Sequence = sequence,
+            Updates =
             {
-                Sequence = sequence,
-                Updates = { tasks.Select(id => new TaskStatusUpdate { TaskId = id, Status = running }) },
+                from report in reports
+                let status = new Api.V1.TaskStatus { State = report.State, Message = "started", Pid = 1000 + number }
+                select new TaskStatusUpdate { TaskId = report.Task, Status = status },
             },
-        };
-    }
+        },
+    };
 }
 
 /// <summary>What all agents have seen together. Thread-safe.</summary>

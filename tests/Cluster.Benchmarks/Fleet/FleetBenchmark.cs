@@ -4,6 +4,7 @@ using Cluster.Api.V1;
 using Cluster.Benchmarks.Labs;
 using Cluster.Rpc;
 using Grpc.Core;
+using static Cluster.Benchmarks.Fleet.AgentFleet;
 using static System.FormattableString;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using Task = System.Threading.Tasks.Task;
@@ -18,16 +19,14 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 {
     public const string Verb = "measure-fleet";
 
-    private const string YoungHeap = "DOTNET_GCgen0size";
-
-    private static readonly string[] Managers = ["m1", "m2", "m3"];
+    private static readonly string[] Managers = AgentFleet.Managers;
     private static readonly TimeProvider Time = TimeProvider.System;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50), Rest = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(15);
 
     private readonly FleetCounts _counts = new();
     private readonly List<string> _created = [];
 
-    /// <summary>The agents need a process beside the hosts, on the lab's network.</summary>
+    /// <summary>Uses the settings that the manual advises for very large clusters.</summary>
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
         string election = Invariant($"{LabBenchmark.Number("FLEET_ELECTION_MS", 2000)}ms");
@@ -37,13 +36,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         Environment.SetEnvironmentVariable(YoungHeap, null); // not for the next benchmark
         string heartbeat = Invariant($"{LabBenchmark.Number("FLEET_HEARTBEAT", 20)}s");
         await lab.RunAsync(["exec", Managers[0], "cluster", "node", "update", "--dispatcher-heartbeat", heartbeat], ct);
-        using Process inner = Process.Start(new ProcessStartInfo("nsenter", [$"--net={BenchmarkLab.LanFile}", Environment.ProcessPath!, Verb])
-        {
-            // The manager that is started again inherits these.
-            Environment = { [YoungHeap] = young, ["DOTNET_TieredPGO"] = "0" },
-        })!;
-        await inner.WaitForExitAsync(ct);
-        if (inner.ExitCode != 0) await output.WriteLineAsync("fleet: the run has not come to its end");
+        await RunBesideLabAsync(Verb, young, ct);
     }
 
     public static async Task<int> MeasureAsync()
@@ -63,31 +56,15 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         }
     }
 
-    /// <summary>Repeats a call while the managers are too busy for it, or have no leader.</summary>
-    public static async Task<T> RepeatAsync<T>(Func<AsyncUnaryCall<T>> call, CancellationToken ct)
-    {
-        while (true)
-        {
-            try
-            {
-                return await call();
-            }
-            catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted)
-            {
-                await Task.Delay(Pause, Time, ct);
-            }
-        }
-    }
-
     private async Task MeasureAsync(CancellationToken ct)
     {
         await using RpcChannel local = BenchmarkLab.ChannelTo(Managers[0]);
         ControlClient control = new(local);
         ulong term = await TermAsync(local, ct);
-        Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | `--version`, which asks nobody "
-            + "| processor seconds: managers; agents | MB of managers | sessions ended |\n|---|---|---|---|---|---|---|---|");
-        await StepAsync(Invariant($"{nodes} nodes join"), nodes, Managers[0], () => JoinAsync(control, ct));
-        await StepAsync("rest", 0, Managers[0], () => Task.Delay(Rest, Time, ct));
+        Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | `--version`, which calls no daemon "
+            + "| CPU seconds: managers; agents | MB of managers | sessions ended |\n|---|---|---|---|---|---|---|---|");
+        await StepAsync(Invariant($"{nodes} nodes join"), nodes, Managers[0], () => JoinAsync(control, nodes, _counts, new InstantTasks(), ct));
+        await StepAsync("idle", 0, Managers[0], () => Task.Delay(Idle, Time, ct));
         await PlaceAsync(control, 1, largest, ct);
         await PlaceAsync(control, services, replicas, ct);
 
@@ -103,7 +80,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
             await creating;
             await UntilAsync(() => _counts.Sessions == nodes && _counts.Running >= all, ct);
         });
-        await StepAsync("rest", 0, Managers[0], () => Task.Delay(Rest, Time, ct));
+        await StepAsync("idle", 0, Managers[0], () => Task.Delay(Idle, Time, ct));
         ListServicesResponse listed = await ListAsync(control, ct);
         int lost = _created.Except(listed.Services.Select(static service => service.Id)).Count();
         Console.WriteLine(Invariant($"\nThe first write after the kill took {missed.TotalSeconds:0.0} s. {lost} services are lost."));
@@ -115,35 +92,6 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 
     private static async Task<ulong> TermAsync(RpcChannel manager, CancellationToken ct) =>
         (await new Api.V1.Managers.ManagersClient(manager).DescribeManagerAsync(new(), cancellationToken: ct)).Term;
-
-    private async Task JoinAsync(ControlClient control, CancellationToken ct)
-    {
-        string token = (await control.GetJoinTokensAsync(new(), cancellationToken: ct)).Worker;
-        Model.Specs.ValueList<string> addresses =
-            [.. Managers.Select(static host => $"{BenchmarkLab.AddressOf(host)}:2377")];
-        await using RpcChannel manager = FleetAgent.Connect(addresses[0]);
-        FleetAgent[] agents = [.. Enumerable.Range(0, nodes).Select(number => new FleetAgent(number, _counts))];
-        _ = TickAsync(agents, ct);
-        await Parallel.ForAsync(0, nodes, new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = ct },
-            async (number, joining) =>
-            {
-                FleetAgent agent = agents[number];
-                await agent.JoinAsync(manager, token, joining);
-                await UntilAsync(() => _counts.Sessions > number - 100, joining);
-                _ = agent.RunAsync(addresses, ct);
-            });
-        await UntilAsync(() => _counts.Sessions == nodes, ct);
-    }
-
-    private static async Task TickAsync(FleetAgent[] agents, CancellationToken ct)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(250), Time);
-        while (await timer.WaitForNextTickAsync(ct))
-        {
-            TimeSpan now = FleetAgent.Now;
-            foreach (FleetAgent agent in agents) agent.Tick(now);
-        }
-    }
 
     /// <summary>A task counts as assigned when its agent has it.</summary>
     private async Task PlaceAsync(ControlClient control, int count, int each, CancellationToken ct)
@@ -176,7 +124,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
 
     private async Task StepAsync(string name, int amount, string listedOn, Func<Task> stepAsync)
     {
-        (long began, Dictionary<int, double> before, List<double> lists, List<double> versions) = (Time.GetTimestamp(), Seconds(), [], []);
+        (long began, Dictionary<int, double> before, List<double> lists, List<double> versions) = (Time.GetTimestamp(), CpuSeconds(), [], []);
         Task<double> step = TimedAsync(stepAsync);
         try
         {
@@ -191,7 +139,7 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         finally
         {
             double seconds = step.IsCompletedSuccessfully ? await step : Time.GetElapsedTime(began).TotalSeconds;
-            string[] used = [.. Seconds().Select(one => Invariant($"{one.Value - before.GetValueOrDefault(one.Key):0.0}"))];
+            string[] used = [.. CpuSeconds().Select(one => Invariant($"{one.Value - before.GetValueOrDefault(one.Key):0.0}"))];
             Console.WriteLine(string.Join(" | ", [
                 step.IsCompletedSuccessfully ? $"| {name}" : Invariant(
                     $"| {name}: ended with {_counts.Sessions} sessions, {_counts.Assigned} assigned, {_counts.Running} running"),
@@ -226,10 +174,6 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>The processor time of the managers and of this process, by process id.</summary>
-    private static Dictionary<int, double> Seconds() => Managers.Select(BenchmarkLab.DaemonOf).Append(Process.GetCurrentProcess())
-        .ToDictionary(static process => process.Id, static process => process.TotalProcessorTime.TotalSeconds);
-
     private static async Task<ListServicesResponse> ListAsync(ControlClient control, CancellationToken ct)
     {
         ListServicesResponse all = new();
@@ -248,10 +192,5 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         long began = Time.GetTimestamp();
         await workAsync();
         return Time.GetElapsedTime(began).TotalSeconds;
-    }
-
-    private static async Task UntilAsync(Func<bool> holds, CancellationToken ct)
-    {
-        while (!holds()) await Task.Delay(Pause, Time, ct);
     }
 }

@@ -39,21 +39,29 @@ public sealed class AssignmentFeed(NodeId node)
 /// </summary>
 public sealed class AssignmentSet
 {
-    internal AssignmentSet(AgentPosition position, NodeItems own, EndpointSet shared) => (Position, Own, Shared) = (position, own, shared);
+    internal AssignmentSet(AgentPosition position, NodeItems own, EndpointSet overlays, EndpointSet clusterWide)
+    {
+        Position = position;
+        Own = own;
+        Overlays = overlays;
+        ClusterWide = clusterWide;
+    }
 
     public AgentPosition Position { get; }
 
     /// <summary>The digest of the whole set; 0 if it is empty.</summary>
-    public UInt128 Digest => unchecked(Own.Items.Digest + Shared.Digest);
+    public UInt128 Digest => unchecked(Own.Items.Digest + Overlays.Digest + ClusterWide.Digest);
 
-    public IEnumerable<AssignmentItem> Items => Own.Items.Items.Concat(Shared.Items);
+    public IEnumerable<AssignmentItem> Items => Own.Items.Items.Concat(Overlays.Items).Concat(ClusterWide.Items);
 
     /// <summary>Ordered by id.</summary>
     public IEnumerable<TaskAssignment> Tasks => Own.Items.Items.Select(static item => item.Content).OfType<TaskAssignment>();
 
     internal NodeItems Own { get; }
 
-    internal EndpointSet Shared { get; }
+    internal EndpointSet Overlays { get; }
+
+    internal EndpointSet ClusterWide { get; }
 }
 
 /// <summary>The difference between the assignments that an agent has and those that it should have.</summary>
@@ -74,8 +82,13 @@ public sealed record AssignmentDelta(
     {
         ItemDifference own = new();
         own.Add(held.Own.Items, current.Own.Items);
-        ItemDifference shared = current.Shared.Since(held.Shared);
-        return new(current.Position, false, [.. own.Put, .. shared.Put], [.. own.Removed, .. shared.Removed], current.Digest);
+
+        // A service that gains or loses its published ports is removed from one part and put into the other. Agents remove first.
+        ItemDifference overlays = current.Overlays.Since(held.Overlays);
+        ItemDifference clusterWide = current.ClusterWide.Since(held.ClusterWide);
+        return new(
+            current.Position, false, [.. own.Put, .. overlays.Put, .. clusterWide.Put],
+            [.. own.Removed, .. overlays.Removed, .. clusterWide.Removed], current.Digest);
     }
 
     /// <summary>Computes the delta from the agent's inventory, which may be in any order.</summary>

@@ -72,7 +72,7 @@ public sealed class ClusterAssignments
             held is null || held.Own.Version < Math.Max(_beganAt, changedAt.BeyondNewTasks) ? NodeItems.Build(_view, node, held?.Own.Items)
             : held.Own.Version < changedAt.Any ? held.Own.WithNewTasks(_view, node)
             : held.Own;
-        return new(new(_view.Incarnation, _view.Version), own, _endpoints.Of(own.Networks));
+        return new(new(_view.Incarnation, _view.Version), own, _endpoints.Of(own.Networks), _endpoints.ForEveryNode);
     }
 
     /// <summary>The last change of a node's items, and the last one that did more than add a task.</summary>

@@ -19,12 +19,24 @@ internal sealed class EndpointDirectory
     private readonly ImmutableSortedDictionary<ServiceId, EndpointGroup> _services;
     private readonly ConcurrentDictionary<ValueList<NetworkId>, EndpointSet> _sets = new();
 
-    private EndpointDirectory(
-        ItemGroup nodes, ItemGroup networks, ItemGroup routes, ImmutableSortedDictionary<ServiceId,
-        EndpointGroup> services) =>
-        (_nodes, _networks, _routes, _services) = (nodes, networks, routes, services);
+    // Lazy, because sessions read only some of the versions.
+    private readonly Lazy<EndpointSet> _forEveryNode;
+    private readonly Lazy<ILookup<NetworkId, (UInt128 Id, ItemGroup Group)>> _unpublishedByNetwork;
 
-    /// <summary>Returns the items for a node on these networks, which are given in id order.</summary>
+    private EndpointDirectory(ItemGroup nodes, ItemGroup networks, ItemGroup routes, ImmutableSortedDictionary<ServiceId, EndpointGroup> services)
+    {
+        (_nodes, _networks, _routes, _services) = (nodes, networks, routes, services);
+        _forEveryNode = new(CollectForEveryNode);
+        _unpublishedByNetwork = new(IndexUnpublished);
+    }
+
+    /// <summary>
+    /// The routes, and the services behind routes and published ports. All nodes share this set, so the work for one
+    /// node does not grow with the number of services.
+    /// </summary>
+    public EndpointSet ForEveryNode => _forEveryNode.Value;
+
+    /// <summary>Returns the further items for a node on these networks, which are given in id order.</summary>
     public EndpointSet Of(ValueList<NetworkId> networks) => _sets.GetOrAdd(networks, Collect);
 
     public IEnumerable<NodeId> NodesOn(SortedSet<NetworkId> networks) =>
@@ -97,17 +109,32 @@ internal sealed class EndpointDirectory
 
     private static bool IsIngress(AssignmentKey network) => network.Id == NetworkRecord.IngressId.Value;
 
+    private EndpointSet CollectForEveryNode() => new(
+    [
+        .. _services.Where(static service => service.Value.IsPublished).Select(static service => (service.Key.Value, service.Value.Items)),
+        (EndpointSet.RoutesId, _routes),
+    ]);
+
+    private ILookup<NetworkId, (UInt128 Id, ItemGroup Group)> IndexUnpublished() => (
+        from service in _services
+        where !service.Value.IsPublished
+        from network in service.Value.Networks
+        select (Network: network, Service: (service.Key.Value, service.Value.Items)))
+        .ToLookup(static entry => entry.Network, static entry => entry.Service);
+
     private EndpointSet Collect(ValueList<NetworkId> networks)
     {
-        ItemGroup own = new([.. _networks.Items.Where(item => IsIngress(item.Key) || networks.Contains(new NetworkId(item.Key.Id)))]);
-        ImmutableArray<(UInt128 Id, ItemGroup Group)> groups =
+        ItemGroup own = new(
+        [
+            .. networks.Append(NetworkRecord.IngressId).Distinct().Order()
+                .Select(network => _networks.Get(new(AssignmentKind.Network, network.Value))).OfType<AssignmentItem>(),
+        ]);
+        return new(
         [
             (EndpointSet.NetworksId, own),
-            .. _services.Where(service => service.Value.IsPublished || service.Value.IsOnAnyOf(networks))
-                .Select(static service => (service.Key.Value, service.Value.Items)),
-        ];
-        if (!_routes.Items.IsEmpty) groups = groups.Add((EndpointSet.RoutesId, _routes));
-        if (!own.Items.IsEmpty) return new(groups.Add((EndpointSet.NodesId, _nodes)));
-        return groups.Length == 1 ? EndpointSet.Empty : new(groups);
+            .. networks.SelectMany(network => _unpublishedByNetwork.Value[network])
+                .DistinctBy(static service => service.Id).OrderBy(static service => service.Id),
+            (EndpointSet.NodesId, own.Items.IsEmpty ? ItemGroup.Empty : _nodes),
+        ]);
     }
 }

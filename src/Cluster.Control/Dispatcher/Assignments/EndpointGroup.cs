@@ -45,14 +45,4 @@ internal sealed class EndpointGroup
 
     /// <summary>The service's networks, including those of tasks with an earlier spec.</summary>
     public IReadOnlyList<NetworkId> Networks => _networks;
-
-    public bool IsOnAnyOf(ValueList<NetworkId> networks)
-    {
-        foreach (NetworkId network in networks)
-        {
-            if (_networks.Contains(network)) return true;
-        }
-
-        return false;
-    }
 }

@@ -4,9 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Cluster.Control.Dispatcher.Assignments;
 
 /// <summary>
-/// The endpoints on a set of networks and behind the ingress ports: one group for the networks, one per service, and
-/// one for all nodes. Nodes on the same networks share one instance, and the difference from an earlier instance is
-/// computed once for all their sessions.
+/// Groups of endpoints, sorted by id, that several nodes share: all of them, or those on the same networks. The
+/// difference from an earlier instance is computed once for all their sessions.
 /// </summary>
 internal sealed class EndpointSet(ImmutableArray<(UInt128 Id, ItemGroup Group)> groups)
 {
@@ -18,8 +17,6 @@ internal sealed class EndpointSet(ImmutableArray<(UInt128 Id, ItemGroup Group)> 
 
     /// <summary>Sorts between the ids of services and <see cref="NodesId"/>.</summary>
     public static readonly UInt128 RoutesId = UInt128.MaxValue - 1;
-
-    public static readonly EndpointSet Empty = new([]);
 
     private readonly ConditionalWeakTable<EndpointSet, ItemDifference> _differences = [];
 

@@ -41,7 +41,7 @@ internal static class Program
         ("balancers", BalancerBenchmark.RunAsync),
         ("endpoints", EndpointBenchmark.RunAsync),
         ("answers", AnswerBenchmark.RunAsync),
-        ("rest", RestBenchmark.RunAsync),
+        ("idle", IdleBenchmark.RunAsync),
         ("services", ServicesBenchmark.RunAsync),
         ("stack", StackBenchmark.RunAsync),
         ("limits", LimitsBenchmark.RunAsync),

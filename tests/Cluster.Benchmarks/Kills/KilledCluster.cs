@@ -27,7 +27,7 @@ internal sealed class KilledCluster(BenchmarkLab lab) : IKilledGroup
     {
         CreateServiceRequest request = new()
         {
-            RequestId = NewRequestId(),
+            RequestId = MeasuredService.NewRequestId(),
             Spec = new ServiceSpec { Name = key, Replicas = 0, Container = new ContainerSpec { Image = "lab/web:1" } },
         };
         await Any().CreateServiceAsync(request, Options(ct));
@@ -58,7 +58,7 @@ internal sealed class KilledCluster(BenchmarkLab lab) : IKilledGroup
     {
         foreach (Service service in await ServicesAsync(ct))
         {
-            string requestId = NewRequestId();
+            string requestId = MeasuredService.NewRequestId();
             await UntilAnsweredAsync(
                 async () => await Any().RemoveServiceAsync(new RemoveServiceRequest { RequestId = requestId, ServiceId = service.Id }, Options(ct)),
                 ct);
@@ -113,8 +113,6 @@ internal sealed class KilledCluster(BenchmarkLab lab) : IKilledGroup
     }
 
     private Api.V1.Control.ControlClient Any() => new(_channels[(Interlocked.Increment(ref _next) & int.MaxValue) % _channels.Count]);
-
-    private static string NewRequestId() => new RequestId(new UInt128(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), 1)).ToString();
 
     private static CallOptions Options(CancellationToken ct) =>
         new(deadline: (TimeProvider.System.GetUtcNow() + LimitOfCall).UtcDateTime, cancellationToken: ct);

@@ -38,7 +38,7 @@ public static class ServicesBenchmark
         await control.CreateNetworkAsync(
             new CreateNetworkRequest { RequestId = MeasuredService.NewRequestId(), Spec = network.ToProto() }, cancellationToken: ct);
         using Process daemon = BenchmarkLab.DaemonOf("m1");
-        await output.WriteLineAsync(RestBenchmark.Header);
+        await output.WriteLineAsync(IdleBenchmark.Header);
         await RestAsync(0);
         long begin = TimeProvider.System.GetTimestamp();
         TimeSpan before = ProcessorTime.Of(daemon.Id);
@@ -55,7 +55,7 @@ public static class ServicesBenchmark
         {
             await Task.Delay(services == 0 ? CalmAfterStart : CalmAfterWork, TimeProvider.System, ct);
             await output.WriteLineAsync(
-                await RestBenchmark.MeasureAsync("m1", string.Create(CultureInfo.InvariantCulture, $"at rest with {services} services"), ct));
+                await IdleBenchmark.MeasureAsync("m1", string.Create(CultureInfo.InvariantCulture, $"at rest with {services} services"), ct));
         }
     }
 

@@ -5,7 +5,7 @@ using static System.FormattableString;
 namespace Cluster.Benchmarks.Labs;
 
 /// <summary>What each clusterd takes at rest with ten containers behind a published port, with one manager and with three. Needs root.</summary>
-public static class RestBenchmark
+public static class IdleBenchmark
 {
     internal const string Header = "| clusterd | of a core | own memory | with mapped files |\n|---|---|---|---|";
 

@@ -13,6 +13,7 @@ using Cluster.Benchmarks.Routes;
 using Cluster.Benchmarks.Rpc;
 using Cluster.Benchmarks.Stacks;
 using Cluster.Benchmarks.Store;
+using Cluster.Benchmarks.Swarm;
 using Cluster.Benchmarks.Volumes;
 
 namespace Cluster.Benchmarks;
@@ -33,6 +34,7 @@ internal static class Program
         ("create", CreateBenchmark.RunAsync),
         ("kills", KillBenchmark.RunAsync),
         ("lab", LabBenchmark.RunAsync),
+        ("swarm", SwarmBenchmark.RunAsync),
         ("memory", MemoryBenchmark.RunAsync),
         ("fleet", FleetBenchmark.RunAsync),
         ("fleet-updates", FleetUpdateBenchmark.RunAsync),
@@ -66,9 +68,18 @@ internal static class Program
             return 1;
         }
 
-        foreach ((string name, Func<TextWriter, CancellationToken, Task> run) in Benchmarks)
+        using Interruption interruption = new();
+        try
         {
-            if (args.Length == 0 || args.Contains(name, StringComparer.Ordinal)) await run(Console.Out, CancellationToken.None);
+            foreach ((string name, Func<TextWriter, CancellationToken, Task> run) in Benchmarks)
+            {
+                if (args.Length == 0 || args.Contains(name, StringComparer.Ordinal)) await run(Console.Out, interruption.Token);
+            }
+        }
+        catch (Exception) when (interruption.Token.IsCancellationRequested)
+        {
+            // Ctrl-C also reaches the lab's scripts, so their failure may arrive in place of the cancellation.
+            return Interruption.ExitCode;
         }
 
         return 0;

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
 using Cluster.Api.V1;
 using Cluster.Benchmarks.Labs;
-using Cluster.Model.Ids;
 using Cluster.Rpc;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;

@@ -9,14 +9,18 @@ namespace Cluster.Benchmarks.Labs;
 /// <summary>A cluster of deploy/lab, and the archive of its image; gone when disposed.</summary>
 internal sealed class BenchmarkLab : IAsyncDisposable
 {
-    public const string LanFile = $"/run/netns/{Name}-switch";
+    private const string ClusterScript = "deploy/lab", SwarmScript = "tests/Cluster.Benchmarks/Swarm/swarm-lab";
 
-    private const string Name = "benchmark";
+    private static readonly string Name = Environment.GetEnvironmentVariable("LAB_NAME") ?? "benchmark";
 
-    private BenchmarkLab(string top) => Top = top;
+    private readonly string _script;
+
+    private BenchmarkLab(string script) => _script = script;
+
+    public static string LanFile => $"/run/netns/{Name}-switch";
 
     /// <summary>The lab that another process of the benchmark has started, and will end.</summary>
-    public static BenchmarkLab Running => new(FindTop());
+    public static BenchmarkLab Running => new(ClusterScript);
 
     public static string Socket => SocketOf("m1");
 
@@ -24,9 +28,11 @@ internal sealed class BenchmarkLab : IAsyncDisposable
 
     private string Out => Environment.GetEnvironmentVariable("CLUSTER_OUT") ?? Path.Combine(Top, "out");
 
-    private string Top { get; }
+    private string Top { get; } = FindTop();
 
     public static string SocketOf(string host) => $"/run/cluster-lab/{Name}/{host}/clusterd.sock";
+
+    public static string DockerSocketOf(string host) => $"/run/cluster-lab/{Name}/{host}/docker.sock";
 
     /// <summary>As deploy/lab gives them out.</summary>
     public static IPAddress AddressOf(string host) =>
@@ -55,13 +61,20 @@ internal sealed class BenchmarkLab : IAsyncDisposable
     public static Task<BenchmarkLab> StartAsync(int managers, int workers, CancellationToken ct) => StartAsync(managers, workers, [], ct);
 
     /// <param name="options">Further options of 'up'.</param>
-    public static async Task<BenchmarkLab> StartAsync(int managers, int workers, string[] options, CancellationToken ct)
+    public static Task<BenchmarkLab> StartAsync(int managers, int workers, string[] options, CancellationToken ct) =>
+        StartAsync(ClusterScript, managers, workers, ["--no-stack", "--native", .. options], ct);
+
+    /// <summary>The same hosts with Docker Swarm in place of Cluster.</summary>
+    public static Task<BenchmarkLab> StartSwarmAsync(int managers, int workers, CancellationToken ct) =>
+        StartAsync(SwarmScript, managers, workers, [], ct);
+
+    private static async Task<BenchmarkLab> StartAsync(string script, int managers, int workers, string[] options, CancellationToken ct)
     {
-        var lab = new BenchmarkLab(FindTop());
+        var lab = new BenchmarkLab(script);
         try
         {
             await lab.RunAsync(["down"], ct); // a run that was killed has left its lab
-            await lab.RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), "--no-stack", "--native", .. options], ct);
+            await lab.RunAsync(["up", "--managers", Text(managers), "--workers", Text(workers), .. options], ct);
             return lab;
         }
         catch
@@ -87,19 +100,19 @@ internal sealed class BenchmarkLab : IAsyncDisposable
     public Task<string> RunScriptAsync(string script, string[] variables, CancellationToken ct) =>
         RunAsync(["exec", "m1", "env", .. variables, Path.Combine(Top, "tests", "Cluster.Benchmarks", script)], ct);
 
-    /// <summary>Runs deploy/lab with the lab's name, and returns its output.</summary>
+    /// <summary>Runs the lab's script with the lab's name, and returns its output.</summary>
     public async Task<string> RunAsync(string[] arguments, CancellationToken ct)
     {
-        var start = new ProcessStartInfo(Path.Combine(Top, "deploy", "lab"), ["--name", Name, .. arguments])
+        var start = new ProcessStartInfo(Path.Combine(Top, _script), ["--name", Name, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        using Process process = Process.Start(start) ?? throw new InvalidOperationException("deploy/lab did not start");
+        using Process process = Process.Start(start) ?? throw new InvalidOperationException($"{_script} did not start");
         Task<string> output = process.StandardOutput.ReadToEndAsync(ct);
         Task<string> errors = process.StandardError.ReadToEndAsync(ct);
         await process.WaitForExitAsync(ct);
-        if (process.ExitCode != 0) throw new InvalidOperationException($"deploy/lab {string.Join(' ', arguments)} failed:\n{await errors}");
+        if (process.ExitCode != 0) throw new InvalidOperationException($"{_script} {string.Join(' ', arguments)} failed:\n{await errors}");
         return await output;
     }
 }

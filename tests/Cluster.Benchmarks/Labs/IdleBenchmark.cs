@@ -1,49 +1,60 @@
-using System.Globalization;
-using Cluster.Benchmarks.Networks;
 using static System.FormattableString;
 
 namespace Cluster.Benchmarks.Labs;
 
-/// <summary>What each clusterd takes at rest with ten containers behind a published port, with one manager and with three. Needs root.</summary>
+/// <summary>
+/// CPU and memory of each node after start, and when idle with ten containers behind a published port, with one
+/// manager and with three. Needs root.
+/// </summary>
 public static class IdleBenchmark
 {
-    internal const string Header = "| clusterd | of a core | own memory | with mapped files |\n|---|---|---|---|";
+    internal const string Header = "| All processes of the node | CPU | PSS |\n|---|---|---|";
 
-    private static readonly TimeSpan Calm = TimeSpan.FromMinutes(1), Measured = TimeSpan.FromMinutes(2);
+    private const int ContainersPerNode = 10;
+    private const int MemorySamples = 6;
+
+    /// <summary>How long a node has had no work before it counts as idle, and how long it is then measured.</summary>
+    internal static TimeSpan IdleTime => TimeSpan.FromSeconds(LabBenchmark.Number("IDLE_SECONDS", 30));
 
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
         await output.WriteLineAsync(Header);
-        foreach (string[] hosts in (string[][])[["m1", "w1"], ["m1", "m2", "m3", "w1"]])
-        {
-            await using BenchmarkLab lab = await BenchmarkLab.StartAsync(hosts.Length - 1, workers: 1, ct);
-            await FillAsync(lab, hosts.Length, ct);
-            await Task.Delay(Calm, TimeProvider.System, ct);
-            foreach (string row in await Task.WhenAll(hosts.Select(host => MeasureAsync(host, Invariant($"{host} of {hosts.Length}"), ct))))
-                await output.WriteLineAsync(row);
-        }
+        await MeasureClusterAsync(["m1", "w1"], output, ct);
+        await MeasureClusterAsync(["m1", "m2", "m3", "w1"], output, ct);
     }
 
-    internal static Task FillAsync(BenchmarkLab lab, int hosts, CancellationToken ct) => lab.RunAsync(
-        Invariant($"exec m1 cluster service create --replicas {10 * hosts} --no-healthcheck --publish 8081:80 lab/web:1").Split(' '), ct);
-
-    /// <summary>Memory swings with the garbage, so it is the mean of some samples.</summary>
-    internal static async Task<string> MeasureAsync(string host, string title, CancellationToken ct)
+    /// <summary>Waits until the node is idle, and returns its row of the table.</summary>
+    internal static async Task<string> MeasureAsync(LabNode node, string title, CancellationToken ct)
     {
-        const int samples = 12;
-        int daemon = BenchmarkLab.DaemonOf(host).Id;
-        (TimeSpan before, double own, double all) = (ProcessorTime.Of(daemon), 0, 0);
-        for (int i = 0; i < samples; i++)
+        await Task.Delay(IdleTime, TimeProvider.System, ct);
+        long begin = TimeProvider.System.GetTimestamp();
+        TimeSpan before = node.CpuTime();
+
+        // Memory rises and falls with garbage collections, so one sample is not enough.
+        List<NodeMemory> samples = [];
+        while (samples.Count < MemorySamples)
         {
-            await Task.Delay(Measured / samples, TimeProvider.System, ct);
-            (own, all) = (own + Megabytes(daemon, "RssAnon"), all + Megabytes(daemon, "VmRSS"));
+            await Task.Delay(IdleTime / MemorySamples, TimeProvider.System, ct);
+            samples.Add(NodeMemory.Read(node));
         }
 
-        double share = (ProcessorTime.Of(daemon) - before) / Measured;
-        return Invariant($"| {title} | {share:P2} | {own / samples:0} MB | {all / samples:0} MB |");
+        double cpu = (node.CpuTime() - before) / TimeProvider.System.GetElapsedTime(begin);
+        return Invariant($"| {title} | {cpu:P2} of a core | {NodeMemory.Mean(samples)} |");
     }
 
-    private static double Megabytes(int process, string field) => double.Parse(
-        File.ReadLines(Invariant($"/proc/{process}/status")).First(line => line.StartsWith(field, StringComparison.Ordinal)).Split(' ')[^2],
-        CultureInfo.InvariantCulture) / 1024;
+    private static async Task MeasureClusterAsync(string[] hosts, TextWriter output, CancellationToken ct)
+    {
+        await using BenchmarkLab lab = await BenchmarkLab.StartAsync(hosts.Length - 1, workers: 1, ct);
+        LabNode[] nodes = await Task.WhenAll(hosts.Select(host => LabNode.FindAsync(lab, host, ct)));
+        foreach (LabNode node in nodes)
+        {
+            await output.WriteLineAsync(Invariant($"| {node.Name} of {nodes.Length}, after start | | {NodeMemory.Read(node)} |"));
+        }
+
+        int replicas = ContainersPerNode * nodes.Length;
+        string create = Invariant($"cluster service create --replicas {replicas} --no-healthcheck --publish 8081:80 lab/web:1");
+        await lab.RunAsync(["exec", "m1", .. create.Split(' ')], ct);
+        string[] rows = await Task.WhenAll(nodes.Select(node => MeasureAsync(node, Invariant($"{node.Name} of {nodes.Length}, idle"), ct)));
+        await output.WriteLineAsync(string.Join('\n', rows));
+    }
 }

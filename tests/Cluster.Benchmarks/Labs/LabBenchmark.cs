@@ -8,7 +8,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.Benchmarks.Labs;
 
 /// <summary>
-/// What people notice of the two programs, on five hosts of deploy/lab: how soon a command answers, how much memory a daemon takes, how fast
+/// What people notice of the two programs, on five hosts of deploy/lab: how soon a command answers, how much memory a node takes, how fast
 /// containers come and go, and how long a lost leader is missed. Medians. Needs root.
 /// </summary>
 public static class LabBenchmark
@@ -27,12 +27,14 @@ public static class LabBenchmark
         await using BenchmarkLab lab = await BenchmarkLab.StartAsync(Managers.Length, Workers.Length, ct);
         await output.WriteLineAsync($"| {BenchmarkLab.Programs} | |\n|---|---|");
         await Task.Delay(Calm, TimeProvider.System, ct);
-        string memory = $"{Memory(Managers)} / {Memory(Workers)} MB";
+        NodeMemory manager = await NodeMemory.ReadMeanAsync(lab, Managers, ct);
+        NodeMemory worker = await NodeMemory.ReadMeanAsync(lab, Workers, ct);
         await using RpcChannel channel = new(new RpcChannelOptions { Address = RpcAddress.Unix(BenchmarkLab.Socket) });
         MeasuredService service = new(new ControlClient(channel), new ContainerSpec { Image = "lab/web:1" });
         await service.CreateAsync(0, ct);
         await RowAsync(output, $"`cluster service ls`, median of {Commands}", $"{Milliseconds(Median(await CommandsAsync(ct)))} ms");
-        await RowAsync(output, "memory of an idle clusterd, manager / worker", memory);
+        await RowAsync(output, "PSS of a manager after start", manager.ToString());
+        await RowAsync(output, "PSS of a worker after start", worker.ToString());
         await service.RemoveAsync(ct);
 
         (List<TimeSpan> created, List<TimeSpan> scaled, List<TimeSpan> removed) = ([], [], []);
@@ -73,18 +75,6 @@ public static class LabBenchmark
         }
 
         return times;
-    }
-
-    private static string Memory(IEnumerable<string> hosts)
-    {
-        List<long> megabytes = [];
-        foreach (string host in hosts)
-        {
-            using Process daemon = BenchmarkLab.DaemonOf(host);
-            megabytes.Add(daemon.WorkingSet64 >> 20);
-        }
-
-        return string.Create(CultureInfo.InvariantCulture, $"{megabytes.Min()}-{megabytes.Max()}");
     }
 
     private static Task RowAsync(TextWriter output, string what, string figure) => output.WriteLineAsync($"| {what} | {figure} |");

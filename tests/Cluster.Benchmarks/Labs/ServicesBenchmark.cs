@@ -1,10 +1,9 @@
-using System.Diagnostics;
 using System.Globalization;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Benchmarks.Networks;
 using Cluster.Model.Addresses;
 using Cluster.Rpc;
+using static System.FormattableString;
 using ContainerSpec = Cluster.Model.Specs.ContainerSpec;
 using ControlClient = Cluster.Api.V1.Control.ControlClient;
 using NetworkAttachment = Cluster.Model.Specs.NetworkAttachment;
@@ -18,15 +17,12 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.Benchmarks.Labs;
 
 /// <summary>
-/// What a clusterd takes that has nothing to do, on one host with many services, each with an address of its own on one network, a published port and
-/// a container. Needs root.
+/// CPU and memory of an idle node with many services, each with a virtual address, a published port and a container.
+/// Needs root.
 /// </summary>
 public static class ServicesBenchmark
 {
     private const int AtOnce = 10, FirstPort = 10_000;
-
-    /// <summary>Memory is given back slowly.</summary>
-    private static readonly TimeSpan CalmAfterStart = TimeSpan.FromMinutes(1), CalmAfterWork = TimeSpan.FromMinutes(3);
 
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
@@ -37,26 +33,18 @@ public static class ServicesBenchmark
         NetworkSpec network = new() { Name = "benchmark", Subnet = Subnet.Parse("10.77.0.0/16") }; // the usual ones have 254 addresses
         await control.CreateNetworkAsync(
             new CreateNetworkRequest { RequestId = MeasuredService.NewRequestId(), Spec = network.ToProto() }, cancellationToken: ct);
-        using Process daemon = BenchmarkLab.DaemonOf("m1");
+        LabNode node = await LabNode.FindAsync(lab, "m1", ct);
         await output.WriteLineAsync(IdleBenchmark.Header);
-        await RestAsync(0);
+        await output.WriteLineAsync(await IdleBenchmark.MeasureAsync(node, "idle without services", ct));
+
         long begin = TimeProvider.System.GetTimestamp();
-        TimeSpan before = ProcessorTime.Of(daemon.Id);
+        TimeSpan before = node.CpuTime();
         foreach (int[] some in Enumerable.Range(0, count).Chunk(AtOnce))
             await Task.WhenAll(some.Select(number => new MeasuredService(control, Service(number)).CreateAsync(1, ct)));
-        (double taken, double seconds) =
-            ((ProcessorTime.Of(daemon.Id) - before).TotalSeconds, TimeProvider.System.GetElapsedTime(begin).TotalSeconds);
-        daemon.Refresh();
-        await output.WriteLineAsync(string.Create(
-            CultureInfo.InvariantCulture, $"| while they start | {taken:F1} s in {seconds:F0} s | | {daemon.WorkingSet64 >> 20} MB |"));
-        await RestAsync(count);
-
-        async Task RestAsync(int services)
-        {
-            await Task.Delay(services == 0 ? CalmAfterStart : CalmAfterWork, TimeProvider.System, ct);
-            await output.WriteLineAsync(
-                await IdleBenchmark.MeasureAsync("m1", string.Create(CultureInfo.InvariantCulture, $"at rest with {services} services"), ct));
-        }
+        double cpuSeconds = (node.CpuTime() - before).TotalSeconds;
+        double seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
+        await output.WriteLineAsync(Invariant($"| after starting them | {cpuSeconds:F1} s in {seconds:F0} s | {NodeMemory.Read(node)} |"));
+        await output.WriteLineAsync(await IdleBenchmark.MeasureAsync(node, Invariant($"idle with {count} services"), ct));
     }
 
     private static ServiceSpec Service(int number) => new()

@@ -1,0 +1,11 @@
+using Cluster.Benchmarks.Labs;
+
+namespace Cluster.Benchmarks.Swarm;
+
+/// <summary>What one round measured of one product, by the title of each measurement and in their order.</summary>
+internal sealed record RoundResult(string Version)
+{
+    public OrderedDictionary<string, TimeSpan> Times { get; } = [];
+
+    public OrderedDictionary<string, NodeMemory> Memory { get; } = [];
+}

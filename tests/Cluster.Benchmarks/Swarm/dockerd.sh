@@ -1,0 +1,79 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # shares its variables with the scripts of deploy/lab
+# Runs Debian's dockerd on a host of a lab, without installing it and without letting it write outside the lab.
+
+# What dockerd and iptables load, beyond the libraries of the lab's own packages.
+docker_libraries=(libdevmapper1.02.1 libip4tc2 libip6tc2 libnetfilter-conntrack3 libnfnetlink0)
+
+# Links Docker's programs and iptables into the lab's program directory, and their libraries into $lab_state/lib.
+unpack_docker() {
+    local docker client iptables package directory name
+    docker=$(unpack_package docker.io)
+    client=$docker
+    [[ -x $client/usr/bin/docker ]] || client=$(unpack_package docker-cli) # a separate package since Debian 13
+    iptables=$(unpack_package iptables)
+
+    mkdir -p "$lab_state"/{bin,lib}
+    echo "$lab_state/bin" >"$lab_state/programs"
+    ln -s "$docker"/usr/sbin/{dockerd,docker-proxy} "$client/usr/bin/docker" "$lab_state/bin/"
+    ln -s /usr/bin/tini-static "$lab_state/bin/docker-init"
+    for name in iptables ip6tables; do
+        ln -s "$iptables/usr/sbin/xtables-nft-multi" "$lab_state/bin/$name"
+    done
+    ln -s "$iptables"/usr/lib/*/xtables "$lab_state/lib/"
+    for package in "${docker_libraries[@]}"; do
+        directory=$(unpack_package "$package")
+        find "$directory" -name '*.so.*' -exec ln -s -t "$lab_state/lib" {} +
+    done
+}
+
+# convert_image OCI_ARCHIVE NAME DOCKER_ARCHIVE: Docker before version 25 loads only archives with a manifest.json.
+convert_image() {
+    local manifest
+    manifest=$(tar --extract --to-stdout --file "$1" ./index.json | jq -r '.manifests[0].digest | sub(":"; "/")')
+    tar --extract --to-stdout --file "$1" "./blobs/$manifest" | jq --arg name "$2" '
+        def blob: "blobs/" + (.digest | sub(":"; "/"));
+        [{Config: (.config | blob), RepoTags: [$name], Layers: [.layers[] | blob]}]' >"$lab_state/manifest.json"
+    cp "$1" "$3"
+    tar --append --file "$3" --directory "$lab_state" manifest.json
+}
+
+# dockerd and containerd write to fixed paths in /etc, /opt, /run and, despite --data-root, /var/lib/docker. So each host
+# gets its own in a mount namespace. The arguments are $node_state, $node_run, $lab_state, and the command.
+# shellcheck disable=SC2016 # expanded by the inner shell
+with_private_directories='
+    mount --no-mtab -t overlay overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/etc.work" /etc
+    mount --no-mtab -t tmpfs tmpfs /opt
+    mount --no-mtab --bind "$2" /run
+    mount --no-mtab --bind "$3" "$1$3"
+    mount --no-mtab --rbind "$1/var/lib" /var/lib
+    shift 3
+    exec "$@"'
+
+# Starts the current node's dockerd with default settings, and waits until it responds. It starts its own containerd.
+start_dockerd() {
+    local environment=(
+        "PATH=$program_path" "LD_LIBRARY_PATH=$lab_state/lib" "XTABLES_LIBDIR=$lab_state/lib/xtables"
+        DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 # otherwise every task tries to pull, even if the node has the image
+        container=swarm-lab                   # otherwise dockerd loads an AppArmor profile into this machine's kernel
+    )
+    mkdir -p "$node_state"/{etc/docker,etc.work} "$node_state$lab_state" "$node_run"
+    # These hide this machine's own settings.
+    echo '{}' >"$node_state/etc/docker/daemon.json"
+    echo 'nameserver 127.0.0.1' >"$node_state/etc/resolv.conf"
+
+    # The lab finds a host's containers by their cgroup, which the systemd driver would name differently.
+    with_standard_files on_node env -i "${environment[@]}" setsid -f \
+        unshare --mount --propagation private \
+        bash -ec "$with_private_directories" - "$node_state" "$node_run" "$lab_state" \
+        dockerd --group root --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent "/$container_namespace" \
+        </dev/null >>"$node_log" 2>&1
+    if ! wait_until 120 dockerd_responds; then
+        tail -n 20 "$node_log" >&2
+        die "dockerd on $node did not respond within 120 seconds: see its log above"
+    fi
+}
+
+dockerd_responds() {
+    [[ -S $node_run/docker.sock ]] && on_node docker version >/dev/null 2>&1
+}

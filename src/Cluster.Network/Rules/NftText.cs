@@ -14,6 +14,18 @@ internal static class NftText
 
     public static string NameOf(PortProtocol protocol) => Array.Find(Protocols, known => known.Protocol == protocol).Name;
 
+    /// <summary>
+    /// Parses a protocol in a listing, and returns null for other protocols. nft prints the number if there is no
+    /// <c>/etc/protocols</c>, as on a minimal Debian.
+    /// </summary>
+    public static PortProtocol? ParseProtocol(string text) => text switch
+    {
+        "tcp" or "6" => PortProtocol.Tcp,
+        "udp" or "17" => PortProtocol.Udp,
+        "sctp" or "132" => PortProtocol.Sctp,
+        _ => null,
+    };
+
     /// <param name="hook">The chain's kernel hook. Empty if only other chains call it.</param>
     public static void Chain(StringBuilder text, string name, string hook, IEnumerable<string> rules)
     {

@@ -56,8 +56,7 @@ internal sealed partial class KernelWays(
             if (key.Split(" . ") is not [string address, string name, string port] || !addresses.Contains(address))
                 continue;
             WayTarget target = new(address, Number(port), 0) { Rule = Rule(place, $"{key} : {inner}") };
-            foreach ((PortProtocol protocol, _) in NftText.Protocols.Where(known => known.Name == name))
-                yield return (protocol, EndAt(target, inner));
+            if (NftText.ParseProtocol(name) is { } protocol) yield return (protocol, EndAt(target, inner));
         }
     }
 

@@ -149,6 +149,20 @@ public sealed class KernelWaysTests
             (PortProtocol.Tcp, 80, Local, "172.31.240.2"), (protocol, target.Port, target.TaskId, target.TaskAddress));
     }
 
+    /// <summary>nft prints numbers on a machine without <c>/etc/protocols</c>.</summary>
+    [Theory]
+    [InlineData("6", PortProtocol.Tcp)]
+    [InlineData("17", PortProtocol.Udp)]
+    [InlineData("132", PortProtocol.Sctp)]
+    [InlineData("udp", PortProtocol.Udp)]
+    [InlineData("sctp", PortProtocol.Sctp)]
+    public void Reads_the_protocol_of_an_open_port_as_a_name_or_a_number(string listed, PortProtocol expected)
+    {
+        string listing = Mesh.Replace(" . tcp . ", $" . {listed} . ", StringComparison.Ordinal);
+        (PortProtocol protocol, WayTarget target) = Assert.Single(Kernel(listing).Arrivals(["10.0.0.4"]));
+        Assert.Equal((expected, Local), (protocol, target.TaskId));
+    }
+
     private static KernelWays Kernel(string listing, IpvsService[]? ipvs = null, Listener[]? listeners = null) =>
         new(listing, ipvs ?? [], new Dictionary<TaskId, IPAddress> { [Local] = IPAddress.Parse("172.31.240.2") },
             listeners ?? []);

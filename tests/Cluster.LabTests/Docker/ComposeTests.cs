@@ -92,6 +92,12 @@ public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper outp
         Task<CommandResult> ComposeAsync(params string[] arguments) => ComposeInRoundAsync(1, arguments);
 
         async Task<CommandResult> ComposeInRoundAsync(int round, params string[] arguments) => (await lab.ExecuteAsync(
-            lab.Managers[0], ["env", $"ROUND={round}", "docker-compose", "--project-name", "composed", "--file", file, .. arguments], ct)).OrThrow();
+            lab.Managers[0],
+            [.. WithDockerInPath(), "env", $"ROUND={round}", "docker-compose", "--project-name", "composed", "--file", file, .. arguments],
+            ct)).OrThrow();
     });
+
+    /// <summary><c>docker-compose exec</c> runs <c>docker</c>, which <c>deploy/test</c> unpacks but does not install.</summary>
+    private static string[] WithDockerInPath() =>
+        Path.GetDirectoryName(DockerClientTests.Docker) is { Length: > 0 } directory ? ["sh", "-c", "PATH=$0:$PATH exec \"$@\"", directory] : [];
 }

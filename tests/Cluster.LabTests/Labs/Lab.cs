@@ -53,7 +53,11 @@ internal sealed class Lab(string name, int managers, int workers)
             _entrances[host] = entrance;
         }
 
-        return await Command.RunAsync(entrance[0], [.. entrance.Skip(1), .. command], input, ct);
+        string[] words = [.. command];
+        var result = await Command.RunAsync(entrance[0], [.. entrance.Skip(1), .. words], input, ct);
+
+        // The entrance is so long that a summary of failures would end before the command's error message.
+        return result with { Command = $"{host}: {string.Join(' ', words)}" };
     }
 
     /// <summary>What people read at the end is in the result.</summary>

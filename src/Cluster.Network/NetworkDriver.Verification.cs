@@ -15,7 +15,7 @@ public sealed partial class NetworkDriver
     private async Task<NetworkSnapshot> ReadKernelAsync(CancellationToken ct)
     {
         HashSet<string> lines = [.. (_ipvs?.Services() ?? []).Select(Describe)];
-        lines.UnionWith(await NetworkSnapshot.ReadAsync("node", line => NetworkSnapshot.IsOurs(line, _options.BridgeName), ct));
+        lines.UnionWith(await NetworkSnapshot.ReadAsync("node", namespacePath: null, line => NetworkSnapshot.IsOurs(line, _options.BridgeName), ct));
         foreach ((string kind, NamespaceStore namespaces) in new[]
         {
             ("task", _namespaces), ("network", _overlays.Namespaces), ("network", _bridges.Namespaces),
@@ -37,7 +37,7 @@ public sealed partial class NetworkDriver
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
-            return await await namespaces.RunAsync(name, () => NetworkSnapshot.ReadAsync($"{kind} {name}", static _ => true, either.Token));
+            return await NetworkSnapshot.ReadAsync($"{kind} {name}", namespaces.PathOf(name), static _ => true, either.Token);
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {

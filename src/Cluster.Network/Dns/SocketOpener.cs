@@ -4,64 +4,105 @@ namespace Cluster.Network.Dns;
 
 /// <summary>
 /// Opens sockets in a task's network namespace. Entering it takes a new thread, which costs more than a query, so one
-/// thread opens all sockets that are requested while it runs. Safe for any thread.
+/// thread opens all sockets that are waiting when it begins. Safe for any thread.
 /// </summary>
 /// <param name="enter">Runs a function on a thread in that namespace.</param>
 internal sealed class SocketOpener(Func<Func<bool>, Task> enter)
 {
     private readonly Lock _lock = new();
-    private readonly Queue<(Func<Socket> Open, TaskCompletionSource<Socket> Opened)> _waiting = new();
-    private bool _isEntered;
+    private List<Request> _waiting = [];
+    private bool _isServing;
 
-    public async Task<Socket> OpenAsync(Func<Socket> open)
+    public Task<Socket> OpenAsync(Func<Socket> open)
     {
-        TaskCompletionSource<Socket> opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Request request = new(open);
         bool isFirst;
         lock (_lock)
         {
-            _waiting.Enqueue((open, opened));
-            (isFirst, _isEntered) = (!_isEntered, true);
+            _waiting.Add(request);
+            isFirst = !_isServing;
+            _isServing = true;
         }
 
-        if (isFirst) _ = EnterAsync(); // hands every failure to the requests
-        return await opened.Task;
+        if (isFirst) _ = ServeAsync(); // hands every failure to the requests
+        return request.Opened;
     }
 
-    private async Task EnterAsync()
+    private async Task ServeAsync()
     {
+        bool hasMore = true;
+        while (hasMore)
+        {
+            List<Request> requests = await VisitAsync();
+            lock (_lock)
+            {
+                hasMore = _waiting.Count > 0;
+                _isServing = hasMore;
+            }
+
+            // Completing a task uses the thread pool, which the thread in the namespace must not do.
+            foreach (Request request in requests) request.Complete();
+        }
+    }
+
+    /// <summary>Returns the requests that have a socket or a failure now.</summary>
+    private async Task<List<Request>> VisitAsync()
+    {
+        List<Request>? requests = null;
         try
         {
-            await enter(OpenAll);
+            await enter(() =>
+            {
+                requests = TakeWaiting();
+                foreach (Request request in requests) request.Open();
+                return true;
+            });
+            return requests!;
         }
         catch (Exception e) // the namespace is gone, say
         {
-            while (Next() is var (_, opened)) opened.SetException(e);
+            requests ??= TakeWaiting();
+            foreach (Request request in requests) request.Fail(e);
+            return requests;
         }
     }
 
-    private bool OpenAll()
-    {
-        while (Next() is var (open, opened))
-        {
-            try
-            {
-                opened.SetResult(open());
-            }
-            catch (SocketException e)
-            {
-                opened.SetException(e);
-            }
-        }
-
-        return true;
-    }
-
-    private (Func<Socket> Open, TaskCompletionSource<Socket> Opened)? Next()
+    private List<Request> TakeWaiting()
     {
         lock (_lock)
         {
-            _isEntered = _waiting.Count > 0;
-            return _isEntered ? _waiting.Dequeue() : null;
+            List<Request> taken = _waiting;
+            _waiting = [];
+            return taken;
+        }
+    }
+
+    private sealed class Request(Func<Socket> open)
+    {
+        private readonly TaskCompletionSource<Socket> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private Socket? _socket;
+        private Exception? _failure;
+
+        public Task<Socket> Opened => _opened.Task;
+
+        public void Open()
+        {
+            try
+            {
+                _socket = open();
+            }
+            catch (SocketException e)
+            {
+                Fail(e);
+            }
+        }
+
+        public void Fail(Exception failure) => _failure ??= failure;
+
+        public void Complete()
+        {
+            if (_socket is not null) _opened.SetResult(_socket);
+            else _opened.SetException(_failure!);
         }
     }
 }

@@ -1,3 +1,4 @@
+using Cluster.Agent.Hosting;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Network.Namespaces;
@@ -5,6 +6,8 @@ namespace Cluster.Network.Namespaces;
 /// <summary>Named network namespaces, kept alive by mounts in a directory.</summary>
 internal sealed class NamespaceStore(string directory)
 {
+    private const string ThreadName = "network";
+
     public string PathOf(string name) => Path.Combine(directory, name);
 
     public IReadOnlyList<string> List() =>
@@ -20,7 +23,7 @@ internal sealed class NamespaceStore(string directory)
         if (File.Exists(path) && await EnterAsync(path) is { } existing) return existing;
         Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await File.WriteAllBytesAsync(path, []);
-        return await NetnsThread.RunAsync(() =>
+        return await IsolatedThread.RunAsync(ThreadName, () =>
         {
             Interop.LeaveNetworkNamespace();
             prepare();
@@ -30,7 +33,8 @@ internal sealed class NamespaceStore(string directory)
     }
 
     /// <summary>Runs a function in the namespace. Sockets that it creates belong to the namespace.</summary>
-    public Task<T> RunAsync<T>(string name, Func<T> work) => NetnsThread.RunAsync(() =>
+    /// <param name="work">Must not use the thread pool: see <see cref="IsolatedThread"/>.</param>
+    public Task<T> RunAsync<T>(string name, Func<T> work) => IsolatedThread.RunAsync(ThreadName, () =>
     {
         using SafeFileHandle file = Open(name);
         return Interop.EnterNetworkNamespace(file) ? work() : throw new IOException($"{PathOf(name)} is not a network namespace");
@@ -60,7 +64,7 @@ internal sealed class NamespaceStore(string directory)
     /// Returns null if the file is not a namespace, as after a reboot or a crash between creating the file and mounting
     /// it.
     /// </summary>
-    private static Task<RouteSocket?> EnterAsync(string path) => NetnsThread.RunAsync(() =>
+    private static Task<RouteSocket?> EnterAsync(string path) => IsolatedThread.RunAsync(ThreadName, () =>
     {
         using SafeFileHandle file = Interop.Open(path);
         return Interop.EnterNetworkNamespace(file) ? new RouteSocket() : null;

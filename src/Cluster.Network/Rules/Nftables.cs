@@ -1,4 +1,4 @@
-using Cluster.Network.Namespaces;
+using Cluster.Agent.Hosting;
 
 namespace Cluster.Network.Rules;
 
@@ -73,7 +73,7 @@ internal static class Nftables
         {
             lock (Turn)
             {
-                return NetnsThread.Run(() =>
+                return IsolatedThread.Run("nftables", () =>
                 {
                     Interop.LeaveFiles(KeptFiles);
                     return Interop.RunNftables(text, outputFlags);

@@ -15,18 +15,19 @@ internal sealed partial class NetworkSnapshot(IReadOnlySet<string> lines)
 
     private const string Ipv6Things = "route show table all\nrule show\n";
 
-    /// <summary>Reads the state of the calling thread's namespace.</summary>
+    /// <summary>Reads the state of a network namespace.</summary>
     /// <param name="place">The namespace's display name.</param>
+    /// <param name="namespacePath">The namespace's file. Null means the calling thread's namespace.</param>
     /// <param name="isOurs">Selects the lines to keep.</param>
     /// <param name="ct">Cancels the wait.</param>
-    public static async Task<IReadOnlyList<string>> ReadAsync(string place, Predicate<string> isOurs, CancellationToken ct)
+    public static async Task<IReadOnlyList<string>> ReadAsync(string place, string? namespacePath, Predicate<string> isOurs, CancellationToken ct)
     {
         Task<string>[] outputs =
         [
-            AskAsync("ip", "iproute2", ["-o", "-batch", "-"], Things, ct),
-            DeviceSettings.HasIpv6 ? AskAsync("ip", "iproute2", ["-6", "-o", "-batch", "-"], Ipv6Things, ct) : Task.FromResult(""),
-            AskAsync("bridge", "iproute2", ["fdb", "show"], null, ct),
-            AskAsync("nft", "nftables", ["--stateless", "list", "ruleset"], null, ct),
+            AskAsync(namespacePath, "ip", "iproute2", ["-o", "-batch", "-"], Things, ct),
+            DeviceSettings.HasIpv6 ? AskAsync(namespacePath, "ip", "iproute2", ["-6", "-o", "-batch", "-"], Ipv6Things, ct) : Task.FromResult(""),
+            AskAsync(namespacePath, "bridge", "iproute2", ["fdb", "show"], null, ct),
+            AskAsync(namespacePath, "nft", "nftables", ["--stateless", "list", "ruleset"], null, ct),
         ];
         string[] texts = await Task.WhenAll(outputs);
         IEnumerable<string> devices = (texts[0] + texts[1]).Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -52,9 +53,13 @@ internal sealed partial class NetworkSnapshot(IReadOnlySet<string> lines)
 
     private IReadOnlySet<string> Lines => lines;
 
-    private static async Task<string> AskAsync(string program, string package, string[] arguments, string? input, CancellationToken ct)
+    private static async Task<string> AskAsync(
+        string? namespacePath, string program, string package, string[] arguments, string? input, CancellationToken ct)
     {
-        (int code, string output, string errors) = await Tool.RunAsync(program, package, arguments, input, ct);
+        // Waiting for a program uses the thread pool, which a thread in another namespace must not do.
+        (int code, string output, string errors) = namespacePath is null
+            ? await Tool.RunAsync(program, package, arguments, input, ct)
+            : await Tool.RunAsync("nsenter", "util-linux", [$"--net={namespacePath}", program, .. arguments], input, ct);
         return code == 0 ? output : throw new IOException($"{program} cannot tell what the kernel has: {errors.Trim()}");
     }
 

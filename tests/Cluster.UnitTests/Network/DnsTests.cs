@@ -191,6 +191,8 @@ public sealed class DnsTests
         });
         Task<Socket>[] sockets = [Open(), Open(), Open()];
         Assert.Single(visits).Work();
+        Assert.DoesNotContain(sockets, socket => socket.IsCompleted); // the thread in the namespace must not complete tasks
+        visits[0].Done.SetResult();
         foreach (Socket socket in await Task.WhenAll(sockets)) socket.Dispose();
         sockets = [Open(), Open()];
         visits[1].Done.SetException(new IOException("the namespace is gone"));

@@ -1,3 +1,4 @@
+using Cluster.Agent.Hosting;
 using Cluster.Containers.Files;
 using Cluster.Containers.Images;
 using Cluster.Containers.Mounts;
@@ -51,7 +52,7 @@ internal sealed class ContainerRoots(
         List<OciMount> mounts = await mountMaker.MakeAsync(plan.TaskId, wanted, root, ct);
         try
         {
-            return await MountThread.RunAsync("container files", () => MountAt(files.MountPoint(plan.TaskId), root, mounts));
+            return await IsolatedThread.RunAsync("container files", () => MountAt(files.MountPoint(plan.TaskId), root, mounts));
         }
         finally
         {

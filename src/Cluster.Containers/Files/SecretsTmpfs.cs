@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Cluster.Containers.Mounts;
+using Cluster.Agent.Hosting;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Files;
@@ -98,7 +98,7 @@ internal sealed class SecretsTmpfs(string directory)
         Write(next, placed.Secret);
         if (placed.IsMountedAlone)
         {
-            await MountThread.RunAsync("mounted file", () =>
+            await IsolatedThread.RunAsync("mounted file", () =>
             {
                 Interop.ReplaceMount(mounts, next, placed.Target);
                 return placed;

@@ -1,3 +1,4 @@
+using Cluster.Agent.Hosting;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Mounts;
@@ -13,7 +14,7 @@ internal static class ImageRoot
     /// <param name="work">Receives the root directory. It runs on a thread in another mount namespace, and must not use
     /// the thread pool.</param>
     public static Task<T> VisitAsync<T>(OverlayMount overlay, string mountPoint, Func<SafeFileHandle, T> work) =>
-        MountThread.RunAsync("image root", () =>
+        IsolatedThread.RunAsync("image root", () =>
         {
             Interop.LeaveMountNamespace();
             overlay.MountAt(mountPoint, Interop.MsReadOnly | Interop.MsNoSetId | Interop.MsNoDevices | Interop.MsNoExec);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Agent.Hosting;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Containers.Mounts;
@@ -32,7 +33,7 @@ internal sealed class TaskMounts(string directory)
     public async Task<string?> MountImageAsync(TaskId taskId, OverlayMount image, string path)
     {
         string point = MakePoint(taskId, isFile: false);
-        await MountThread.RunAsync("image mount", () =>
+        await IsolatedThread.RunAsync("image mount", () =>
         {
             Interop.LeaveWorkingDirectory();
             image.MountAt(point, Interop.MsReadOnly | Interop.MsNoDevices);

@@ -25,7 +25,7 @@ check_host() {
 
 # Prints a line for each thing that the current node has too much.
 check_node() {
-    clusterd_listens || die "clusterd on $node is not running, so it cannot say which tasks it has: start it with '$lab_command start $node'"
+    clusterd_listens || die "clusterd on $node is not running, so it cannot list its tasks: start it with '$lab_command start $node'"
     # Something may be on its way out while we look: what counts is what stays.
     wait_until 180 host_is_clean || printf '%s\n' "$node: ${leftovers//$'\n'/$'\n'$node: }"
 }
@@ -33,7 +33,7 @@ check_node() {
 # Sets $leftovers to what the current host has too much; succeeds when that is nothing.
 host_is_clean() {
     local owned
-    owned=$(owned_tasks) || die "clusterd on $node does not say which tasks it has: see '$lab_command logs $node'"
+    owned=$(owned_tasks) || die "clusterd on $node did not list its tasks: see '$lab_command logs $node'"
     leftovers=$({
         list_containerd
         list_processes

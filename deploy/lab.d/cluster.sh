@@ -64,7 +64,7 @@ create_cluster() {
 # get_token ROLE: managers that have just started again elect a leader first.
 get_token() {
     tokens[$1]=$(wait_until 60 on_node cluster node join-token "$1" -q 2>/dev/null) ||
-        die "$node prints no join token: '$lab_command exec $node cluster node join-token $1' says why"
+        die "$node prints no join token: '$lab_command exec $node cluster node join-token $1' shows why"
 }
 
 # Makes the current node another manager or a worker, unless it is one, and gives it the images.
@@ -83,7 +83,7 @@ join_cluster() {
 is_member() {
     local state
     grep -qxF "$node" <<<"$earlier" || return 1
-    wait_until 60 membership_is_known || die "clusterd on $node does not get ready: see '$lab_command logs $node'"
+    wait_until 60 membership_is_known || die "clusterd on $node did not become ready: see '$lab_command logs $node'"
     [[ $state == active || $state == inactive ]] ||
         die "$node is in the state '$state', and the lab cannot use it: see '$lab_command logs $node'"
     [[ $state == active ]]

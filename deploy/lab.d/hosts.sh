@@ -184,7 +184,7 @@ lab_reboot() {
 lab_upgrade() {
     (($# == 2)) || bad_usage "usage: upgrade NODE DIR"
     set_node "$1"
-    [[ -x $2/clusterd && -x $2/cluster ]] || die "the directory '$2' does not contain the programs clusterd and cluster"
+    [[ -x $2/clusterd && -x $2/cluster ]] || die "the directory '$2' does not contain the binaries clusterd and cluster"
     realpath "$2" >"$lab_state/programs.$node"
     set_environment
     there stop_clusterd

@@ -17,7 +17,7 @@ open_port() {
     run_beside "port-$1" "$here/lab.d/forward" "/run/netns/$switch" "$1" "${addresses[@]}"
     page=http://127.0.0.1:$said/
     wait_until 60 curl -fsS --noproxy '*' --max-time 10 -o /dev/null "$page" 2>/dev/null ||
-        warn "$page does not answer yet: see '$lab_command exec m1 cluster service ls'"
+        warn "$page does not respond yet: see '$lab_command exec m1 cluster service ls'"
 }
 
 # Sets $dashboard to its address. It asks any manager that answers, with the rights of an operator.

@@ -7,34 +7,34 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No manager leads, so nothing can be changed and nothing that fails is replaced
-          description: Containers run on. Bring back managers until a majority sees each other ('cluster node init --force-new-cluster' if they are lost).
+          summary: The cluster has no leader, so it accepts no changes and does not replace failed tasks
+          description: Containers keep running. Restore a majority of the managers ('cluster node init --force-new-cluster' if they are lost).
       - alert: ClusterManagerUnreachable
         expr: max by (peer) (cluster_raft_peer_active) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The leader does not reach manager {{ $labels.peer }}
+          summary: The leader cannot reach manager {{ $labels.peer }}
       - alert: ClusterQuorumAtRisk
         expr: cluster_raft_spare_voters < 1 and on (instance) cluster_raft_members{kind="voter"} > 2
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The loss of one more manager stops the cluster
-          description: Bring back those that are down, or replace them ('cluster node join-token manager', 'cluster node promote').
+          summary: The cluster loses its quorum if one more manager fails
+          description: Restore the managers that are down, or replace them ('cluster node join-token manager', 'cluster node promote').
       - alert: ClusterLogGrows
         expr: cluster_raft_log_entries > 100000 or cluster_raft_disk_bytes > 4e9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The log of manager {{ $labels.instance }} is not replaced by snapshots any more
-          description: "The log of its clusterd says why: 'The snapshot … could not be saved'."
+          summary: The Raft log of manager {{ $labels.instance }} is no longer compacted by snapshots
+          description: "Look in its clusterd log for 'The snapshot … could not be saved'."
       - alert: ClusterLogDiskFillsUp
         expr: cluster_raft_disk_free_bytes < 1e9 or (cluster_raft_disk_free_bytes < 2e10 and predict_linear(cluster_raft_disk_free_bytes[6h], 86400) < 0)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The disk of manager {{ $labels.instance }} is full soon; then it ends
+          summary: The disk of manager {{ $labels.instance }} is running out of space
 
   - name: nodes
     rules:
@@ -53,33 +53,33 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Nobody answers for the metrics of {{ $labels.instance }}
+          summary: Prometheus cannot scrape the metrics of {{ $labels.instance }}
       - alert: ClusterNodeWithoutManager
         expr: cluster_agent_connected == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Node {{ $labels.instance }} reaches no manager
+          summary: Node {{ $labels.instance }} cannot reach any manager
       - alert: ClusterNodeLocked
         expr: cluster_daemon_state{state=~"locked|error"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Node {{ $labels.instance }} does nothing for the cluster ({{ $labels.state }})
-          description: "'cluster info' there says why."
+          summary: Node {{ $labels.instance }} is not taking part in the cluster ({{ $labels.state }})
+          description: "Run 'cluster info' on the node for details."
       - alert: ClusterCertificateExpiresSoon
         expr: cluster_certificate_remaining_seconds < 0.15 * cluster_certificate_lifetime_seconds
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The certificate of node {{ $labels.instance }} ends in {{ $value | humanizeDuration }}, and was not renewed
-          description: A node renews its certificate by itself when it reaches a manager. The log of its clusterd says what is in the way.
+          summary: The certificate of node {{ $labels.instance }} expires in {{ $value | humanizeDuration }}, and was not renewed
+          description: A node renews its certificate automatically when it can reach a manager. See its clusterd log for the cause.
       - alert: ClusterClockSkew
         expr: max by (node) (abs(cluster_node_clock_skew_seconds) and on (instance) cluster_raft_is_leader == 1) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The clock of node {{ $labels.node }} is wrong by {{ $value | humanizeDuration }}
+          summary: The clock of node {{ $labels.node }} is off by {{ $value | humanizeDuration }}
 
   - name: services
     rules:
@@ -91,18 +91,18 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Service {{ $labels.service }} lacks {{ $value }} of its tasks
-          description: "'cluster service ps {{ $labels.service }}' says why."
+          summary: Service {{ $labels.service }} is missing {{ $value }} of its tasks
+          description: "'cluster service ps {{ $labels.service }}' shows why."
       - alert: ClusterServiceUpdatePaused
         expr: max by (service) (cluster_service_update_paused and on (instance) cluster_raft_is_leader == 1) == 1
         labels: {severity: warning}
         annotations:
-          summary: The update of service {{ $labels.service }} has stopped half way
-          description: "'cluster service rollback {{ $labels.service }}' takes it back, another 'cluster service update' goes on."
+          summary: The update of service {{ $labels.service }} is paused
+          description: "'cluster service rollback {{ $labels.service }}' rolls it back, and another 'cluster service update' resumes it."
       - alert: ClusterContainersRestarting
         expr: max by (service) (increase(cluster_service_task_failures_total[10m]) and on (instance) cluster_raft_is_leader == 1) > 5
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Containers of service {{ $labels.service }} fail again and again
-          description: "'cluster service logs {{ $labels.service }}' may say why."
+          summary: Containers of service {{ $labels.service }} are failing repeatedly
+          description: "'cluster service logs {{ $labels.service }}' may show why."

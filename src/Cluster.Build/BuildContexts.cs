@@ -73,7 +73,7 @@ internal sealed class BuildContexts(BuildRequest request, IBuildClient client, s
             await client.ReadFilesAsync(name, paths, rules?.Patterns ?? [], archive, ct);
             return await Task.Run(() => ArchiveTree.TryRead(archive, directory, isOwned: true), ct)
                 ?? throw new RuntimeException(
-                    "the build's context is no tar archive, or has no files", IsTemporary: false);
+                    "the build context is not a tar archive, or has no files", IsTemporary: false);
         }
         catch
         {

@@ -55,7 +55,7 @@ internal sealed record CopyStep(
         bool isDirectory = target is ['.'] or "" || target.EndsWith('/') || target.EndsWith("/.", StringComparison.Ordinal);
         Uri[] addresses = [.. paths[..^1].Where(Download.IsAddress).Select(address => AddressOf(address, instruction))];
         if (checksum.Length > 0 && (addresses.Length != 1 || !checksum.StartsWith("sha256:", StringComparison.Ordinal)))
-            throw instruction.Wrong("--checksum takes sha256:… and is for one address");
+            throw instruction.Wrong("--checksum takes sha256:… and is for a single URL");
         return new CopyStep(
             instruction, Path.GetFullPath(target, settings.WorkingDirectory).Trim('/'), isDirectory, Flag("chown"),
             mode.Length == 0 ? null
@@ -204,7 +204,7 @@ internal sealed record CopyStep(
 
     private static Uri AddressOf(string text, Instruction instruction)
     {
-        if (instruction.Keyword != "ADD") throw instruction.Wrong($"COPY takes no addresses: {text}: write ADD");
+        if (instruction.Keyword != "ADD") throw instruction.Wrong($"COPY does not accept URLs: {text}: write ADD");
         return Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https"
             && !address.AbsolutePath.EndsWith(".git", StringComparison.Ordinal) ? address
             : throw instruction.Wrong($"ADD downloads files by http and https only: for {text} write RUN git clone");

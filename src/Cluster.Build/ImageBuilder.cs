@@ -40,7 +40,7 @@ internal sealed class ImageBuilder(
         return manifest.Digest!;
     }, ct);
 
-    public Task<string> CommitAsync(CommitRequest request, CancellationToken ct) => UnderLeaseAsync("make an image of a container", async lease =>
+    public Task<string> CommitAsync(CommitRequest request, CancellationToken ct) => UnderLeaseAsync("commit a container", async lease =>
     {
         StagedImage draft = await workshop.OpenAsync($"build@{request.ImageDigest}", lease, ct);
         draft.Settings.Take(request.Container);
@@ -64,7 +64,7 @@ internal sealed class ImageBuilder(
         catch (RpcException e)
         {
             ct.ThrowIfCancellationRequested();
-            throw ContainerdFailure.Of("look at an image", e);
+            throw ContainerdFailure.Of("inspect an image", e);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class ImageBuilder(
         catch (RpcException e)
         {
             ct.ThrowIfCancellationRequested();
-            throw ContainerdFailure.Of("forget steps of builds", e);
+            throw ContainerdFailure.Of("prune the build cache", e);
         }
     }
 

@@ -135,7 +135,7 @@ internal sealed partial class ImageSettings(JsonObject settings)
         {
             if (flag == "retries")
                 health["Retries"] = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out int retries) ? retries
-                    : throw instruction.Wrong($"--retries={value} is no number");
+                    : throw instruction.Wrong($"--retries={value} is not a number");
             else
                 health[string.Concat(flag.Split('-').Select(static word => char.ToUpperInvariant(word[0]) + word[1..]))] =
                     NanosecondsOf(value, instruction);

@@ -19,14 +19,14 @@ internal sealed class RunStep(
     public static NetworkMode NetworkOf(Instruction run, BuildRequest request)
     {
         if (run.Flags.GetValueOrDefault("security", "sandbox") != "sandbox")
-            throw run.Wrong("steps of a build run without privileges: leave --security out");
+            throw run.Wrong("build steps run without privileges: leave --security out");
         return run.Flags.GetValueOrDefault("network", "default") switch
         {
             "default" => request.Network,
             "none" => NetworkMode.None,
             "host" when request.Network == NetworkMode.Host || request.AllowsHostNetwork => NetworkMode.Host,
             "host" => throw run.Wrong("network.host is not allowed: build with --network host"),
-            var other => throw run.Wrong($"--network={other} is none of default, none and host"),
+            var other => throw run.Wrong($"--network={other} is not one of default, none and host"),
         };
     }
 

@@ -165,12 +165,12 @@ public sealed class ContainerEngine : IDisposable
         catch (RegistryException e)
         {
             string reason = !e.IsForbidden ? e.Message : registry.User.Length > 0 ? $"{registry.Name} rejected the login of {registry.User}"
-                : $"{registry.Name} wants a login";
+                : $"{registry.Name} requires a login";
             throw new RuntimeException(reason, e.IsTemporary, e);
         }
         catch (OperationCanceledException e) when (!ct.IsCancellationRequested)
         {
-            throw new RuntimeException($"{registry.Name} does not answer", IsTemporary: true, e);
+            throw new RuntimeException($"{registry.Name} does not respond", IsTemporary: true, e);
         }
     }
 

@@ -39,7 +39,7 @@ internal static class DaemonCommand
         };
         Option<string> listen = new("--listen-addr")
         {
-            Description = "HOST[:PORT] on which this node listens as a manager, when that has changed too",
+            Description = "HOST[:PORT] on which this node listens as a manager, if it has changed",
             DefaultValueFactory = _ => "",
         };
         Option<string> dataPath = new("--data-path-addr")
@@ -66,7 +66,7 @@ internal static class DaemonCommand
 
         Option<string> group = new("--group", "-G")
         {
-            Description = "Members of this group may use the daemon's sockets, which makes them equal to root; if the group does not exist or is '', "
+            Description = "Members of this group may use the daemon's sockets, which grants root access; if the group does not exist or is '', "
                 + "only root may",
             DefaultValueFactory = _ => "cluster",
         };
@@ -82,13 +82,13 @@ internal static class DaemonCommand
         Option<string> dockerAddress = new("--docker-addr")
         {
             Description = "HOST:PORT on which a manager serves Docker's API over TLS to users with certificates ('cluster "
-                + "cert issue'), as their roles allow, such as 0.0.0.0:2376 (default: disabled)",
+                + "cert issue'), subject to their roles, such as 0.0.0.0:2376 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         Option<string> dashboard = new("--dashboard-addr")
         {
             Description = "HOST:PORT on which a manager serves the dashboard over TLS to users with certificates ('cluster "
-                + "cert issue --browser'), as their roles allow, such as 0.0.0.0:2379 (default: disabled)",
+                + "cert issue --browser'), subject to their roles, such as 0.0.0.0:2379 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         foreach (Option<string> address in (Option<string>[])[metrics, dockerAddress, dashboard])
@@ -107,7 +107,7 @@ internal static class DaemonCommand
         allow.Validators.Add(result =>
         {
             if (AllowedOf(result.Tokens.Select(token => token.Value)).Except(AllowedPrivileges.All).FirstOrDefault() is { } unknown)
-                result.AddError($"--allow: '{unknown}' is not known; you can use {string.Join(" and ", AllowedPrivileges.All)}");
+                result.AddError($"--allow: unknown value '{unknown}'; you can use {string.Join(" and ", AllowedPrivileges.All)}");
         });
         Option<string[]> generic = new("--generic-resource")
         {
@@ -127,7 +127,7 @@ internal static class DaemonCommand
         };
         free.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<int>() is < 0 or > 99) result.AddError("--keep-free: a percentage from 0 to 99 is allowed");
+            if (result.GetValueOrDefault<int>() is < 0 or > 99) result.AddError("--keep-free: must be a percentage from 0 to 99");
         });
         Option<string?> unused = new("--keep-images")
         {
@@ -150,20 +150,20 @@ internal static class DaemonCommand
         });
         Option<string?> election = new("--election-timeout")
         {
-            Description = "How long a manager waits at least for a silent leader, from 500ms to 5s: ten times the "
-                + "round trip between managers that are far apart (default: 500ms)",
+            Description = "Minimum time without leader heartbeats before an election, from 500ms to 5s; for distant managers, use ten times the "
+                + "round-trip time (default: 500ms)",
         };
         election.Validators.Add(result =>
         {
             // An election takes up to twice as long, and commands wait 15 s for a leader.
             if (result.Tokens is [var given]
                 && GoDuration.Parse(given.Value) is not { IsOk: true, Value.TotalSeconds: >= 0.5 and <= 5 })
-                result.AddError($"--election-timeout: '{given.Value}' is not a time from 500ms to 5s");
+                result.AddError($"--election-timeout: '{given.Value}' is not a duration from 500ms to 5s");
         });
         Option<string?> dnsHook = new("--acme-dns-hook")
         {
             Description =
-                "A program with which this manager proves names to an ACME server by DNS: PROGRAM present|cleanup "
+                "Program that sets DNS records for ACME DNS-01 challenges: PROGRAM present|cleanup "
                     + "NAME VALUE",
         };
         Option<string[]> labels = new("--label") { Description = "Engine label, key=value, for constraints on engine.labels.KEY" };

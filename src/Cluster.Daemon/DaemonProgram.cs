@@ -58,7 +58,7 @@ internal static partial class DaemonProgram
         }
         catch (Exception e)
         {
-            logger.LogCritical(e, "clusterd ends");
+            logger.LogCritical(e, "clusterd is exiting");
             return 1;
         }
     }
@@ -184,6 +184,6 @@ internal static partial class DaemonProgram
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "clusterd cannot serve {Option} {Address}: {Reason} (it tries again every {Seconds} s)")]
+        Message = "clusterd cannot serve {Option} {Address}: {Reason} (retrying every {Seconds} s)")]
     private static partial void LogNotServed(ILogger logger, string option, string address, string reason, double seconds);
 }

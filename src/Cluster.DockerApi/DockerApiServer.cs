@@ -190,7 +190,7 @@ public sealed partial class DockerApiServer : IAsyncDisposable
         catch (Exception e) when (e is not Microsoft.AspNetCore.Http.BadHttpRequestException)
         {
             LogUnhandled(_options.Logger, http.Request.Method, http.Request.Path, e);
-            await RefuseAsync(http, new ApiException(500, "clusterd has failed unexpectedly: its log says more"));
+            await RefuseAsync(http, new ApiException(500, "clusterd has failed unexpectedly: see its log for details"));
         }
     }
 

@@ -48,7 +48,7 @@ public sealed partial class ManagerRole
     private static ManagerRole Create(ManagerRoleOptions options, IPEndPoint listen, SequencerOptions limits)
     {
         if (options.IsStartedAgain && !FileRaftStorage.Exists(options.LogDirectory)) throw new InvalidOperationException(
-            $"there is no log in {options.LogDirectory}, where this manager had one: is a disk not mounted? Put it back, and the manager starts "
+            $"there is no log in {options.LogDirectory}, where this manager had one: is a disk not mounted? Restore it, and the manager starts "
                 + "automatically. If it is lost permanently, another manager can remove this node, and a "
                 + "cluster without another manager needs a backup");
         FileRaftStorage storage = FileRaftStorage.Open(
@@ -114,7 +114,7 @@ public sealed partial class ManagerRole
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
             throw new TimeoutException(
-                $"this manager did not become a member of the quorum though it waited for {JoinTimeout.TotalSeconds:0} s: "
+                $"this manager did not become a member of the quorum within {JoinTimeout.TotalSeconds:0} s: "
                     + $"the other managers must reach it at {_options.AdvertiseAddress} (check --advertise-addr and that the port is open)");
         }
     }

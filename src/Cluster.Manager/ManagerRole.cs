@@ -221,10 +221,10 @@ public sealed partial class ManagerRole : IAsyncDisposable
     [LoggerMessage(Level = LogLevel.Error, Message = "{Method} failed unexpectedly")]
     private static partial void LogUnhandled(ILogger logger, string method, Exception error);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The disk is full: this manager stores no changes until there is room: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The disk is full: this manager stores no changes until space is freed: {Reason}")]
     private static partial void LogNoRoom(ILogger logger, string? reason);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The disk has room again: this manager stores changes again")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Disk space is available again: this manager stores changes again")]
     private static partial void LogRoomAgain(ILogger logger);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The manager role failed")]

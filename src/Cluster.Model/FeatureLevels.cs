@@ -29,7 +29,7 @@ public static class FeatureLevels
     /// <summary>Refuses something that needs a higher level than the cluster has.</summary>
     /// <param name="what">The start of the sentence, such as "tasks cannot be moved".</param>
     public static ClusterError TooLow(string what) => ClusterError.FailedPrecondition(
-        $"{what} before all managers run this version: 'cluster node ls' shows theirs");
+        $"{what} until all managers run this version: 'cluster node ls' shows their versions");
 
     /// <summary>The highest level that this build can read.</summary>
     public static int Supported { get; } = typeof(FeatureLevels).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()

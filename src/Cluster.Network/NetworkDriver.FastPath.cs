@@ -27,7 +27,7 @@ public sealed partial class NetworkDriver
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            (_fastPathObstacles, _hasFastPathFailed) = ([$"all packets take the usual path: {e.Message}"], true);
+            (_fastPathObstacles, _hasFastPathFailed) = ([$"all packets take the normal path: {e.Message}"], true);
             await RemoveFastPathAsync(); // its maps would lead to tasks that have gone
         }
 

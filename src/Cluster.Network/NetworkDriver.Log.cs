@@ -10,16 +10,16 @@ public sealed partial class NetworkDriver
     [LoggerMessage(
         LogLevel.Warning,
         "network {Network} overlaps {Subnet}, to which this node has a route: its containers cannot reach the hosts "
-            + "there that have addresses of the network")]
+            + "there in the overlapping range")]
     private partial void LogOverlap(string network, Model.Addresses.Subnet subnet);
 
-    [LoggerMessage(LogLevel.Warning, "clusterd could not maintain the networks of this node, and tries again: {Problem}")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not maintain the networks of this node and will retry: {Problem}")]
     private partial void LogFailed(string problem);
 
     [LoggerMessage(LogLevel.Warning, "another program removed firewall rules of containers, such as table '{Table}': clusterd restores them")]
     private partial void LogRulesGone(string table);
 
-    [LoggerMessage(LogLevel.Warning, "this node cannot answer on published ports: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "this node cannot serve published ports: {Reason}")]
     private partial void LogNoMesh(string reason);
 
     [LoggerMessage(LogLevel.Warning, "another firewall blocks the traffic of containers: {Firewall}")]

@@ -41,7 +41,7 @@ public sealed partial class NetworkDriver
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            return [$"{kind} {name}: more than can be looked at"];
+            return [$"{kind} {name}: too many to inspect"];
         }
         catch (IOException e) when (e is not MissingProgramException)
         {

@@ -99,7 +99,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         return true;
     }, ct);
 
-    public Task CloseAsync(NetworkRequest request, CancellationToken ct) => LockedAsync($"close task {request.TaskId} to others", async () =>
+    public Task CloseAsync(NetworkRequest request, CancellationToken ct) => LockedAsync($"block connections to task {request.TaskId}", async () =>
     {
         if (!request.HostPorts.IsEmpty) _bridge.Close(request.TaskId);
         if (_attached.TryGetValue(request.TaskId, out NetworkRequest? open)) _attached[request.TaskId] = open with { HostPorts = [] };

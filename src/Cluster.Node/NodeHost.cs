@@ -98,7 +98,7 @@ public sealed partial class NodeHost
             StatusCode.FailedPrecondition, $"this node is not a manager: run the command on one ({string.Join(", ", managers)})"),
         { State: LifecycleState.Inactive } => new(
             StatusCode.FailedPrecondition,
-            "this node is not a manager: it is in no cluster; 'cluster node init' creates one, 'cluster node join' joins one"),
+            "this node is not a manager: it is not part of a cluster; 'cluster node init' creates one, 'cluster node join' joins one"),
         _ => new(StatusCode.FailedPrecondition, "this node is not a manager: run the command on one"),
     };
 

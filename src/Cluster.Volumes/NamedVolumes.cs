@@ -107,7 +107,7 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
         catch (RpcException e)
         {
             ct.ThrowIfCancellationRequested();
-            throw ContainerdFailure.Of("see who has volumes", e);
+            throw ContainerdFailure.Of("list the users of volumes", e);
         }
     }
 }

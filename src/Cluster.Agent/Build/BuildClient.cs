@@ -85,6 +85,6 @@ internal sealed class BuildClient(
             if (requests.Current.Reply is { } reply) return reply;
         }
 
-        throw new RuntimeException("the client has ended without an answer to the build", IsTemporary: false);
+        throw new RuntimeException("the client disconnected without responding to the build", IsTemporary: false);
     }
 }

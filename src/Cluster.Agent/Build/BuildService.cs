@@ -17,7 +17,7 @@ internal sealed class BuildService(IImageBuilder builder, Standalone.StandaloneC
     {
         CancellationToken ct = context.CancellationToken;
         if (!await requestStream.MoveNext(ct) || requestStream.Current.Start is not { } start)
-            throw ClusterError.Invalid("the first message must say what is wanted").ToRpcException();
+            throw ClusterError.Invalid("the first message must contain the build request").ToRpcException();
         BuildRequest request = Read(start, ToModel);
         BuildImageResponse end;
         try

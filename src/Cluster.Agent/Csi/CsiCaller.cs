@@ -43,7 +43,7 @@ internal sealed class CsiCaller(
     {
         bool hasTopology = !Spec.Requisite.IsEmpty || !Spec.Preferred.IsEmpty;
         if (hasTopology && !driver.Has(CsiFeatures.Topology))
-            return new() { Error = "the driver has no topologies: create the volume without them", IsRefused = true };
+            return new() { Error = "the driver does not support topologies: create the volume without them", IsRefused = true };
         CreateVolumeRequest request = new()
         {
             Name = $"cluster-{volume.Id}",

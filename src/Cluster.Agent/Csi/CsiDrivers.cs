@@ -86,7 +86,7 @@ internal sealed partial class CsiDrivers(CsiFiles files, TimeProvider timeProvid
 
     private sealed record Watched(CsiSocket Socket, CancellationTokenSource Ending, Task Probing);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "the CSI driver {Driver} {Version} answers in task {TaskId}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "the CSI driver {Driver} {Version} is running in task {TaskId}")]
     private static partial void LogFound(ILogger logger, string driver, string version, TaskId taskId);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "the CSI driver in task {TaskId} cannot be used: {Reason}")]

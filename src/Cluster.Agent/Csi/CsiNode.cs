@@ -101,12 +101,12 @@ public sealed class CsiNode : IAsyncDisposable
         await turn.Gate.WaitAsync(ct);
         try
         {
-            if ((request.Incarnation, call.Number).CompareTo(turn.Newest) < 0) return CsiResult.Failed("a newer call has overtaken this one");
+            if ((request.Incarnation, call.Number).CompareTo(turn.Newest) < 0) return CsiResult.Failed("a newer call has superseded this one");
             turn.Newest = (request.Incarnation, call.Number);
             if (call.Kind == CsiCallKind.Unmount && !await CloseAsync(volume.Id, call.Timeout / 2, ct))
                 return CsiResult.Failed("a container still uses the volume");
             if (_drivers.Find(volume.Spec.Driver, call.IsOfNode) is not var (socket, driver))
-                return CsiResult.Failed($"the driver {volume.Spec.Driver} does not answer");
+                return CsiResult.Failed($"the driver {volume.Spec.Driver} does not respond");
             CallOptions options = new(deadline: _timeProvider.GetUtcNow().UtcDateTime + call.Timeout, cancellationToken: CancellationToken.None);
             return await new CsiCaller(socket, driver, _files, volume, request.Secrets, options).RunAsync();
         }
@@ -116,7 +116,7 @@ public sealed class CsiNode : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            return CsiResult.Failed(e is ObjectDisposedException ? "the driver has ended" : e.Message);
+            return CsiResult.Failed(e is ObjectDisposedException ? "the driver has exited" : e.Message);
         }
         finally
         {
@@ -143,7 +143,7 @@ public sealed class CsiNode : IAsyncDisposable
     private static CsiResult ResultOf(RpcException e, CsiCall call) => new()
     {
         Error = e.StatusCode == StatusCode.DeadlineExceeded
-            ? $"the driver did not answer within {GoDuration.Format(call.Timeout)}"
+            ? $"the driver did not respond within {GoDuration.Format(call.Timeout)}"
             : $"{e.StatusCode}: {e.Status.Detail}",
         IsRefused = e.StatusCode is StatusCode.InvalidArgument or StatusCode.OutOfRange or StatusCode.ResourceExhausted
             or StatusCode.Unimplemented or StatusCode.NotFound,

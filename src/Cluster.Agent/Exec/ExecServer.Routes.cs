@@ -40,7 +40,7 @@ internal sealed partial class ExecServer
             catch (SocketException e)
             {
                 throw new RuntimeException(
-                    $"the connection to port {request.Port} broke: {e.Message}", IsTemporary: true, e);
+                    $"the connection to port {request.Port} was interrupted: {e.Message}", IsTemporary: true, e);
             }
             finally
             {

@@ -40,7 +40,7 @@ internal sealed partial class ExecServer(
     public void Start(ManagerMessage.ImageRequest request) =>
         Start(_images, request.ExecId, $"sending a part of image {request.Part.Reference} to another node", async (client, ct) =>
         {
-            if (images is null) throw new RuntimeException("this node has no images for others", IsTemporary: false);
+            if (images is null) throw new RuntimeException("this node does not serve images to other nodes", IsTemporary: false);
             await images.SendAsync(request.Part, piece => client.WriteAsync(ContainerStream.Stdout, piece, ct), ct);
             return 0;
         });
@@ -53,7 +53,7 @@ internal sealed partial class ExecServer(
             return 0;
         });
 
-    public void Start(ManagerMessage.UsageRequest request) => Start(_work, request.ExecId, "reporting what containers use", async (client, ct) =>
+    public void Start(ManagerMessage.UsageRequest request) => Start(_work, request.ExecId, "reporting container resource usage", async (client, ct) =>
     {
         Api.V1.TaskUsages first = new() { Machine = MachineUsageReader.Read(timeProvider.GetUtcNow()) };
         await client.WriteAsync(ContainerStream.Stdout, first.ToByteArray(), ct);
@@ -69,9 +69,9 @@ internal sealed partial class ExecServer(
 
     /// <summary>Questions are counted separately, so that open dashboards cannot block an exec.</summary>
     public void Start(ManagerMessage.Question question, Insight.NodeInsight? insight) =>
-        Start(_questions, question.ExecId, "answering a question of a manager", async (client, ct) =>
+        Start(_questions, question.ExecId, "handling a query from a manager", async (client, ct) =>
         {
-            if (insight is null) throw new RuntimeException("this node records nothing", IsTemporary: false);
+            if (insight is null) throw new RuntimeException("this node does not record metrics", IsTemporary: false);
             foreach (byte[] part in (await insight.AnswerAsync(question.Asked, ct)).ToByteArray().Chunk(AnswerBytes))
                 await client.WriteAsync(ContainerStream.Stdout, part, ct);
             return 0;

@@ -105,7 +105,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
     /// <exception cref="RuntimeException">The containers cannot be listed.</exception>
     public async Task WriteMetricsAsync(MetricsText text, CancellationToken ct)
     {
-        text.Gauge("cluster_agent_connected", "1 while a manager serves this node.", ConnectedManager is null ? 0 : 1);
+        text.Gauge("cluster_agent_connected", "1 while this node is connected to a manager.", ConnectedManager is null ? 0 : 1);
         if (_sessions is null) return;
         IReadOnlyList<TaskAssignment> assigned = await ListAssignedAsync(ct);
         IReadOnlyList<ContainerFigures> tasks = await ContainerFigures.ReadAsync(
@@ -330,10 +330,11 @@ public sealed partial class AgentHost(AgentHostOptions options)
             + "containers keep running, and the agent manages them again when a manager sends its assignments")]
     private static partial void LogStateDamaged(ILogger logger, string path, string damage);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "the agent cannot write its state file {Path}, and waits: {Reason}; containers keep running")]
+    [LoggerMessage(Level = LogLevel.Error, Message =
+        "the agent cannot write its state file {Path} and is waiting: {Reason}; containers keep running")]
     private static partial void LogNotStored(ILogger logger, string path, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot list the containers of this node, and tries again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot list the containers of this node and will retry: {Reason}")]
     private static partial void LogNotListed(ILogger logger, string reason);
 }
 

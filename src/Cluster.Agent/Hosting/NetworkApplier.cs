@@ -95,6 +95,6 @@ internal sealed partial class NetworkApplier(AgentHostOptions options, Cancellat
         return completed;
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "the agent could not apply the network configuration of the managers, and tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "the agent could not apply the network configuration from the managers and will retry")]
     private static partial void LogNotApplied(ILogger logger, Exception exception);
 }

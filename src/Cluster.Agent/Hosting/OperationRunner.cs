@@ -140,7 +140,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
     private static void Refuse(IEnumerable<TaskCompletionSource<IReadOnlyList<string>>> asked)
     {
         foreach (TaskCompletionSource<IReadOnlyList<string>> answer in asked)
-            answer.TrySetException(new RuntimeException("the node's agent was stopped meanwhile", IsTemporary: true));
+            answer.TrySetException(new RuntimeException("the node's agent was stopped during the operation", IsTemporary: true));
     }
 
     private async Task ReconcileAsync(IReadOnlyList<NetworkRequest> wanted, TaskCompletionSource<IReadOnlyList<string>>[] asked)
@@ -189,9 +189,9 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Operation} of task {TaskId} failed (temporary: {IsTemporary}): {Reason}")]
     private static partial void LogFailed(ILogger logger, string operation, TaskId taskId, bool isTemporary, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Operation} of task {TaskId} failed unexpectedly; the agent tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Operation} of task {TaskId} failed unexpectedly; the agent will retry")]
     private static partial void LogBroken(ILogger logger, Exception exception, string operation, TaskId taskId);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "the agent could not reconcile the networks of this node, and tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "the agent could not reconcile the networks of this node and will retry")]
     private static partial void LogNotReconciled(ILogger logger, Exception exception);
 }

@@ -30,7 +30,7 @@ public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProv
         catch (RpcException e)
         {
             ct.ThrowIfCancellationRequested();
-            throw new RuntimeException($"no manager says what it knows of {name}: {e.Status.Detail}", IsTemporary: true, e);
+            throw new RuntimeException($"cannot look up {name} on a manager: {e.Status.Detail}", IsTemporary: true, e);
         }
     }
 
@@ -68,7 +68,7 @@ public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProv
         }
         catch (Exception e) when (!ct.IsCancellationRequested && timeout.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
-            throw new RuntimeException("another node that has it sends nothing", IsTemporary: true, e);
+            throw new RuntimeException("another node that has it is not sending data", IsTemporary: true, e);
         }
         catch (RpcException e)
         {

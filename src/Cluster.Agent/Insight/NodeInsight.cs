@@ -76,7 +76,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
                 { Ways: { } ways } => (await InTurnAsync(
                     _tracingTurn, () => sources.TraceAsync([.. ways.Ports.Select(PortOf)], ways.Arriving, ct), ct))
                     .ToProto(),
-                _ => throw new RuntimeException("this node does not know that question", IsTemporary: false),
+                _ => throw new RuntimeException("this node does not support this query", IsTemporary: false),
             };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -204,6 +204,6 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
         _failure = e.Message;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the figures of this node have a gap: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the metrics of this node have a gap: {Reason}")]
     private static partial void LogNotRecorded(ILogger logger, string reason);
 }

@@ -60,7 +60,7 @@ internal static class ContainerMetrics
 {
     public static void Write(MetricsText text, IReadOnlyList<ContainerFigures> containers)
     {
-        text.Counter("cluster_container_cpu_seconds_total", "Processor time.", Of(row => row.Usage.Cpu.TotalSeconds));
+        text.Counter("cluster_container_cpu_seconds_total", "CPU time used by the container.", Of(row => row.Usage.Cpu.TotalSeconds));
         text.Gauge("cluster_container_memory_bytes",
             "Memory in use, excluding cache that the kernel can reclaim at once.", Of(row => row.Usage.MemoryBytes));
         text.Gauge(
@@ -68,8 +68,8 @@ internal static class ContainerMetrics
             Of(row => row.Usage.MemoryLimitBytes > 0 ? row.Usage.MemoryLimitBytes : null));
         text.Counter("cluster_container_network_receive_bytes_total", "Bytes received over all networks.", Of(row => row.Usage.ReceivedBytes));
         text.Counter("cluster_container_network_transmit_bytes_total", "Bytes sent over all networks.", Of(row => row.Usage.SentBytes));
-        text.Counter("cluster_container_block_read_bytes_total", "Read from disks.", Of(row => row.Usage.ReadBytes));
-        text.Counter("cluster_container_block_written_bytes_total", "Written to disks.", Of(row => row.Usage.WrittenBytes));
+        text.Counter("cluster_container_block_read_bytes_total", "Bytes read from block devices.", Of(row => row.Usage.ReadBytes));
+        text.Counter("cluster_container_block_written_bytes_total", "Bytes written to block devices.", Of(row => row.Usage.WrittenBytes));
         text.Gauge("cluster_container_processes", "Processes and threads.", Of(row => row.Usage.Processes));
         text.Gauge(
             "cluster_container_connections", "Incoming TCP connections to the container, through published ports and networks.",

@@ -59,7 +59,7 @@ public sealed record HealthCheckConfig
         if (test.Count > 1 && test[0] == Shell) return (shell.Count > 0 ? shell : DefaultShell).Concat(test.Skip(1)).ToValueList();
         throw new RuntimeException(
             $"health check: the test '{string.Join(' ', test)}' is not one of '{None}', '{Program}' with a program and its arguments, "
-                + $"and '{Shell}' with a line for the shell",
+                + $"and '{Shell}' with a shell command",
             IsTemporary: false);
     }
 

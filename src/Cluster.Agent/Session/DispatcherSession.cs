@@ -65,7 +65,7 @@ internal sealed class DispatcherSession : IDispatcherSession
         catch (Exception e) when (impatience.IsCancellationRequested
             && e is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })
         {
-            throw new SessionLostException($"the manager did not answer within {timeout.TotalSeconds:0} s", e);
+            throw new SessionLostException($"the manager did not respond within {timeout.TotalSeconds:0} s", e);
         }
 
         Welcome = SessionCodec.ToModel(_call.ResponseStream.Current.Welcome);

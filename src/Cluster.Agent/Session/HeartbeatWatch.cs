@@ -22,6 +22,6 @@ internal sealed class HeartbeatWatch(Func<long?> bytesReceived, Action<string> g
     private async Task CheckAsync(long before, TimeSpan timeout, CancellationToken ct)
     {
         await Task.WhenAny(Task.Delay(timeout, time, ct));
-        if (!ct.IsCancellationRequested && bytesReceived() == before) giveUp($"the manager did not answer within {timeout.TotalSeconds:0} s");
+        if (!ct.IsCancellationRequested && bytesReceived() == before) giveUp($"the manager did not respond within {timeout.TotalSeconds:0} s");
     }
 }

@@ -87,10 +87,10 @@ internal sealed class ClusterAttachments(IIdSource ids, TimeProvider timeProvide
             return !_wanted.TryGetValue(id, out ContainerAttachment? now) || given?.Request == now.Request;
         }, Timeout, ct);
         if (!isAnswered && TellManagers is null)
-            throw new RuntimeException($"network {names} not found on this machine, which is in no cluster", IsTemporary: false);
+            throw new RuntimeException($"network {names} not found on this machine, which is not part of a cluster", IsTemporary: false);
         if (!isAnswered)
             throw new RuntimeException(
-                $"Could not attach to network {names}: no manager has answered within {Timeout.TotalSeconds:0} s: try again when one does",
+                $"Could not attach to network {names}: no manager has responded within {Timeout.TotalSeconds:0} s: try again when one does",
                 IsTemporary: true);
         if (given is { Obstacle.Length: > 0 }) throw new RuntimeException(given.Obstacle, IsTemporary: false);
     }

@@ -331,7 +331,7 @@ internal sealed partial class ContainerController(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Step} of container {Name} ({TaskId}) failed; clusterd tries again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Step} of container {Name} ({TaskId}) failed; clusterd will retry: {Reason}")]
     private static partial void LogFailed(ILogger logger, string step, string name, TaskId taskId, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "clusterd stopped forwarding the output of container {Name} ({TaskId}): {Reason}")]

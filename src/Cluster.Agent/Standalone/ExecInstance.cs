@@ -27,7 +27,7 @@ internal sealed class ExecInstance(string id, TaskId container, ExecStart start,
     {
         State before = _state;
         if (before.WasStarted || Interlocked.CompareExchange(ref _state, before with { WasStarted = true }, before) != before)
-            throw new RuntimeException($"command {id} was run already: create another one", IsTemporary: false);
+            throw new RuntimeException($"command {id} has already run: create another one", IsTemporary: false);
         int exitCode = HealthResult.NotRun;
         tell($"exec_start: {string.Join(' ', start.Command)}", Labels.Empty);
         try

@@ -76,9 +76,9 @@ internal abstract class LocalFiles<TId, T>(string directory)
 
     private T Read(ReadOnlySpan<byte> file)
     {
-        if (file.Length < HeaderBytes || !file.StartsWith(Magic)) throw new InvalidDataException("it does not begin as such a file does");
+        if (file.Length < HeaderBytes || !file.StartsWith(Magic)) throw new InvalidDataException("it has an invalid file header");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(file[Magic.Length..]);
-        if (version != Version) throw new InvalidDataException($"it has format version {version}, and this program knows only {Version}");
+        if (version != Version) throw new InvalidDataException($"it has format version {version}, and this program supports only {Version}");
         ReadOnlySpan<byte> content = file[HeaderBytes..];
         if (BinaryPrimitives.ReadUInt32LittleEndian(file[(Magic.Length + 4)..]) != Crc32C.Of(content))
             throw new InvalidDataException("its checksum is wrong");

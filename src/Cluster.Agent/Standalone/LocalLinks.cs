@@ -21,7 +21,7 @@ internal static class LocalLinks
             {
                 if (others.FirstOrDefault(other => !container.Spec.Links.Contains(new LocalLink(other.Name, link.Alias))
                     && NamesOf(other, network, others).Contains(link.Alias)) is { } known)
-                    return ClusterError.Invalid($"{text}: container {known.Name} is found as {link.Alias} there: use another name");
+                    return ClusterError.Invalid($"{text}: container {known.Name} already has the alias {link.Alias} there: use another name");
             }
         }
 

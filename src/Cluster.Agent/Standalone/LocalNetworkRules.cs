@@ -33,7 +33,7 @@ internal static class LocalNetworkRules
         Subnet ipv6 = !spec.IsDualStack ? default : spec.Ipv6Subnet.IsNone ? DualStack.Beside(subnet.Value) : spec.Ipv6Subnet;
         IEnumerable<Subnet> known = networks.Select(static other => other.Ipv6Subnet).Where(static other => !other.IsNone);
         if (!ipv6.IsNone && known.Append(DualStack.Reserved).Any(ipv6.Overlaps))
-            return ClusterError.FailedPrecondition($"subnet {ipv6} overlaps one that this machine has already: give another one");
+            return ClusterError.FailedPrecondition($"subnet {ipv6} overlaps an existing subnet on this machine: give another one");
         return new NetworkRecord
         {
             Id = id, Meta = new ObjectMeta(0, 0, now, now), Spec = spec, Vni = 0, Subnet = subnet.Value, Ipv6Subnet = ipv6,
@@ -65,7 +65,7 @@ internal static class LocalNetworkRules
 
             if (found.Error is { } missing)
                 return ClusterError.Invalid( // not found means the image
-                    $"{missing.Message}, which is in no cluster: 'cluster network create --driver bridge' creates one");
+                    $"{missing.Message}, which is not part of a cluster: 'cluster network create --driver bridge' creates one");
             NetworkRecord network = found.Value;
             if (attachments.Exists(other => other.Id == network.Id)) return ClusterError.Invalid($"network {network.Spec.Name} is given twice");
             AttachedAddress present = container.Addresses.FirstOrDefault(own => own.NetworkId == network.Id);

@@ -41,7 +41,7 @@ internal sealed partial class StandaloneContainerService
         IAsyncStreamReader<WriteContainerFilesRequest> requestStream, ServerCallContext context)
     {
         CancellationToken ct = context.CancellationToken;
-        if (!await requestStream.MoveNext(ct)) throw ClusterError.Invalid("the first message must say into which container").ToRpcException();
+        if (!await requestStream.MoveNext(ct)) throw ClusterError.Invalid("the first message must specify the container").ToRpcException();
         WriteContainerFilesRequest first = requestStream.Current;
         return await GuardAsync(() => WithFilesAsync(first.Container, async (container, files) =>
         {

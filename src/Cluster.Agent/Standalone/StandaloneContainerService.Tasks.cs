@@ -18,7 +18,7 @@ internal sealed partial class StandaloneContainerService
         containers.Find(name).Error?.Kind == ErrorKind.NotFound ? containers.Tasks.Find(name) : null;
 
     private static RpcException NotForTasks(StandaloneContainer task) => ClusterError.FailedPrecondition(
-        $"container {task.Name} is a task of the cluster, which keeps it as its service says: change the service, "
+        $"container {task.Name} is a task managed by a service: update the service, "
         + "or stop the container to get a new one").ToRpcException();
 
     /// <summary>Answers when the agent has seen the end. The restart policy of the service decides the rest.</summary>
@@ -37,7 +37,7 @@ internal sealed partial class StandaloneContainerService
         if (task.Status.State == LocalState.Created)
         {
             throw ClusterError.FailedPrecondition(
-                $"container {task.Name} is a task of the cluster that has not started yet: change its service")
+                $"container {task.Name} is a service task that has not started yet: update its service")
                 .ToRpcException();
         }
 

@@ -237,7 +237,7 @@ internal sealed partial class StandaloneContainerService(StandaloneContainers co
     private static async Task<ExecStart> BeginAsync(IAsyncStreamReader<Api.V1.ExecInput> inputs, ServerCallContext context) =>
         await inputs.MoveNext(context.CancellationToken) && inputs.Current.Start is { } start
             ? start
-            : throw ClusterError.Invalid("the first message must say what is wanted").ToRpcException();
+            : throw ClusterError.Invalid("the first message must contain the build request").ToRpcException();
 
     /// <summary>
     /// Sends the result as the last response, then waits for the client to end the call: a pending read would consume

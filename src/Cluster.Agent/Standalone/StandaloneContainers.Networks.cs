@@ -122,7 +122,7 @@ public sealed partial class StandaloneContainers
                 && other.Container.NetworkOwner == controller.Container.Id) is { } user)
             {
                 return ClusterError.FailedPrecondition(
-                    $"container {user.Container.Name} runs on the network of {controller.Container.Name}: stop it first");
+                    $"container {user.Container.Name} shares the network of {controller.Container.Name}: stop it first");
             }
 
             NetworkAttachment? ofCluster = Complete(controller.Container).Spec.Networks.Zip(controller.Container.Spec.Networks)

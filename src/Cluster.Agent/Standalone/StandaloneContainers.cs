@@ -249,7 +249,7 @@ public sealed partial class StandaloneContainers : IDisposable
         }
         catch (TimeoutException e)
         {
-            throw new RuntimeException("containerd does not answer yet: see the log of clusterd", IsTemporary: true, e);
+            throw new RuntimeException("containerd does not respond yet: see the log of clusterd", IsTemporary: true, e);
         }
     }
 
@@ -300,6 +300,6 @@ public sealed partial class StandaloneContainers : IDisposable
     [LoggerMessage(Level = LogLevel.Error, Message = "container {TaskId} cannot be managed: its file in {Directory} cannot be read: {Reason}")]
     private static partial void LogUnreadable(ILogger logger, TaskId taskId, string directory, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the containers of 'cluster run' wait for containerd: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the containers of 'cluster run' are waiting for containerd: {Reason}")]
     private static partial void LogNotListed(ILogger logger, string reason);
 }

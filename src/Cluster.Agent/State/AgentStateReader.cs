@@ -19,12 +19,12 @@ internal static class AgentStateReader
     {
         if (file.IsEmpty) return Nothing(damage: null);
         if (file.Length < StateFileFormat.PreambleBytes || !file.Span.StartsWith(StateFileFormat.Magic))
-            return Nothing("it does not begin as a state file does");
+            return Nothing("it has an invalid file header");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(file.Span[StateFileFormat.Magic.Length..]);
         if (version is not (StateFileFormat.Version or FormerStateFormat.Version))
         {
             throw new AgentStateException(
-                $"the agent's state file has format version {version}; this program knows up to {StateFileFormat.Version}: "
+                $"the agent's state file has format version {version}; this program supports up to {StateFileFormat.Version}: "
                     + "use the program that wrote it, or a newer one");
         }
 
@@ -71,7 +71,7 @@ internal static class AgentStateReader
     {
         if (found == expected) return;
         throw new AgentStateException(
-            $"the agent's state file is of node {found.NodeId} of cluster {found.ClusterId}, but this is node {expected.NodeId} of cluster "
+            $"the agent's state file belongs to node {found.NodeId} of cluster {found.ClusterId}, but this is node {expected.NodeId} of cluster "
             + $"{expected.ClusterId}: point --state-dir to this node's own directory, or remove the file");
     }
 

@@ -55,8 +55,8 @@ internal sealed class HealthMonitor(HealthCheckConfig plan, ClusterTime startedA
     /// <summary>Returns the user-facing message for a failed check.</summary>
     public string Explain(HealthResult result)
     {
-        string late = result.ExitCode is null ? $"the health check did not end within {GoDuration.Format(Plan.Timeout)}" : "";
-        if (result.Output.Length == 0) return late.Length > 0 ? late : $"the health check ended with exit code {result.ExitCode}";
+        string late = result.ExitCode is null ? $"the health check timed out after {GoDuration.Format(Plan.Timeout)}" : "";
+        if (result.Output.Length == 0) return late.Length > 0 ? late : $"the health check failed with exit code {result.ExitCode}";
         return late.Length > 0 ? $"{late}: {result.Output}" : result.Output;
     }
 

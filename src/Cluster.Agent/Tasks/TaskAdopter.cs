@@ -97,7 +97,7 @@ internal sealed class TaskAdopter(TaskStore store, TaskController machine, Agent
         bool isLost = machine.IsAdopted && observed is TaskState.Starting or TaskState.Running && !task.MayRun
             && task.Presence != ContainerPresence.Started;
         if (isLost) store.Enter(task, TaskState.Failed, "lost", now, Adoption.Gone);
-        else store.Enter(task, observed, observed.IsTerminal() ? "ended by the managers" : task.Status.Message, now, pid: task.Status.Pid);
+        else store.Enter(task, observed, observed.IsTerminal() ? "stopped by the managers" : task.Status.Message, now, pid: task.Status.Pid);
     }
 
     private void RemoveUnknown(AssignmentStore assignments, ClusterTime now)

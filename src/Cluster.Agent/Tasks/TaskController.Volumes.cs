@@ -24,7 +24,7 @@ internal sealed partial class TaskController
         {
             if (task is { MayRun: true, IsEnding: false } && Volumes.FindExpired(task, now) is { } volume)
             {
-                task.Verdict = $"{LeaseEnded}: no majority of the managers has answered, and {volume} may fail over";
+                task.Verdict = $"{LeaseEnded}: no majority of the managers has responded, and {volume} may fail over";
                 Advance(task, now);
             }
             else if (_waitingForVolumes.Remove(task.Id))

@@ -163,7 +163,7 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
 
         if (_ports.TakeOrFindHeld(task.Id, PortsOf(task)) is { } port)
         {
-            store.Explain(task, $"waiting for port {port.PublishedPort}/{port.Protocol}", "another task on this node is giving it back");
+            store.Explain(task, $"waiting for port {port.PublishedPort}/{port.Protocol}", "another task on this node is releasing it");
             return;
         }
 
@@ -264,7 +264,7 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
     private bool WaitsForPredecessor(StoredTask task)
     {
         if (!store.All.Any(other => other is { IsEnding: true, MayRun: true } && AreOfOneSlot(other, task))) return false;
-        store.Explain(task, "waiting for the end of the task before it", "it still runs on this node");
+        store.Explain(task, "waiting for the previous task to stop", "it is still running on this node");
         return true;
     }
 

@@ -30,7 +30,7 @@ internal sealed class TaskTemplateExpander(AgentCoreOptions node, TaskAssignment
         if (expanded.Error is { } error) return error with { Message = $"{field}: {error.Message}" };
         _left -= expanded.Value.Length;
         return _left >= 0 ? expanded : ClusterError.Invalid(
-            $"{field} and the texts before it: more than {SpecLimits.MaxTotalText} characters once the placeholders are filled in");
+            $"{field} and the preceding fields: more than {SpecLimits.MaxTotalText} characters once the placeholders are filled in");
     }
 
     /// <summary>Expands a secret or config. Errors never show its content.</summary>

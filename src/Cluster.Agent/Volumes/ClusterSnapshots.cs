@@ -41,7 +41,7 @@ public sealed class ClusterSnapshots(Func<ChannelBase?> open, TimeProvider timeP
         {
             string reason = e is RpcException failure && !silence.IsCancellationRequested
                 ? failure.Status.Detail
-                : "the other node sends nothing";
+                : "the other node is not sending data";
             throw new RuntimeException(reason, IsTemporary: true, e);
         }
         catch (RpcException)

@@ -29,7 +29,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
         if (request.Action is V1.VolumeAction.Take or V1.VolumeAction.RemoveSnapshot
             && VolumeSnapshotNames.IsCopy(request.Snapshot))
             throw new RuntimeException(
-                "snapshots whose names begin with copy- belong to copies and moves", IsTemporary: false);
+                "snapshots whose names begin with copy- are reserved for copies and moves", IsTemporary: false);
         await (request.Action switch
         {
             V1.VolumeAction.List => AnswerAsync(client, await ListAsync(request, ct), ct),
@@ -95,7 +95,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
         if ((await files.TakeAsync(volume, name, ct)).IsConsistent) return;
         await files.RemoveAsync(volume, name, ct);
         throw new RuntimeException(
-            $"volume {volume} changes too much to be copied at one moment without reflinks: stop its containers first",
+            $"volume {volume} changes too much to be copied consistently without reflinks: stop its containers first",
             IsTemporary: false);
     }
 
@@ -139,7 +139,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
                     if (input is ExecInput.Typed typed) await content.WriteAsync(typed.Data, ending.Token);
                 }
 
-                throw new RuntimeException("the archive did not arrive completely", IsTemporary: true);
+                throw new RuntimeException("the archive is incomplete", IsTemporary: true);
             },
             readAsync, ending);
     }

@@ -171,16 +171,16 @@ internal sealed partial class VolumeRunner(
         public void Report((long Done, long Total) value) => _last = value.ToTuple();
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "volume {Volume}: {Action} {Name} has failed: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "volume {Volume}: {Action} {Name} failed: {Reason}")]
     private static partial void LogFailed(ILogger logger, VolumeAction action, string volume, string name,
         string reason);
 
     [LoggerMessage(
-        Level = LogLevel.Debug, Message = "volume {Volume}: {Action} {Name} has ended after {Seconds:0.00} s")]
+        Level = LogLevel.Debug, Message = "volume {Volume}: {Action} {Name} finished after {Seconds:0.00} s")]
     private static partial void LogEnded(ILogger logger, VolumeAction action, string volume, string name,
         double seconds);
 
     [LoggerMessage(Level = LogLevel.Error,
-        Message = "the agent cannot tell the watchdog of volumes about its leases, and waits: {Reason}")]
+        Message = "the agent cannot send its leases to the volume watchdog and is waiting: {Reason}")]
     private static partial void LogNotGuarded(ILogger logger, string reason);
 }

@@ -79,5 +79,5 @@ public static class ServiceChange
     private static ClusterError ChangedMeanwhile(string name, V1.UpdateStatus? update) => ClusterError.FailedPrecondition(
         update is { State: V1.UpdateState.RollbackStarted }
             ? $"service {name} has just begun to roll back ({update.Message}): 'cluster service history {name}' shows to which revision"
-            : $"service {name} was changed by somebody else at the same time: check it first, then roll back again if you still want to");
+            : $"service {name} was changed by another user at the same time: check it first, then roll back again if you still want to");
 }

@@ -249,5 +249,5 @@ public static class CsiCodec
 
     /// <summary>The enumerations on the wire are those of the model, after their unspecified value.</summary>
     private static T Known<T>(T value, string field) where T : struct, Enum =>
-        Enum.IsDefined(value) ? value : throw new CodecException(field, "has a value that this version does not know");
+        Enum.IsDefined(value) ? value : throw new CodecException(field, "has a value that this version does not support");
 }

@@ -128,7 +128,7 @@ public static class SpecCodec
 
     public static ExternalAuthority ToModel(this V1.ExternalCa proto) => proto.Protocol == ExternalAuthority.Protocol
         ? new ExternalAuthority(proto.Url, proto.RootCertificateDer.ToModel())
-        : throw new CodecException("protocol", $"'{proto.Protocol}' is not known; the only allowed value is {ExternalAuthority.Protocol}");
+        : throw new CodecException("protocol", $"unknown protocol '{proto.Protocol}'; the only allowed value is {ExternalAuthority.Protocol}");
 
     private static TimeSpan SpanOr(long ticks, TimeSpan absent) => ticks == 0 ? absent : TimeSpan.FromTicks(ticks);
 }

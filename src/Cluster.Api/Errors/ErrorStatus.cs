@@ -31,9 +31,9 @@ public static class RpcErrorText
 {
     public static string Of(RpcException e) => e.StatusCode switch
     {
-        StatusCode.Unavailable => $"the cluster does not answer: {Detail(e)}; it may have no leader at the moment, try again",
-        StatusCode.DeadlineExceeded => "the cluster did not answer in time; the request may still take effect: check before trying again",
-        StatusCode.Unimplemented when e.Status.Detail.Length == 0 => "the daemon does not know this command: is it an older version?",
+        StatusCode.Unavailable => $"the cluster does not respond: {Detail(e)}; it may have no leader at the moment, try again",
+        StatusCode.DeadlineExceeded => "the cluster did not respond in time; the request may still take effect: check before trying again",
+        StatusCode.Unimplemented when e.Status.Detail.Length == 0 => "the daemon does not support this command: is it an older version?",
         _ => Detail(e),
     };
 

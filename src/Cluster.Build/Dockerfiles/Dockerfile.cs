@@ -42,7 +42,7 @@ internal sealed partial record Dockerfile(IReadOnlyList<Instruction> Arguments, 
     {
         if (LogicalLines.DirectiveOf(text, "syntax") is { } syntax && !OwnSyntax().IsMatch(syntax))
             throw Instruction.Wrong(
-                1, $"the frontend {syntax} does not run here: write '# syntax=docker/dockerfile:1'");
+                1, $"the frontend {syntax} is not supported: write '# syntax=docker/dockerfile:1'");
     }
 
     /// <param name="target">The name or number of a stage; empty: the last.</param>

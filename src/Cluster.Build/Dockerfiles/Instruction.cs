@@ -80,12 +80,12 @@ internal sealed partial record Instruction(int Line, string Keyword, IReadOnlyDi
             written.Add(new Words('\\', static _ => null).Split(rest)[0][2..]);
             string[] flag = written[^1].Split('=', 2);
             if (!known.Contains(flag[0], StringComparer.Ordinal))
-                throw Wrong(line.Number, $"{keyword} has no flag --{flag[0]} here");
+                throw Wrong(line.Number, $"{keyword} does not support the flag --{flag[0]}");
             bool isSwitch = Switches.Contains(flag[0], StringComparer.Ordinal);
             flags[flag[0]] = flag.Length > 1 ? flag[1] : isSwitch ? "true"
                 : throw Wrong(line.Number, $"--{flag[0]} needs a value: --{flag[0]}=…");
             if (isSwitch && ParseSwitch(flags[flag[0]]) is null)
-                throw Wrong(line.Number, $"--{flag[0]} is true or false");
+                throw Wrong(line.Number, $"--{flag[0]} must be true or false");
             rest = rest[(written[^1].Length + 2)..].TrimStart();
         }
 

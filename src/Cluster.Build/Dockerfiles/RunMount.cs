@@ -75,7 +75,7 @@ internal sealed partial record RunMount
                 {
                     "shared" => false,
                     "locked" or "private" => true,
-                    var other => throw options.Wrong($"sharing={other} is none of shared, locked and private"),
+                    var other => throw options.Wrong($"sharing={other} is not one of shared, locked and private"),
                 },
             },
             "tmpfs" => mount with
@@ -86,7 +86,7 @@ internal sealed partial record RunMount
             },
             "secret" => Secret(mount, options),
             "ssh" => throw options.Wrong("SSH agents are not forwarded: mount the key with type=secret and --secret"),
-            _ => throw options.Wrong($"the type {type} is none of bind, cache, secret and tmpfs"),
+            _ => throw options.Wrong($"the type {type} is not one of bind, cache, secret and tmpfs"),
         };
         options.RefuseRest(type);
         return mount.Target != "/" ? mount : throw options.Wrong("the target cannot be /: set target, or a WORKDIR");
@@ -145,7 +145,7 @@ internal sealed partial record RunMount
             : value.Length > 0 ? value : otherwise;
 
         public bool? Switch(string name) => !_values.Remove(name, out string? value) ? null
-            : Instruction.ParseSwitch(value ?? "true") ?? throw Wrong($"{name} is true or false");
+            : Instruction.ParseSwitch(value ?? "true") ?? throw Wrong($"{name} must be true or false");
 
         public int Number(string name) =>
             int.TryParse(Text(name, "0"), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number

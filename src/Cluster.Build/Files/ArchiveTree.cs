@@ -137,7 +137,7 @@ internal sealed class ArchiveTree : IDisposable
     {
         if (entry.EntryType is TarEntryType.GlobalExtendedAttributes) return;
         string[] parts = entry.Name.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(static part => part != ".").ToArray();
-        if (parts.Contains("..")) throw new RuntimeException($"the archive has a file outside of itself: {entry.Name}", IsTemporary: false);
+        if (parts.Contains("..")) throw new RuntimeException($"the archive has a file outside its root: {entry.Name}", IsTemporary: false);
         for (int i = 1; i < parts.Length; i++)
             _entries.TryAdd(string.Join('/', parts, 0, i), new PaxTarEntry(TarEntryType.Directory, "directory") { Mode = UsualMode });
         if (parts.Length == 0) return;

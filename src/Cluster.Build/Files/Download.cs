@@ -41,14 +41,14 @@ internal static class Download
 
             using HttpResponseMessage answer =
                 await client.GetAsync(address, HttpCompletionOption.ResponseHeadersRead, ended.Token);
-            if (!answer.IsSuccessStatusCode) throw Failed($"the server answers with status {(int)answer.StatusCode}");
+            if (!answer.IsSuccessStatusCode) throw Failed($"the server responded with status {(int)answer.StatusCode}");
             await using Stream content = await answer.Content.ReadAsStreamAsync(ended.Token);
             using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             byte[] buffer = new byte[BufferBytes];
             long room = DiskBudget.Of(directory);
             while (await content.ReadAsync(buffer, ended.Token) is > 0 and var count)
             {
-                if ((room -= count) < 0) throw Failed("the file has no room on the disk of this node");
+                if ((room -= count) < 0) throw Failed("there is not enough disk space for the file on this node");
                 silent.CancelAfter(Silence);
                 hash.AppendData(buffer, 0, count);
                 await file.WriteAsync(buffer.AsMemory(0, count), ct);
@@ -67,7 +67,7 @@ internal static class Download
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            throw Failed("the server does not answer");
+            throw Failed("the server does not respond");
         }
         finally
         {

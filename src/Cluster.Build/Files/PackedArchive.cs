@@ -57,7 +57,7 @@ internal static class PackedArchive
         catch (MissingProgramException e)
         {
             throw new RuntimeException(
-                $"the archive is packed with {program}, which this node lacks: 'apt install {package}' adds it",
+                $"the archive is compressed with {program}, which this node lacks: 'apt install {package}' adds it",
                 IsTemporary: false, e);
         }
     }

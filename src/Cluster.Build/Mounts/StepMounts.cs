@@ -68,7 +68,7 @@ internal sealed class StepMounts(string diskParent, string memoryParent) : IDisp
         RunMount cache, CopySource? first, DateTimeOffset now, CancellationToken ct)
     {
         if (first is not null && !first.Files.IsDirectory(first.Path))
-            throw new RuntimeException($"the source of the cache {cache.Id} is no directory", IsTemporary: false);
+            throw new RuntimeException($"the source of the cache {cache.Id} is not a directory", IsTemporary: false);
         string path = first is null ? NewDirectory(diskParent, _onDisk) : await UnpackAsync(first, now, ct);
         Interop.ChangeLinkOwner(path, cache.Uid, cache.Gid);
         File.SetUnixFileMode(path, cache.Mode);

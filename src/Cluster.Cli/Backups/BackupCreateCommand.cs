@@ -25,14 +25,14 @@ internal sealed class BackupCreateCommand : CliCommand
         _recipients = Texts(
             "--recipient", "Encrypt the backup for this public key (age1…, as age-keygen prints it); can be repeated", "-r");
         _passphrase = Text(PassphraseInput.Flag, "Encrypt the backup with the passphrase in this file, or - for standard input");
-        _plain = Switch("--plain", "Do not encrypt the file: whoever gets it controls the cluster");
+        _plain = Switch("--plain", "Do not encrypt the file: anyone who has it can control the cluster");
         _file = One("FILE", "File to write; it must not exist yet");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string path = flags.GetRequiredValue(_file);
-        if (File.Exists(path)) throw new CliException($"{path} exists: choose another name");
+        if (File.Exists(path)) throw new CliException($"{path} already exists: choose another name");
         IAgeRecipient[] recipients = await FindRecipientsAsync(flags, ct);
         await WholeFile.WriteAsync(path, replaces: false, WholeFile.Private, async file =>
         {

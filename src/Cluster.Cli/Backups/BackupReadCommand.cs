@@ -15,7 +15,7 @@ internal abstract class BackupReadCommand : CliCommand
     {
         _identity = Text("--identity", "File with a recipient's secret key, as age-keygen writes it");
         _passphrase = Text(PassphraseInput.Flag, "File with the passphrase, or - for standard input (default: prompt for it)");
-        _file = One("FILE", "A backup");
+        _file = One("FILE", "Backup file");
     }
 
     protected async Task<BackupFile> OpenAsync(ParseResult flags, CancellationToken ct)
@@ -34,7 +34,7 @@ internal abstract class BackupReadCommand : CliCommand
                 throw new CliException($"{path} is encrypted with a passphrase: leave out --identity");
             case { HasPassphrase: true }:
                 bool isRight = backup.Unlock(await FindPassphrasesAsync(path, passphrase, ct));
-                return isRight ? backup : throw new CliException($"this is not the passphrase of {path}");
+                return isRight ? backup : throw new CliException($"incorrect passphrase for {path}");
             default:
                 if (identity is null || passphrase is not null)
                     throw new CliException(
@@ -48,7 +48,7 @@ internal abstract class BackupReadCommand : CliCommand
     {
         if (file is not null) return await PassphraseInput.ReadAllAsync(Context, file, ct);
         return Context.IsInputTerminal
-            ? [PassphraseInput.Ask(Context, $"Passphrase of {path}: ")]
+            ? [PassphraseInput.Ask(Context, $"Passphrase for {path}: ")]
             : throw new CliException($"{path} is encrypted with a passphrase, and there is no terminal to prompt on: give {PassphraseInput.Flag}");
     }
 

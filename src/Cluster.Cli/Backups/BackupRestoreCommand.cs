@@ -50,7 +50,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
                 + "  here:         cluster node rm --force NODE    (prints how to add its labels again)\n"
                 + "  on the node:  cluster node leave --force      (stops its tasks)\n"
                 + "  on the node:  the command that 'cluster node join-token worker' prints here\n"
-                + "Switch old managers on one at a time: together they would lead the old cluster again. Each returns as a worker.\n"
+                + "Start the old managers one at a time: together they would restore the old cluster's quorum. Each returns as a worker.\n"
                 + "For about 20 seconds, lists still show the nodes and tasks of the backup. "
                 + "If this machine was a node before, remove its old entry (such as m1-2) with 'cluster node rm'.");
     }

@@ -41,7 +41,7 @@ internal static class PassphraseInput
     public static Passphrase AskForNew(CliContext context)
     {
         string? first = context.ReadSecret("Passphrase for the backup: ");
-        if (first != context.ReadSecret("The same again: ")) throw new CliException("the passphrases do not match: nothing was written");
+        if (first != context.ReadSecret("Confirm the passphrase: ")) throw new CliException("the passphrases do not match: nothing was written");
         return Of(first ?? "");
     }
 

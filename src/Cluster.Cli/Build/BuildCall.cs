@@ -47,7 +47,7 @@ internal sealed class BuildCall(BuildStart start, BuildContext files)
         start.Contexts.Any(context => context.HasDirectory && context.Directory == wanted.Directory)
             ? new BuildContext(wanted.Directory, dockerfile: "")
                 { HasOnlyRules = wanted.Paths is [IgnoreRules.FileName] }
-            : throw new CliException($"the build asks for {wanted.Directory}, which is none of its contexts");
+            : throw new CliException($"the build asks for {wanted.Directory}, which is not one of its contexts");
 
     /// <summary>The stream stays open only if the build can ask for further directories.</summary>
     private Task SendAsync(

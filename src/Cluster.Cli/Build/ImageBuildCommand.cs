@@ -19,17 +19,17 @@ internal sealed class ImageBuildCommand : CliCommand
     {
         _directory = One("DIRECTORY", "Build context: the directory with the Dockerfile and the files to copy, except those in .dockerignore");
         _tags = Texts("--tag", "Name of the image; without one, the image has only an id", "-t");
-        _file = Text("--file", "The Dockerfile, in the directory (default: DIRECTORY/Dockerfile)", "-f");
+        _file = Text("--file", "Path of the Dockerfile in the build context (default: DIRECTORY/Dockerfile)", "-f");
         _arguments = Texts("--build-arg", "NAME=value for an ARG of the Dockerfile, or NAME to use this shell's value");
         _labels = Texts("--label", "Label for the image, key=value");
-        _target = Text("--target", "Build stage to build (default: the last)");
+        _target = Text("--target", "Target build stage (default: the last)");
         _isNew = Switch("--no-cache", "Do not use the build cache");
         _isPulled = Switch("--pull", "Always pull the newest base images");
         _quiet = Switch("--quiet", "Print only the image id", "-q");
-        _secrets = Texts("--secret", "For RUN --mount=type=secret: id=NAME,src=FILE or id=NAME,env=VARIABLE");
+        _secrets = Texts("--secret", "Secret for RUN --mount=type=secret: id=NAME,src=FILE or id=NAME,env=VARIABLE");
         _platform = Text("--platform", "Fail unless this is the machine's platform, such as linux/amd64");
         _network = Text("--network", "Network of the RUN steps: default, host or none");
-        _contexts = Texts("--build-context", "For FROM and --from: NAME=DIRECTORY or NAME=docker-image://IMAGE");
+        _contexts = Texts("--build-context", "Additional build context for FROM and --from: NAME=DIRECTORY or NAME=docker-image://IMAGE");
         _hosts = Texts("--add-host", "Add an entry to /etc/hosts of the RUN steps, name:address");
         NotBuilt("--ssh", "--output", "--memory");
     }
@@ -37,7 +37,7 @@ internal sealed class ImageBuildCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string directory = Path.GetFullPath(flags.GetRequiredValue(_directory));
-        if (!Directory.Exists(directory)) throw new CliException($"there is no directory '{directory}': give the one with the Dockerfile");
+        if (!Directory.Exists(directory)) throw new CliException($"no such directory '{directory}': specify the one with the Dockerfile");
         BuildStart start = new()
         {
             Dockerfile = FileIn(directory, flags.GetValue(_file) ?? Path.Combine(directory, "Dockerfile")),
@@ -78,7 +78,7 @@ internal sealed class ImageBuildCommand : CliCommand
             return new() { Name = name, Image = source[Image.Length..] };
         return Directory.Exists(source)
             ? new() { Name = name, Directory = Path.GetFullPath(source) }
-            : throw new CliException($"--build-context {text}: there is no directory '{source}'");
+            : throw new CliException($"--build-context {text}: no such directory '{source}'");
     }
 
     /// <summary>As in Docker, an id alone names a variable, or else a file.</summary>

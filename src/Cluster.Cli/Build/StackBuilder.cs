@@ -66,12 +66,12 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
         foreach (ComposeProblem warning in build.Warnings) context.Error.WriteLine($"warning: {warning}");
         if (build.Errors.Count > 0) throw new CliException(string.Join("; ", build.Errors));
         if (!Directory.Exists(build.Context))
-            throw new CliException($"service {build.Service}: there is no directory {build.Context} (build.context)");
+            throw new CliException($"service {build.Service}: no such directory {build.Context} (build.context)");
         if (build.InlineDockerfile is null && !File.Exists(build.Dockerfile))
-            throw new CliException($"service {build.Service}: there is no file {build.Dockerfile} (build.dockerfile)");
+            throw new CliException($"service {build.Service}: no such file {build.Dockerfile} (build.dockerfile)");
         if (build.Contexts.FirstOrDefault(static one => !one.IsImage && !Directory.Exists(one.Source)) is { } missing)
             throw new CliException(
-                $"service {build.Service}: there is no directory {missing.Source} (build.additional_contexts)");
+                $"service {build.Service}: no such directory {missing.Source} (build.additional_contexts)");
     }
 
     /// <returns>The digest of the image.</returns>

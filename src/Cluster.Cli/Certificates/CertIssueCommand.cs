@@ -28,7 +28,7 @@ internal sealed class CertIssueCommand : CliCommand
         _role = Text("--role",
             "reader (read-only), operator (changes workloads; the default) or administrator (grants access, sees keys, takes backups)");
         _expiry = Text("--expiry", "Validity period, such as 720h, at most that of your own certificate (default: same as node certificates)");
-        _output = Text("--output", "The file to write (default: NAME.cluster.pem, or NAME.p12 for a browser)", "-o");
+        _output = Text("--output", "Output file (default: NAME.cluster.pem, or NAME.p12 for a browser)", "-o");
         _browser = Switch(
             "--browser",
             "Write a PKCS#12 file for browsers and print its password; for the dashboard that managers serve with 'clusterd --dashboard-addr'");
@@ -39,7 +39,7 @@ internal sealed class CertIssueCommand : CliCommand
     {
         string name = flags.GetRequiredValue(_name);
         string path = flags.GetValue(_output) ?? (flags.GetValue(_browser) ? $"{name}.p12" : $"{name}.cluster.pem");
-        if (File.Exists(path)) throw new CliException($"{path} exists: choose another name with --output");
+        if (File.Exists(path)) throw new CliException($"{path} already exists: choose another name with --output");
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         IssueUserCertificateRequest request = new()
         {
@@ -64,8 +64,8 @@ internal sealed class CertIssueCommand : CliCommand
         byte[] content = identity.ToPkcs12(password);
         await WholeFile.WriteAsync(path, replaces: true, WholeFile.Private, file => file.WriteAsync(content).AsTask());
         await Context.Error.WriteLineAsync(
-            $"The browser asks for its password: {password}\n"
-                + "The browser warns once for each manager that it does not know the site: continue.");
+            $"The browser will ask for its password: {password}\n"
+                + "The browser shows a certificate warning once for each manager: accept it to continue.");
     }
 
     private static UserRole ParseRole(string? text) => text?.ToLowerInvariant() switch
@@ -73,6 +73,6 @@ internal sealed class CertIssueCommand : CliCommand
         null or "operator" => UserRole.Operator,
         "reader" => UserRole.Reader,
         "administrator" => UserRole.Administrator,
-        _ => throw new CliException($"role '{text}' is not known: you can use reader, operator and administrator"),
+        _ => throw new CliException($"unknown role '{text}': you can use reader, operator and administrator"),
     };
 }

@@ -20,7 +20,7 @@ internal static class ExternalCaSyntax
         foreach (string part in text.Split(',', StringSplitOptions.TrimEntries))
         {
             int equals = part.IndexOf('=', StringComparison.Ordinal);
-            if (equals < 1) throw new CliException($"external-ca '{text}': '{part}' is not key=value; expected is {Form}");
+            if (equals < 1) throw new CliException($"external-ca '{text}': '{part}' is not key=value; expected {Form}");
             string value = part[(equals + 1)..];
             switch (part[..equals].ToLowerInvariant())
             {
@@ -34,7 +34,7 @@ internal static class ExternalCaSyntax
                     external.RootCertificateDer = PemFile.ReadCertificate(value);
                     break;
                 default:
-                    throw new CliException($"external-ca '{text}': '{part[..equals]}' is not known; expected is {Form}");
+                    throw new CliException($"external-ca '{text}': unknown key '{part[..equals]}'; expected {Form}");
             }
         }
 
@@ -42,6 +42,6 @@ internal static class ExternalCaSyntax
             throw new CliException($"external-ca '{text}': protocol={ExternalAuthority.Protocol} is required; no other protocol is supported");
         return Uri.TryCreate(external.Url, UriKind.Absolute, out Uri? url) && url.Scheme == Uri.UriSchemeHttps
             ? external
-            : throw new CliException($"external-ca '{text}': url=https://… is needed");
+            : throw new CliException($"external-ca '{text}': url=https://… is required");
     }
 }

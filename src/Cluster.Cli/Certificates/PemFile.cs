@@ -19,7 +19,7 @@ internal static class PemFile
         }
         catch (CryptographicException e)
         {
-            throw new CliException($"{path} holds no certificate in PEM: {e.Message}");
+            throw new CliException($"{path} contains no PEM certificate: {e.Message}");
         }
     }
 
@@ -28,7 +28,7 @@ internal static class PemFile
     {
         string pem = Read(path);
         if (pem.Contains("ENCRYPTED", StringComparison.Ordinal))
-            throw new CliException($"{path} holds an encrypted key: give it unencrypted, as 'openssl pkcs8 -topk8 -nocrypt' writes it");
+            throw new CliException($"{path} contains an encrypted key: give it unencrypted, as 'openssl pkcs8 -topk8 -nocrypt' writes it");
         try
         {
             using ECDsa key = ECDsa.Create();
@@ -51,7 +51,7 @@ internal static class PemFile
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new CliException($"{path} holds no ECDSA or RSA key in PEM");
+            throw new CliException($"{path} contains no PEM-encoded ECDSA or RSA key");
         }
     }
 

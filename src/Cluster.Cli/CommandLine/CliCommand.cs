@@ -153,7 +153,7 @@ internal abstract class CliCommand : Command
     {
         OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled } => "interrupted",
         RpcException failure => RpcErrorText.Of(failure),
-        CodecException => $"the daemon's answer is not understood ({e.Message}): are 'cluster' and 'clusterd' the same version?",
+        CodecException => $"cannot parse the daemon's response ({e.Message}): are 'cluster' and 'clusterd' the same version?",
         CliException or IOException or UnauthorizedAccessException => e.Message,
         _ => null,
     };
@@ -169,7 +169,7 @@ internal abstract class CliCommand : Command
 /// <summary>Flags of Docker that do nothing here. A missing one is refused by name, and a needless one gets a note.</summary>
 internal static class UnsupportedFlag
 {
-    public const string Marker = "is not built yet", WindowsMarker = "is not supported";
+    public const string Marker = "is not implemented", WindowsMarker = "is not supported";
 
     private const string NeedlessMarker = "is not needed";
 

@@ -74,7 +74,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new NetworkRemoveCommand(context), new NetworkPruneCommand(context),
             NetworkConnectCommand.Connect(context), NetworkConnectCommand.Disconnect(context), new NetworkVerifyCommand(context),
         ]),
-        Noun("route", "Manage routes: the names under which the nodes answer for services on ports 80 and 443", () =>
+        Noun("route", "Manage HTTP routing: forward requests on ports 80 and 443 to services by host name", () =>
             [new RouteListCommand(context), new RouteInspectCommand(context), new RouteConfigCommand(context)]),
         Files(SecretKind.Secret, "Manage secrets: confidential files for containers"),
         Files(SecretKind.Config, "Manage configs: non-confidential files for containers"),
@@ -96,7 +96,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new VolumeCreateCommand(context), new VolumeListCommand(context), new VolumeInspectCommand(context),
             new VolumeCopyCommand(context), new VolumeSaveCommand(context), new VolumeLoadCommand(context),
             Group(
-                "snapshot", "Keep the files of a volume as they are at one moment",
+                "snapshot", "Manage volume snapshots",
                 new SnapshotCreateCommand(context), new SnapshotListCommand(context), new SnapshotRemoveCommand(context)),
             new VolumeRestoreCommand(context),
             Group(
@@ -109,7 +109,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),
         Noun("backup", "Back up and restore the cluster state", () =>
             [new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context)]),
-        Noun("cert", "Identities of people", () => [new CertIssueCommand(context)]),
+        Noun("cert", "Manage user certificates", () => [new CertIssueCommand(context)]),
         Noun("context", "Manage contexts: saved connections to other clusters", () =>
             [new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)]),
         Noun("debug", "Show internal state for troubleshooting", () =>

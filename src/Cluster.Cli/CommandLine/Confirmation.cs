@@ -9,7 +9,7 @@ internal static class Confirmation
         await context.Error.FlushAsync(ct);
         using StreamReader input = new(context.OpenInput());
         string? answer = await input.ReadLineAsync(ct);
-        if (answer is null) throw new CliException("the prompt got no answer, so nothing was removed: use --force to skip it");
+        if (answer is null) throw new CliException("no confirmation was given, so nothing was removed: use --force to skip the prompt");
         if (answer.Trim().ToLowerInvariant() is not ("y" or "yes")) throw new CliException("nothing was removed");
     }
 }

@@ -43,12 +43,12 @@ internal static class DockerWords
     /// <param name="words">The command line, from its first word.</param>
     public static string? Answer(IReadOnlyList<string> words)
     {
-        if (words is ["swarm", var verb, ..]) return $"'swarm {verb}' is 'cluster node {verb}' here";
+        if (words is ["swarm", var verb, ..]) return $"unknown command 'swarm {verb}': use 'cluster node {verb}'";
         if (words is ["container", _, ..]) words = [.. words.Skip(1)];
         foreach (string word in new[] { string.Join(' ', words.Take(2)), words[0] })
         {
-            if (Commands.TryGetValue(word, out string? command)) return $"'{word}' is '{command}' here";
-            if (Missing.TryGetValue(word, out string? instead)) return $"there is no '{word}' here: {instead}";
+            if (Commands.TryGetValue(word, out string? command)) return $"unknown command '{word}': use '{command}'";
+            if (Missing.TryGetValue(word, out string? instead)) return $"unknown command '{word}': {instead}";
         }
 
         return null;

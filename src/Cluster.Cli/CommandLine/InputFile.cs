@@ -18,12 +18,12 @@ internal static class InputFile
     /// device.</param>
     public static async Task<byte[]> ReadAsync(CliContext context, string path, int maxBytes, CancellationToken ct)
     {
-        if (path != StandardInput && !File.Exists(path)) throw new CliException($"there is no file '{path}': give a path, or - for standard input");
+        if (path != StandardInput && !File.Exists(path)) throw new CliException($"no such file '{path}': give a path, or - for standard input");
         await using Stream stream = path == StandardInput ? context.OpenInput() : File.OpenRead(path);
         byte[] buffer = new byte[maxBytes + 1];
         int count = await stream.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct);
         return count <= maxBytes
             ? buffer[..count]
-            : throw new CliException($"{(path == StandardInput ? "standard input" : path)} has more than the {maxBytes} bytes that are allowed");
+            : throw new CliException($"{(path == StandardInput ? "standard input" : path)} exceeds the limit of {maxBytes} bytes");
     }
 }

@@ -6,7 +6,7 @@ namespace Cluster.Cli.CommandLine;
 /// <summary>A time as Docker's <c>--since</c> takes it: RFC 3339, also without a zone, seconds since 1970, or a duration before now.</summary>
 internal static class PointInTime
 {
-    public const string Forms = "2026-01-02T15:04:05 (with Z: in UTC), seconds since 1970, or a duration before now such as 10m";
+    public const string Forms = "2026-01-02T15:04:05 (add Z for UTC), a Unix timestamp, or a relative duration such as 10m";
 
     /// <summary>Returns none if the flag was not given.</summary>
     public static ClusterTime Parse(string flag, string? text, TimeProvider time)

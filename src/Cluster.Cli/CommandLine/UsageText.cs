@@ -51,7 +51,7 @@ internal static class CommandPath
 internal sealed class HelpCommand : Command
 {
     public HelpCommand(CliContext context)
-        : base("help", "Show how a command is used: cluster help service create")
+        : base("help", "Show help for a command, such as: cluster help service create")
     {
         Argument<string[]> command = new("COMMAND")
         {
@@ -65,9 +65,9 @@ internal sealed class HelpCommand : Command
 /// <summary>Builds the error for an unknown command or flag, with a suggestion.</summary>
 internal static class UnknownWord
 {
-    public static string DescribeFlag(string flag, Command command) => $"flag {flag} is not known{Suggestion(flag, command.Options)}";
+    public static string DescribeFlag(string flag, Command command) => $"unknown flag {flag}{Suggestion(flag, command.Options)}";
 
-    public static string DescribeCommand(string word, Command command) => $"'{word}' is not known here{Suggestion(word, command.Subcommands)}";
+    public static string DescribeCommand(string word, Command command) => $"unknown command '{word}'{Suggestion(word, command.Subcommands)}";
 
     private static string Suggestion(string typed, IEnumerable<Symbol> known)
     {
@@ -75,6 +75,6 @@ internal static class UnknownWord
         string? meant = names.FirstOrDefault(name => typed.Length > 2
             && (name.StartsWith(typed, StringComparison.Ordinal) || typed.StartsWith(name, StringComparison.Ordinal)));
         meant ??= NearestName.Of(typed, names);
-        return meant is null ? "" : $": do you mean {meant}?";
+        return meant is null ? "" : $": did you mean {meant}?";
     }
 }

@@ -14,7 +14,7 @@ internal static class WaitTimeout
 
     public static Option<TimeSpan?> CreateTimeout() => new("--timeout")
     {
-        Description = "Wait at most this long, such as 2m; the cluster continues afterwards",
+        Description = "Maximum time to wait, such as 2m; the operation continues after the timeout",
         CustomParser = result =>
         {
             Result<TimeSpan> timeout = GoDuration.Parse(result.Tokens[0].Value);
@@ -40,8 +40,8 @@ internal static class WaitTimeout
         catch (Exception e) when (ending.IsCancellationRequested
             && e is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })
         {
-            string why = ct.IsCancellationRequested ? "no longer waiting" : $"not done within {GoDuration.Format(timeout!.Value)}";
-            throw new CliException($"{why}; the cluster goes on with {goesOn}");
+            string why = ct.IsCancellationRequested ? "no longer waiting" : $"timed out after {GoDuration.Format(timeout!.Value)}";
+            throw new CliException($"{why}; the cluster continues {goesOn}");
         }
     }
 }

@@ -6,7 +6,7 @@ internal sealed class CompletionCommand : CliCommand
     private readonly Argument<string> _shell;
 
     public CompletionCommand(CliContext context)
-        : base(context, "completion", "Print the shell script for Tab completion of commands, flags and names: "
+        : base(context, "completion", "Print the shell script for tab completion of commands, flags and names: "
             + "for bash 'source <(cluster completion bash)', in ~/.bashrc")
     {
         _shell = One("SHELL", "bash, zsh or fish");
@@ -20,7 +20,7 @@ internal sealed class CompletionCommand : CliCommand
             "bash" => Bash,
             "zsh" => Zsh,
             "fish" => Fish,
-            _ => throw new CliException($"shell '{shell}' is not known: you can use bash, zsh and fish"),
+            _ => throw new CliException($"unknown shell '{shell}': you can use bash, zsh and fish"),
         });
     }
 

@@ -15,10 +15,10 @@ internal static class ConnectionChoice
     /// <summary>Returns the flags that all commands have. A flag keeps its command tree alive, so each tree gets its own.</summary>
     public static Option[] CreateFlags() =>
     [
-        Flag(Socket, $"The daemon's unix socket (default: ${CliContext.SocketVariable}, else {CliContext.DefaultSocket})"),
-        Flag(Context, $"Context to use (default: ${ContextVariable}, else that of 'cluster context use', else this machine's daemon)"),
+        Flag(Socket, $"Unix socket of the daemon (default: ${CliContext.SocketVariable}, or {CliContext.DefaultSocket})"),
+        Flag(Context, $"Context to use (default: ${ContextVariable}, then the one set by 'cluster context use', then this machine's daemon)"),
         Flag(Identity, "Identity file from 'cluster cert issue', to use instead of a context"),
-        Flag(Host, "Addresses of managers, HOST:PORT,HOST:PORT (default: those in the identity or context)", "-H"),
+        Flag(Host, "Manager addresses, HOST:PORT,HOST:PORT (default: those in the identity or context)", "-H"),
     ];
 
     public static DaemonConnection Open(ParseResult flags, CliContext context)
@@ -35,7 +35,7 @@ internal static class ConnectionChoice
         ContextStore contexts = new(context.Environment);
         name ??= socket is not null ? ContextStore.Default : NotEmpty(context.Environment(ContextVariable)) ?? contexts.Current;
         if (name == ContextStore.Default && hosts is not null)
-            throw new CliException("--host needs an identity: give --identity FILE too ('cluster cert issue' makes one), or a context");
+            throw new CliException("--host needs an identity: give --identity FILE too ('cluster cert issue' creates one), or a context");
         if (name == ContextStore.Default) return new DaemonConnection(context, socket ?? CliContext.DefaultSocket);
         return new DaemonConnection(context, name, () => At(contexts.Load(name), hosts));
     }
@@ -75,7 +75,7 @@ internal static class ConnectionChoice
             hosts.Add(host);
         }
 
-        return hosts.Count > 0 ? hosts : throw new CliException("--host: an address is needed");
+        return hosts.Count > 0 ? hosts : throw new CliException("--host: an address is required");
     }
 }
 

@@ -115,7 +115,7 @@ internal sealed class DaemonConnection : ClusterConnection
         catch (CryptographicException e)
         {
             throw new CliException(
-                $"the identity of {_contextName} is damaged ({e.Message}): take another copy of the file, or a new one from 'cluster cert issue'");
+                $"the identity of {_contextName} is damaged ({e.Message}): use another copy of the file, or a new one from 'cluster cert issue'");
         }
 
         return new RpcChannel(new RpcChannelOptions { Address = FirstReachable(identity.Managers), Tls = tls });
@@ -138,14 +138,14 @@ internal sealed class DaemonConnection : ClusterConnection
             }
         }
 
-        throw new CliException($"no manager of the context answers ({string.Join(", ", managers)}): is the network up, and port 2377/tcp open?");
+        throw new CliException($"no manager of the context responds ({string.Join(", ", managers)}): is the network up, and port 2377/tcp open?");
     }
 
     private string? WhyNobodyListens()
     {
         if (_distrust is { } reason)
         {
-            return $"the manager that answered is not trusted: {reason}. If the cluster's root CA was rotated, "
+            return $"the manager that responded is not trusted: {reason}. If the cluster's root CA was rotated, "
                 + $"context {_contextName} needs a new identity: 'cluster cert issue' on a manager, "
                 + "then 'cluster context rm' and 'cluster context create' here";
         }

@@ -38,8 +38,8 @@ internal static class NotAContainerHint
         "stop" or "kill" => $"'cluster service scale {name}=0' stops its tasks",
         "restart" => $"'cluster service update --force {name}' restarts its tasks",
         "inspect" => $"'cluster service inspect {name}' shows it",
-        "attach" => $"'cluster service logs -f {name}' shows what its tasks print",
-        "stats" => $"'cluster service stats {name}' shows what its tasks use",
+        "attach" => $"'cluster service logs -f {name}' shows its logs",
+        "stats" => $"'cluster service stats {name}' shows the resource usage of its tasks",
         "port" => $"'cluster service inspect --pretty {name}' shows its ports",
         _ => $"'cluster service ps {name}' shows its tasks",
     };
@@ -47,12 +47,12 @@ internal static class NotAContainerHint
     private static string OfTask(string verb, string name, string service) => verb switch
     {
         "rm" or "stop" or "kill" =>
-            $"'cluster task kill {name}' ends it, and its service starts another one; "
+            $"'cluster task kill {name}' kills it, and its service starts another one; "
             + $"'cluster service scale {service}=NUMBER' changes how many there are",
         "restart" => $"'cluster service update --force {service}' restarts the tasks of its service",
-        "attach" => $"'cluster service logs -f {name}' shows what it prints",
-        "stats" => $"'cluster service stats {service}' shows what it uses",
-        "cp" => $"'cluster task exec {name} tar -c PATH' prints files of it as an archive",
+        "attach" => $"'cluster service logs -f {name}' shows its logs",
+        "stats" => $"'cluster service stats {service}' shows its resource usage",
+        "cp" => $"'cluster task exec {name} tar -c PATH' exports its files as an archive",
         _ => $"'cluster task inspect {name}' shows it",
     };
 }

@@ -6,7 +6,7 @@ namespace Cluster.Cli.Containers;
 internal sealed class CgroupFlags
 {
     private readonly Option<int?> _cpuShares =
-        new("--cpu-shares", "-c") { Description = "CPU share relative to other containers (default: 1024)" };
+        new("--cpu-shares", "-c") { Description = "CPU shares (relative weight) (default: 1024)" };
 
     private readonly Option<int?> _cpuPeriod = new("--cpu-period") { Description = "CPU period for --cpu-quota, in microseconds; --cpus sets both" };
     private readonly Option<int?> _cpuQuota = new("--cpu-quota") { Description = "CPU time allowed in each period, in microseconds" };
@@ -14,7 +14,7 @@ internal sealed class CgroupFlags
     private readonly Option<string> _memoryNodes = new("--cpuset-mems") { Description = "Memory nodes that the container may use, such as 0,1" };
 
     private readonly Option<int?> _ioWeight =
-        new("--blkio-weight") { Description = "Disk share relative to other containers, from 10 to 1000" };
+        new("--blkio-weight") { Description = "Block I/O weight relative to other containers, from 10 to 1000" };
 
     private readonly (Option<string[]> Option, DeviceRateKind Kind)[] _rates =
     [

@@ -18,7 +18,7 @@ internal sealed class ContainerAttachCommand : CliCommand
         _container = One(ContainerText.Argument, ContainerText.Form);
         _noInput = Switch("--no-stdin", "Do not attach standard input");
         NotBuiltSince("Ctrl-P Ctrl-Q detaches from a container that has a terminal", "--detach-keys");
-        NotBuiltSince("Ctrl-C always stops the container; 'cluster logs -f' only shows what it prints", "--sig-proxy");
+        NotBuiltSince("Ctrl-C always stops the container; 'cluster logs -f' only follows its logs", "--sig-proxy");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -36,7 +36,7 @@ internal sealed class ContainerListCommand : CliCommand
         _all = Switch("--all", "Also show containers that are not running", "-a");
         _filter = Texts("--filter", "Show only containers with key=value: id, name (a pattern, such as ^web$), label, status, health", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Names}} {{.Status}}'");
-        _noTrunc = Switch("--no-trunc", "Do not shorten ids and commands");
+        _noTrunc = Switch("--no-trunc", "Do not truncate ids and commands");
         _quiet = Switch("--quiet", "Print only ids", "-q");
         Add(_last = new Option<int?>("--last", "-n") { Description = "Show only the last N containers created, running or not" });
         _latest = Switch("--latest", "Show only the latest container created, running or not", "-l");
@@ -103,7 +103,7 @@ internal sealed class ContainerInspectCommand : CliCommand
     private readonly Option<bool> _size;
 
     public ContainerInspectCommand(CliContext context)
-        : base(context, "inspect", "Show the details of containers on this machine")
+        : base(context, "inspect", "Show detailed information about containers on this machine")
     {
         _format = Text("--format", "json, or a TEMPLATE such as '{{.State.Status}}'", "-f");
         _containers = OneOrMore(ContainerText.Argument, ContainerText.Form);
@@ -217,7 +217,7 @@ internal sealed class ContainerRenameCommand : CliCommand
         : base(context, "rename", "Rename a container on this machine")
     {
         _container = One(ContainerText.Argument, ContainerText.Form);
-        _name = One("NAME", "The new one");
+        _name = One("NAME", "New name");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -233,10 +233,10 @@ internal static class ContainerText
     public const string Argument = "CONTAINER", Form = "Container name, id or id prefix, as shown by 'cluster ps'";
 
     /// <summary>The texts for arguments that also accept a task.</summary>
-    public const string OrTask = "CONTAINER|TASK", OrTaskForm = Form + "; or a task of the cluster, such as web.1";
+    public const string OrTask = "CONTAINER|TASK", OrTaskForm = Form + "; or a cluster task, such as web.1";
 
     /// <inheritdoc cref="OrTask"/>
-    public const string OrService = "CONTAINER|SERVICE", OrServiceForm = Form + "; or a service or task of the cluster";
+    public const string OrService = "CONTAINER|SERVICE", OrServiceForm = Form + "; or a service or cluster task";
 
     public const string ImageAndCommand = "IMAGE [COMMAND] [ARG...]";
 }

@@ -22,7 +22,7 @@ internal sealed class ContainerCommitCommand : CliCommand
             Description = "Name of the image (default: none, only an id)", Arity = ArgumentArity.ZeroOrOne,
         });
         _author = Text("--author", "Author, such as 'Ada <ada@example.org>'", "-a");
-        _message = Text("--message", "What was changed", "-m");
+        _message = Text("--message", "Commit message", "-m");
         _changes = Texts("--change", "Dockerfile instruction to apply, such as 'CMD [\"web\"]'; can be repeated", "-c");
         _pause = new Option<bool>("--pause", "-p")
         {

@@ -22,18 +22,18 @@ internal sealed class ContainerCopyCommand : CliCommand
         : base(context, "cp", "Copy files from or to a container on this machine, running or not: "
             + "cluster cp web:/etc/nginx .   or   cluster cp site.conf web:/etc/nginx/")
     {
-        _source = One("SOURCE", "CONTAINER:PATH, or a path of this machine, or - for an archive (tar) from standard input");
+        _source = One("SOURCE", "CONTAINER:PATH, or a local path, or - to read a tar archive from standard input");
         _target = One("TARGET", "Destination; - writes a tar archive to standard output");
         _archive = Switch("--archive", "Preserve user and group ids", "-a");
         _followLink = Switch("--follow-link", "Follow the source if it is a symbolic link", "-L");
-        _quiet = Switch("--quiet", "Do not say how much was copied", "-q");
+        _quiet = Switch("--quiet", "Do not print the amount copied", "-q");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         CopyPlace source = CopyPlace.Parse(flags.GetRequiredValue(_source)), target = CopyPlace.Parse(flags.GetRequiredValue(_target));
         if (source.IsLocal == target.IsLocal)
-            throw new CliException("one side must be CONTAINER:PATH, and the other a path of this machine, such as 'cluster cp web:/data .'");
+            throw new CliException("one side must be CONTAINER:PATH, and the other a local path, such as 'cluster cp web:/data .'");
         try
         {
             long copied = source.IsLocal ? await SendAsync(flags, daemon, source, target, ct) : await ReceiveAsync(flags, daemon, source, target, ct);
@@ -59,7 +59,7 @@ internal sealed class ContainerCopyCommand : CliCommand
         string path = Path.GetFullPath(source.Path);
         if (flags.GetValue(_followLink) && File.ResolveLinkTarget(path, returnFinalTarget: true) is { } linked) path = linked.FullName;
         bool isDirectory = Directory.Exists(path) && (new FileInfo(path).LinkTarget is null || source.IsContent);
-        if (!isDirectory && !File.Exists(path) && new FileInfo(path).LinkTarget is null) throw new CliException($"there is no {source}");
+        if (!isDirectory && !File.Exists(path) && new FileInfo(path).LinkTarget is null) throw new CliException($"no such file: {source}");
         CopyPlace found = source.IsContent ? source : source with { Path = path };
         (string directory, string name) = target.Receive(found, isDirectory, await LookAsync(daemon, target, ct));
         long copied = 0;
@@ -107,7 +107,7 @@ internal sealed class ContainerCopyCommand : CliCommand
 
         bool? isThere = Directory.Exists(target.Path) ? true : File.Exists(target.Path) ? false : null;
         (string directory, string name) = target.Receive(source, (file.Mode & TypeMask) == DirectoryType, isThere);
-        if (!Directory.Exists(directory)) throw new CliException($"there is no directory '{directory}'");
+        if (!Directory.Exists(directory)) throw new CliException($"no such directory: '{directory}'");
         ArchiveReceiver receiver = new(
             Path.GetFullPath(Path.Combine(directory, name)), skipped: source.IsContent ? 0 : 1, flags.GetValue(_archive));
         await WrittenContent.PassAsync(archive => CopyAsync(reading.ResponseStream, archive, ct), archive => receiver.UnpackAsync(archive, ct));

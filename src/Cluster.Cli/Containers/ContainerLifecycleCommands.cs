@@ -75,8 +75,8 @@ internal sealed class ContainerStopCommand : CliCommand
     {
         _isRestart = isRestart;
         _containers = OneOrMore(ContainerText.Argument, ContainerText.Form);
-        _time = new Option<int?>("--time", "-t") { Description = "Seconds between the stop signal and SIGKILL (default: "
-            + "the container's setting, else 10)" };
+        _time = new Option<int?>("--time", "-t") { Description = "Seconds to wait before killing the container (default: "
+            + "the container's setting, or 10)" };
         Add(_time);
     }
 

@@ -18,12 +18,12 @@ internal sealed class ContainerLogsCommand : CliCommand
     public ContainerLogsCommand(CliContext context)
         : base(context, "logs", "Show the logs of a container on this machine, or of a service or task")
     {
-        _follow = Switch("--follow", "Keep printing new lines until the container has ended", "-f");
-        _tail = Text("--tail", "Show only the last lines (default: all)", "-n");
+        _follow = Switch("--follow", "Follow log output until the container exits", "-f");
+        _tail = Text("--tail", "Number of lines to show from the end of the logs (default: all)", "-n");
         _since = Text("--since", $"Show logs since this time: {PointInTime.Forms}");
         _until = Text("--until", "Show logs before this time, in the same formats as --since");
-        _timestamps = Switch("--timestamps", "Show when each line was printed", "-t");
-        _details = Switch("--details", "Show the labels and variables that --log-opt labels=... and env=... name");
+        _timestamps = Switch("--timestamps", "Show timestamps", "-t");
+        _details = Switch("--details", "Show the labels and variables selected by --log-opt labels=... and env=...");
         _container = One(ContainerText.OrService, ContainerText.OrServiceForm);
     }
 

@@ -12,12 +12,12 @@ internal sealed class ContainerPortCommand : CliCommand
     private readonly Argument<string?> _port;
 
     public ContainerPortCommand(CliContext context)
-        : base(context, "port", "Show where the ports of a container are published on this machine")
+        : base(context, "port", "List the port mappings of a container on this machine")
     {
         _container = One(ContainerText.Argument, ContainerText.Form);
         _port = Added(new Argument<string?>("PORT")
         {
-            Description = "Only one port of the container, such as 80 or 53/udp (default: all)", Arity = ArgumentArity.ZeroOrOne,
+            Description = "Show only this container port, such as 80 or 53/udp (default: all)", Arity = ArgumentArity.ZeroOrOne,
         });
     }
 

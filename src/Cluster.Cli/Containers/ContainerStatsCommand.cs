@@ -19,15 +19,15 @@ internal sealed class ContainerStatsCommand : CliCommand
     private readonly Argument<string[]> _containers;
 
     public ContainerStatsCommand(CliContext context)
-        : base(context, "stats", "Show CPU, memory, network and disk use of containers on this machine; "
+        : base(context, "stats", "Show CPU, memory, network and disk usage of containers on this machine; "
             + "'cluster service stats' shows those of services")
     {
         _containers = Added(new Argument<string[]>(ContainerText.Argument)
         {
-            Description = ContainerText.Form + " (default: all that run)", Arity = ArgumentArity.ZeroOrMore,
+            Description = ContainerText.Form + " (default: all running containers)", Arity = ArgumentArity.ZeroOrMore,
         });
         _noStream = Switch("--no-stream", "Print once and exit");
-        _noTrunc = Switch("--no-trunc", "Do not shorten ids");
+        _noTrunc = Switch("--no-trunc", "Do not truncate ids");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.CPUPerc}}'");
         NotNeededSince("only running containers use resources", "--all", "-a");
     }
@@ -72,7 +72,7 @@ internal sealed class ContainerTopCommand : CliCommand
     private readonly Argument<string> _container;
 
     public ContainerTopCommand(CliContext context)
-        : base(context, "top", "Show the processes in a container on this machine, or of a task of the cluster") =>
+        : base(context, "top", "Show the processes in a container on this machine, or of a cluster task") =>
         _container = One(ContainerText.OrTask, ContainerText.OrTaskForm);
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>

@@ -27,7 +27,7 @@ internal readonly record struct ExecTarget(bool IsLocal, string Id)
         return tasks switch
         {
             [var only] => new(IsLocal: false, only),
-            [] => throw new CliException($"{name} is a service, and none of its tasks is running: 'cluster explain {name}' says why"),
+            [] => throw new CliException($"{name} is a service, and none of its tasks is running: 'cluster explain {name}' shows why"),
             _ => throw new CliException($"{name} is a service with {tasks.Length} tasks: name one of them, such as {tasks[0]}"),
         };
     }

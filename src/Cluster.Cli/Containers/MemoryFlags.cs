@@ -15,7 +15,7 @@ internal sealed class MemoryFlags : SpecFlags
 
     public MemoryFlags() : base(isUpdate: false)
     {
-        _most = Text("--memory", "Maximum memory, such as 64m", "-m");
+        _most = Text("--memory", "Memory limit, such as 64m", "-m");
         _kept = Text("--memory-reservation", "Memory reserved for the container; the cluster does not schedule tasks into it");
         _swap = Text("--memory-swap", "Limit on memory plus swap, such as 128m; -1: unlimited swap (default: none)");
         _shared = Text("--shm-size", "Size of /dev/shm (default: 64m)");

@@ -52,7 +52,7 @@ internal abstract class NewContainerCommand : CliCommand
         ParseResult flags, DaemonConnection daemon, bool isAttached, bool isInputOnce, CancellationToken ct)
     {
         string[] command = flags.GetRequiredValue(_command);
-        if (command[0].StartsWith('-')) throw new CliException($"flag {command[0]} is not known; see 'cluster {Name} --help'");
+        if (command[0].StartsWith('-')) throw new CliException($"unknown flag {command[0]}; see 'cluster {Name} --help'");
         StandaloneSpec spec = _spec.Read(flags.GetValue(_name) ?? "", command[0], command.Skip(1), flags);
         if (StandaloneSpecValidator.Validate(spec) is { } error) throw new CliException(error.Message);
         bool isInteractive = IsInteractive(flags);
@@ -95,17 +95,17 @@ internal abstract class NewContainerCommand : CliCommand
         NotBuiltSince(OwnCgroup, "--cgroup-parent", "--cgroupns");
         NotBuiltSince("Ctrl-P Ctrl-Q detaches from a container that uses this terminal", "--detach-keys");
         NotBuiltSince("name the devices themselves, with --device", "--device-cgroup-rule");
-        NotBuiltSince("the IPv6 address follows from the IPv4 one, which --ip chooses", "--ip6");
+        NotBuiltSince("the IPv6 address is derived from the IPv4 address, which --ip sets", "--ip6");
         NotBuiltSince("containers on one network find each other by name: 'cluster network create --driver bridge'", "--link");
-        NotBuiltSince("it follows from the container's address, which --ip chooses", "--mac-address");
+        NotBuiltSince("it is derived from the container's address, which --ip sets", "--mac-address");
         NotBuiltSince("the kernel decides what it swaps: --memory-swap sets the limit", "--memory-swappiness");
         NotBuiltSince("the kernel may kill any container that is out of memory: --oom-score-adj sets the priority", "--oom-kill-disable");
         NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");
         NotBuiltSince("runc runs all containers", "--runtime");
         NotBuiltSince("Ctrl-C always stops the container; --detach leaves it running", "--sig-proxy");
         NotBuiltSince("a container's writable layer has no size limit: use a volume on a device of the size you need", "--storage-opt");
-        NotBuiltSince("containers share the user ids of this machine: --user chooses one", "--userns");
-        NotBuiltSince("each container has a host name of its own: --hostname chooses it", "--uts");
+        NotBuiltSince("containers share the user ids of this machine: --user sets one", "--userns");
+        NotBuiltSince("each container has a host name of its own: --hostname sets it", "--uts");
         NotBuiltSince("'cluster volume create' creates other kinds of volumes, which --volume can mount", "--volume-driver");
     }
 }

@@ -65,14 +65,14 @@ internal sealed class RunFlags : SpecFlags
             "--net");
         _aliases = Texts("--network-alias", "Network alias for the container", "--net-alias");
         _address = Text("--ip", "IPv4 address on the network given with --network (default: the next free one)");
-        _labels = Texts("--label", "Label, key=value", "-l");
+        _labels = Texts("--label", "Set a label, key=value", "-l");
         _labelFiles = Texts("--label-file", "Read labels from a file, one per line");
         _gpus = Text("--gpus", "GPUs to add to the container: all, a count, or device=0,2");
-        _groups = Texts("--group-add", "Additional group of the container's user");
+        _groups = Texts("--group-add", "Additional group for the container's user");
         _hosts = Texts("--add-host", "Add an entry to /etc/hosts, name:address");
-        _domain = Text("--domainname", "Domain behind the host name, such as example.org");
+        _domain = Text("--domainname", "Domain name of the container, such as example.org");
         _keptCpus = Text("--reserve-cpu", "CPUs reserved for the container; the cluster does not schedule tasks onto them");
-        _cpus = Text("--cpus", "Maximum CPUs, such as 0.5");
+        _cpus = Text("--cpus", "CPU limit, such as 0.5");
         _pids = LongNumber("--pids-limit", "Maximum number of processes (default: unlimited)");
         _stopTimeout = Number("--stop-timeout", "Seconds between the stop signal and SIGKILL (default: 10)");
         _restart = Text("--restart", "Restart policy when the container exits: no (default), on-failure[:N], always, or unless-stopped");

@@ -8,12 +8,12 @@ internal sealed class ContextCreateCommand : CliCommand
     private readonly Argument<string> _name;
 
     public ContextCreateCommand(CliContext context)
-        : base(context, "create", "Save access to a cluster under a name")
+        : base(context, "create", "Create a context: a named connection to a cluster")
     {
-        _identity = Text("--identity", "The file that 'cluster cert issue' wrote");
+        _identity = Text("--identity", "Identity file written by 'cluster cert issue'");
         _identity.Required = true;
-        _host = Text("--host", "Address of a manager, host:port, several separated by ',' (default: those in the file)");
-        _name = One("NAME", "The context's name");
+        _host = Text("--host", "Manager addresses, host:port, comma-separated (default: those in the file)");
+        _name = One("NAME", "Context name");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -32,8 +32,8 @@ internal sealed class ContextUseCommand : CliCommand
     private readonly Argument<string> _name;
 
     public ContextUseCommand(CliContext context)
-        : base(context, "use", "Use a context for the commands that follow; 'default' is the daemon of this machine") =>
-        _name = One("CONTEXT", "A context's name");
+        : base(context, "use", "Set the current context; 'default' is the daemon of this machine") =>
+        _name = One("CONTEXT", "Context name");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -53,7 +53,7 @@ internal sealed class ContextListCommand : CliCommand
     private readonly Option<bool> _quiet;
 
     public ContextListCommand(CliContext context)
-        : base(context, "ls", "List the contexts; * marks the one in use", "list")
+        : base(context, "ls", "List contexts; * marks the current one", "list")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Managers}}'");
         _quiet = Switch("--quiet", "Print only names", "-q");
@@ -84,7 +84,7 @@ internal sealed class ContextRemoveCommand : CliCommand
     private readonly Argument<string[]> _names;
 
     public ContextRemoveCommand(CliContext context)
-        : base(context, "rm", "Delete contexts and their keys", "remove") => _names = OneOrMore("CONTEXT", "A context's name");
+        : base(context, "rm", "Delete contexts and their keys", "remove") => _names = OneOrMore("CONTEXT", "Context name");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

@@ -33,7 +33,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
     public async Task CreateAsync(string name, IdentityBundle bundle)
     {
         string path = PathOf(name);
-        if (File.Exists(path)) throw new CliException($"context {name} exists: 'cluster context rm {name}' first");
+        if (File.Exists(path)) throw new CliException($"context {name} already exists: run 'cluster context rm {name}' first");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await bundle.WriteAsync(path);
     }
@@ -63,7 +63,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
         string path = PathOf(name);
         return File.Exists(path)
             ? path
-            : throw new CliException($"there is no context {name}: 'cluster context ls' lists them, 'cluster context create' makes one");
+            : throw new CliException($"no such context: {name}; 'cluster context ls' lists them, 'cluster context create' creates one");
     }
 
     private string PathOf(string name)

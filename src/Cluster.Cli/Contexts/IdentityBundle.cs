@@ -86,7 +86,7 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
             {
                 if (trust.Verify(server as X509Certificate2, chain?.ChainPolicy.ExtraStore ?? [], out string error) is { Role: NodeRole.Manager })
                     return true;
-                refused(error.Length > 0 ? error : "it is not a manager's");
+                refused(error.Length > 0 ? error : "it is not a manager certificate");
                 return false;
             },
         };

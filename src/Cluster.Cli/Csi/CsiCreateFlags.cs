@@ -17,12 +17,12 @@ internal sealed class CsiCreateFlags
         _type = _flags.Text("--type", "mount for a directory (default), or block for a device");
         _scope = _flags.Text("--scope", "single if one node at a time may use the volume (default), or multi");
         _sharing = _flags.Text("--sharing", "which tasks may use the volume at once: none (default), readonly, onewriter or all");
-        _required = _flags.Texts("--topology-required", "a place from which the volume must be reachable, such as zone=a");
-        _preferred = _flags.Texts("--topology-preferred", "a place from which the volume should be reachable");
-        _group = _flags.Text("--group", "a group, from which a mount with src=group:NAME takes any volume");
-        _fsType = _flags.Text("--fs-type", "the file system, such as ext4 (default: the driver's)");
-        _mountFlags = _flags.Texts("--mount-flag", "an option for mounting, such as noatime");
-        _snapshot = _flags.Text("--from-snapshot", "fill the volume from VOLUME@SNAPSHOT");
+        _required = _flags.Texts("--topology-required", "topology from which the volume must be accessible, such as zone=a");
+        _preferred = _flags.Texts("--topology-preferred", "topology from which the volume should preferably be accessible");
+        _group = _flags.Text("--group", "volume group; a mount with src=group:NAME uses any volume in it");
+        _fsType = _flags.Text("--fs-type", "file system type, such as ext4 (default: the driver's)");
+        _mountFlags = _flags.Texts("--mount-flag", "mount option, such as noatime");
+        _snapshot = _flags.Text("--from-snapshot", "populate the volume from VOLUME@SNAPSHOT");
     }
 
     /// <summary>Refuses these flags for a local volume.</summary>
@@ -61,9 +61,9 @@ internal sealed class CsiFlags
     {
         _command = command;
         _availability = Text("--availability", "active, pause (no new tasks) or drain (stops the volume's tasks)");
-        _requiredBytes = Text("--required-bytes", "the least size, such as 10G; a larger one expands the volume");
-        _limitBytes = Text("--limit-bytes", "the largest size");
-        _secrets = Texts("--secret", "a secret for the driver, KEY=SECRET");
+        _requiredBytes = Text("--required-bytes", "minimum size, such as 10G; a larger one expands the volume");
+        _limitBytes = Text("--limit-bytes", "maximum size");
+        _secrets = Texts("--secret", "secret for the driver, KEY=SECRET");
     }
 
     /// <summary>Returns the name of one of these flags that was given, or null.</summary>

@@ -12,7 +12,7 @@ internal sealed class CsiUpdateFlags(Command command)
     public async Task UpdateAsync(string name, ParseResult flags, DaemonConnection daemon, CliContext context, CancellationToken ct)
     {
         Model.Csi.CsiVolume volume = await daemon.Csi.FindAsync(name, ct) ?? throw new CliException(
-            $"{_flags.FindGiven(flags)} is for volumes of CSI drivers, and {name} is none: 'cluster volume ls --cluster' on a manager lists them");
+            $"{_flags.FindGiven(flags)} is for volumes of CSI drivers, and {name} is not one: 'cluster volume ls --cluster' on a manager lists them");
         await new CsiVolumeActions(daemon).UpdateAsync(volume, _flags.Apply(flags, volume.Spec), ct);
         await context.Output.WriteLineAsync(name);
     }

@@ -33,7 +33,7 @@ internal sealed class CsiVolumeActions(DaemonConnection daemon)
         await daemon.Csi.UpdateAsync(volume.Id, volume.SpecVersion, spec, ct);
         if (spec.RequiredBytes <= volume.Spec.RequiredBytes) return;
         volume = await WaitAsync(volume.Id, static one => !IsGrowing(one) || one.FirstProblem.Length > 0, ct);
-        if (IsGrowing(volume)) throw new CliException($"volume {spec.Name} has not grown yet: {volume.FirstProblem}; {KeepsTrying}");
+        if (IsGrowing(volume)) throw new CliException($"volume {spec.Name} has not been expanded yet: {volume.FirstProblem}; {KeepsTrying}");
     }
 
     public async Task RemoveAsync(CsiVolume volume, bool force, CancellationToken ct)
@@ -75,5 +75,5 @@ internal sealed class CsiVolumeActions(DaemonConnection daemon)
         && volume.Attachments.Any(one => one.State == CsiAttachmentState.Mounted && one.Bytes < volume.Info!.NodeBytes));
 
     private async Task<CsiVolume> WaitAsync(CsiVolumeId id, Func<CsiVolume, bool> isOver, CancellationToken ct) =>
-        await daemon.Csi.WaitAsync(id, isOver, ct) ?? throw new CliException("the volume was removed meanwhile");
+        await daemon.Csi.WaitAsync(id, isOver, ct) ?? throw new CliException("the volume was removed in the meantime");
 }

@@ -12,7 +12,7 @@ internal sealed class DashboardCommand : CliCommand
     private readonly Option<int?> _port = new("--port") { Description = "Port to serve the dashboard on, at 127.0.0.1 (default: a free port)" };
 
     public DashboardCommand(CliContext context)
-        : base(context, "dashboard", "Show the cluster in a browser on this machine, with your permissions, until Ctrl-C") => Add(_port);
+        : base(context, "dashboard", "Serve the dashboard to a browser on this machine, with your permissions, until Ctrl-C") => Add(_port);
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

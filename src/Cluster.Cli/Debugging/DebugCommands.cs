@@ -9,7 +9,7 @@ internal sealed class DebugMemoryCommand : CliCommand
     private readonly Option<string> _format;
 
     public DebugMemoryCommand(CliContext context)
-        : base(context, "memory", "Show what this manager keeps in memory") =>
+        : base(context, "memory", "Show the memory usage of this manager") =>
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Resident}} {{.Heap}}'");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -75,7 +75,7 @@ internal sealed class DebugRaftCommand : CliCommand
     private readonly Option<string> _format;
 
     public DebugRaftCommand(CliContext context)
-        : base(context, "raft", "Show term, index, members and lag of the managers' log, as this manager sees them") =>
+        : base(context, "raft", "Show the Raft term, index, members and replication lag, as seen by this manager") =>
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Term}} {{.Commit}}'");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

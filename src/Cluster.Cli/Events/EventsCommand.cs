@@ -16,8 +16,8 @@ internal sealed class EventsCommand : CliCommand
     private readonly Option<string> _format;
 
     public EventsCommand(CliContext context)
-        : base(context, "events", "Show changes in the cluster and who requested them: from now on, or "
-            + "with --since as far back as the managers keep events")
+        : base(context, "events", "Show changes in the cluster and who requested them: in real time, or past events "
+            + "with --since")
     {
         _since = Text("--since", $"Show events since this time: {PointInTime.Forms}");
         _until = Text("--until", "Show events until this time, then exit");
@@ -53,7 +53,7 @@ internal sealed class EventsCommand : CliCommand
             while (await watch.ResponseStream.MoveNext(ct))
             {
                 WatchBatch batch = watch.ResponseStream.Current;
-                if (batch.Incomplete) await Context.Error.WriteLineAsync("cluster: some events since then are no longer kept");
+                if (batch.Incomplete) await Context.Error.WriteLineAsync("cluster: some events in this time range are no longer retained");
                 foreach (ClusterEvent one in reader.Read(batch).Where(one => IsWanted(one, filter)))
                     await Output.WriteLineAsync(ObjectFormat.Render(format, one.ToJson()) ?? Line(one));
                 await Output.FlushAsync(ct);

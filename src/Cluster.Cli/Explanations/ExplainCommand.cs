@@ -57,7 +57,7 @@ internal sealed class ExplainCommand : CliCommand
         if (isForMore) await WriteAsync(claims.Select(VolumeText.Of));
         string count = Count(fitting.Length, placement.Nodes.Count);
         await Output.WriteLineAsync(
-            isForMore ? $"if you add a replica, {count} can take it{names}" : $"{count} can take one more task{names}");
+            isForMore ? $"if you add a replica, {count} can run it{names}" : $"{count} can run one more task{names}");
         if (fitting.Length < placement.Nodes.Count) await WriteAsync(FiltersOf(placement));
         if (flags.GetValue(_nodes)) await WriteAsync(NodesOf(placement));
         if (!isForMore) await WriteAsync(claims.Select(VolumeText.Of));
@@ -94,7 +94,7 @@ internal sealed class ExplainCommand : CliCommand
         var wanted = tasks.Where(static task => task.DesiredState <= TaskState.Running)
             .GroupBy(static task => (task.Slot, task.SlotNode)).ToArray();
         int running = wanted.Count(static slot => slot.Any(static task => task.Status.State == TaskState.Running));
-        return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {wanted.Length} tasks run");
+        return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {wanted.Length} tasks running");
     }
 
     /// <summary>Among tasks with the same problem, only the first is shown with its output.</summary>
@@ -152,8 +152,8 @@ internal static class VolumeText
         string place = claim switch
         {
             { NodeId: "" } => "none yet" + before,
-            { Node: "" } => $"on {claim.FormerNode}, which was removed; {task} waits until this machine joins again as {claim.FormerNode}",
-            _ => $"on {claim.Node}; {task} runs only where it is" + before,
+            { Node: "" } => $"on {claim.FormerNode}, which was removed; {task} waits until the machine rejoins as {claim.FormerNode}",
+            _ => $"on {claim.Node}; {task} can run only on that node" + before,
         };
         return $"data of {task} in volume {claim.Volume}: {place}";
     }

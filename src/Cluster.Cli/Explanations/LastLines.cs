@@ -23,7 +23,7 @@ internal static class LastLines
     /// <summary>Returns the lines below a heading that names the task.</summary>
     public static async Task<IReadOnlyList<string>> TellAsync(DaemonConnection daemon, string service, TaskRecord ended, CancellationToken ct) =>
     [
-        $"{TaskName.Short(service, ended.Slot, ended.SlotNode)} printed last:",
+        $"last log lines of {TaskName.Short(service, ended.Slot, ended.SlotNode)}:",
         .. (await OfAsync(daemon, ended, ct)).Select(static line => "    " + line),
     ];
 
@@ -57,10 +57,10 @@ internal static class LastLines
         }
         catch (RpcException e) when (!ct.IsCancellationRequested)
         {
-            notes.Add(e.StatusCode == StatusCode.DeadlineExceeded ? "its node does not answer" : RpcErrorText.Of(e));
+            notes.Add(e.StatusCode == StatusCode.DeadlineExceeded ? "its node does not respond" : RpcErrorText.Of(e));
         }
 
         if (lines.Count > 0) return [.. lines.TakeLast(Count)];
-        return notes.Count > 0 ? [$"(no log: {notes[0]})"] : ["(it printed nothing)"];
+        return notes.Count > 0 ? [$"(no log: {notes[0]})"] : ["(no output)"];
     }
 }

@@ -64,15 +64,15 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     public string? Advice()
     {
         string service = Service.Spec.Name;
-        if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' says more";
+        if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' shows details";
         if (HasStartedSince) return null;
         if (Ended is null) return AdviceForStart();
         if (Ended.Status.Error.StartsWith(ImageErrors.NoImage, StringComparison.Ordinal))
             return $"'cluster service update --image IMAGE {service}' sets another image, 'cluster image load' loads this one";
         if (Ended.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal))
-            return $"'cluster service update --limit-memory SIZE {service}' gives it more";
+            return $"'cluster service update --limit-memory SIZE {service}' raises the limit";
         if (Ended.Status.Error.Contains(TaskStatus.NodeOutOfMemory, StringComparison.Ordinal))
-            return $"'cluster service update --reserve-memory SIZE {service}' places it on a node that has room";
+            return $"'cluster service update --reserve-memory SIZE {service}' places it on a node with enough memory";
         return Ended.Status.State == TaskState.Rejected ? null : $"'cluster service logs {service}' shows its full output";
     }
 
@@ -140,7 +140,7 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
         if (IsAwaitingHealth) return $"'cluster task exec {Name} COMMAND' runs a command in its container";
         if (Task.Status is not { State: TaskState.Starting, Message: TaskStatus.Opening }) return null;
         string ports = string.Join(" or ", Service.Spec.Ports.Select(static port => port.TargetPort).Distinct());
-        return $"its program must listen on port {ports}; 'cluster service logs {Service.Spec.Name}' often names the port that it uses";
+        return $"its program must listen on port {ports}; 'cluster service logs {Service.Spec.Name}' often shows the port that it uses";
     }
 
     private string DescribeStart(ClusterTime now)
@@ -160,9 +160,9 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     private string DescribeNext(ClusterTime now) => Task switch
     {
         _ when IsOver => "and is not restarted",
-        { DesiredState: TaskState.Ready } when Task.StartAfter > now => $"next try in {Duration(Task.StartAfter - now)}",
+        { DesiredState: TaskState.Ready } when Task.StartAfter > now => $"next attempt in {Duration(Task.StartAfter - now)}",
         { Status.State: TaskState.Running } => $"and has been running again for {Duration(now - Task.Status.Since)}",
         { Status.Error.Length: > 0 } when Task != Ended => $"now {DescribeStart(now)}",
-        _ => "starts again",
+        _ => "restarting",
     };
 }

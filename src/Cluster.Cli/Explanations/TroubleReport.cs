@@ -46,7 +46,7 @@ internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
         foreach (TaskDiagnosis trouble in troubles.Take(MostBelowAList))
         {
             foreach (string line in await report.TellAsync(trouble, withOutput: true, ct)) await context.Error.WriteLineAsync(line);
-            if (trouble.WaitsForNode) await context.Error.WriteLineAsync($"  'cluster explain {trouble.Service.Spec.Name}' says what would help");
+            if (trouble.WaitsForNode) await context.Error.WriteLineAsync($"  'cluster explain {trouble.Service.Spec.Name}' suggests a fix");
         }
 
         if (troubles.Length > MostBelowAList)

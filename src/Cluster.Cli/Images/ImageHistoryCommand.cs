@@ -23,10 +23,10 @@ internal sealed class ImageHistoryCommand : CliCommand
         : base(context, "history", "Show the build steps of an image on this machine, newest first")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE'");
-        _noTrunc = Switch("--no-trunc", "Do not shorten ids and steps");
+        _noTrunc = Switch("--no-trunc", "Do not truncate ids and steps");
         _quiet = Switch("--quiet", "Print only ids", "-q");
         _image = One("IMAGE", "Image name or id prefix");
-        NotNeededSince("--format has both forms of a time: {{.CreatedSince}} and {{.CreatedAt}}", "--human", "-H");
+        NotNeededSince("--format offers both time formats: {{.CreatedSince}} and {{.CreatedAt}}", "--human", "-H");
         NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");
     }
 

@@ -26,7 +26,7 @@ internal sealed class ImageListCommand : CliCommand
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
-        _noTrunc = Switch("--no-trunc", "Do not shorten ids");
+        _noTrunc = Switch("--no-trunc", "Do not truncate ids");
         _digests = Switch("--digests", "Show digests");
         _filter = Texts(
             "--filter", "reference=PATTERN, such as reference=lab/*:1, dangling=true for those without a tag, before=IMAGE, since=IMAGE, "

@@ -16,7 +16,7 @@ internal sealed class ImageLoadCommand : CliCommand
             "Load an archive (from 'docker save', or an OCI layout) on this machine; other nodes can fetch it only if this is a manager")
     {
         _input = Text("--input", "Archive to read (default: standard input)", "-i");
-        _quiet = Switch("--quiet", "Only the references", "-q");
+        _quiet = Switch("--quiet", "Print only image references", "-q");
         NotBuilt("--platform");
     }
 
@@ -32,9 +32,9 @@ internal sealed class ImageLoadCommand : CliCommand
     private Stream Open(string? path)
     {
         bool isInput = path is null or "-";
-        if (isInput && Context.IsInputTerminal) throw new CliException("no archive is given: name its file with -i, or send it to standard input");
+        if (isInput && Context.IsInputTerminal) throw new CliException("no archive specified: use -i FILE, or pipe it to standard input");
         if (isInput) return Context.OpenInput();
-        if (!File.Exists(path)) throw new CliException($"there is no file '{path}': give the path of an image archive with -i");
+        if (!File.Exists(path)) throw new CliException($"no such file '{path}': give the path of an image archive with -i");
         return File.OpenRead(path);
     }
 }

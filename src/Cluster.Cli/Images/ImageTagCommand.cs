@@ -11,7 +11,7 @@ internal sealed class ImageTagCommand : CliCommand
     public ImageTagCommand(CliContext context)
         : base(context, "tag", "Give an image on this machine another name: cluster image tag lab/web:1 registry.example.org/web:1")
     {
-        _image = One("IMAGE", "The image's name");
+        _image = One("IMAGE", "Source image");
         _name = One("NAME", "Additional name for the image");
     }
 

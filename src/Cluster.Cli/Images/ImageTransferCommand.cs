@@ -17,7 +17,7 @@ internal sealed class ImageTransferCommand : CliCommand
         : base(context, name, description)
     {
         _isPush = isPush;
-        _image = One("IMAGE", "Such as nginx:1 or registry.example.org/web:1");
+        _image = One("IMAGE", "Image name, such as nginx:1 or registry.example.org/web:1");
         _quiet = Switch("--quiet", "Print only the image name", "-q");
         NotBuiltSince("use a separate command for each tag", "--all-tags", "-a");
         NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");

@@ -52,7 +52,7 @@ internal sealed class InfoCommand : CliCommand
     private static string WarningOf(GetNodeStatusResponse status)
     {
         if (status.State != LocalNodeState.Active || status.ConnectedManager.Length > 0) return "";
-        string why = status.ConnectionError.Length > 0 ? status.ConnectionError : "no manager has answered yet";
+        string why = status.ConnectionError.Length > 0 ? status.ConnectionError : "no manager has responded yet";
         return $"this node is not connected to a manager, and keeps trying ({why.ReplaceLineEndings(" ")})";
     }
 

@@ -7,7 +7,7 @@ namespace Cluster.Cli.Live;
 /// <summary>The table of <c>top --since</c> and <c>service stats --since</c>: mean usage, oldest first.</summary>
 internal static class FigureTable
 {
-    public const string Help = "Give a duration of at most 24h, or a time";
+    public const string Help = "Takes a duration of at most 24h, or a timestamp";
 
     private const int Rows = 24;
 
@@ -31,7 +31,7 @@ internal static class FigureTable
         TimeSpan span = now - PointInTime.Parse("--since", since, context.Time);
         if (span <= TimeSpan.Zero) throw new CliException($"--since {since} is not in the past");
         if (span > Kept)
-            throw new CliException($"--since {since} is too long ago: nodes keep 24h, and Prometheus can keep more");
+            throw new CliException($"--since {since} is too long ago: nodes keep metrics for 24h; use Prometheus for longer retention");
         (request.Seconds, request.Points) = ((int)Math.Ceiling(span.TotalSeconds), Rows);
         ReadFiguresResponse read =
             await daemon.CallAsync(() => daemon.Insight.ReadFiguresAsync(request, daemon.Soon(ct)));
@@ -41,12 +41,12 @@ internal static class FigureTable
         if (read.Coverage.Silent.Count > 0)
         {
             await context.Error.WriteLineAsync(
-                "The figures lack the nodes that are down, do not answer or run an older version: "
+                "Metrics are missing for nodes that are down, do not respond or run an older version: "
                 + string.Join(", ", read.Coverage.Silent));
         }
 
         if (read.Coverage.NotAsked > 0)
-            await context.Error.WriteLineAsync($"The figures lack {read.Coverage.NotAsked} nodes that were not asked.");
+            await context.Error.WriteLineAsync($"Metrics are missing for {read.Coverage.NotAsked} nodes that were not queried.");
     }
 
     private static JsonObject Row(ClusterTime at, UsageFigures figures) => new()

@@ -28,11 +28,11 @@ internal sealed class TopCommand : CliCommand
     private readonly Argument<string?> _container;
 
     public TopCommand(CliContext context)
-        : base(context, "top", "Show the load of managers, nodes, services and of the containers on this machine. "
-            + "With a container or task: the processes in it")
+        : base(context, "top", "Show the resource usage of managers, nodes, services and the containers on this machine. "
+            + "With a container or task: show its processes")
     {
         _noStream = Switch("--no-stream", "Print once and exit");
-        _since = Text("--since", $"Show the use of the cluster, or of a task, over time. {FigureTable.Help}");
+        _since = Text("--since", $"Show metrics of the cluster or of a task over time. {FigureTable.Help}");
         _node = Text("--node", "With --since: show only this node");
         _container = Added(new Argument<string?>(ContainerText.OrTask) { Description = ContainerText.OrTaskForm, Arity = ArgumentArity.ZeroOrOne });
     }

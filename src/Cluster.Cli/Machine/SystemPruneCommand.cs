@@ -18,7 +18,7 @@ internal sealed class SystemPruneCommand : CliCommand
         _all = Switch("--all", "Also remove images that were built here, or loaded from archives", "-a");
         _volumes = Switch("--volumes", "Also remove anonymous volumes");
         _force = Switch("--force", "Do not prompt for confirmation", "-f");
-        _filter = Texts("--filter", "Only what has " + ContainerPruneCommand.FilterHelp);
+        _filter = Texts("--filter", "Only objects with " + ContainerPruneCommand.FilterHelp);
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -30,7 +30,7 @@ internal sealed class NetworkListCommand : CliCommand
             "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Subnet}}'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
-        _full = Switch("--no-trunc", "Whole ids");
+        _full = Switch("--no-trunc", "Do not truncate ids");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -78,7 +78,7 @@ internal sealed class NetworkInspectCommand : CliCommand
     private readonly Argument<string[]> _networks;
 
     public NetworkInspectCommand(CliContext context)
-        : base(context, "inspect", "Show the details of networks")
+        : base(context, "inspect", "Show detailed information about networks")
     {
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Name}}'", "-f");
         _verbose = Switch("--verbose", "Also show the services and other containers on the network, and the addresses of their tasks", "-v");
@@ -126,7 +126,7 @@ internal sealed class NetworkRemoveCommand : CliCommand
     private readonly Argument<string[]> _networks;
 
     public NetworkRemoveCommand(CliContext context)
-        : base(context, "rm", "Remove networks that nothing uses", "remove")
+        : base(context, "rm", "Remove unused networks", "remove")
     {
         _force = Switch("--force", "Do not fail if a network does not exist", "-f");
         _networks = OneOrMore("NETWORK", "Network name, id or id prefix");
@@ -160,7 +160,7 @@ internal sealed class NetworkPruneCommand : CliCommand
     private readonly Option<string[]> _filter;
 
     public NetworkPruneCommand(CliContext context)
-        : base(context, "prune", "Remove all networks that nothing uses, of the cluster and of this machine")
+        : base(context, "prune", "Remove all unused cluster and local networks")
     {
         _force = Switch("--force", "Do not prompt for confirmation", "-f");
         _filter = Texts(
@@ -226,10 +226,10 @@ internal sealed class NetworkVerifyCommand(CliContext context)
         int others = response.Differences.Count(static difference => difference.StartsWith("in the way: ", StringComparison.Ordinal));
         await Output.WriteLineAsync((response.Differences.Count - others) switch
         {
-            0 when others > 0 => "Nothing else differs. This node cannot remove these obstacles itself.",
-            0 => "Nothing differs: this node's kernel is configured correctly.",
-            1 => "1 difference was mended.",
-            int count => $"{count} differences were mended.",
+            0 when others > 0 => "No other differences found. This node cannot remove these obstacles itself.",
+            0 => "No differences found: this node's kernel is configured correctly.",
+            1 => "1 difference was repaired.",
+            int count => $"{count} differences were repaired.",
         });
     }
 }

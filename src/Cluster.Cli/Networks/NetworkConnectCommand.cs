@@ -18,7 +18,7 @@ internal sealed class NetworkConnectCommand : CliCommand
         : base(context, name, description)
     {
         _isConnected = isConnected;
-        _network = One("NETWORK", "A network of this machine, or one of the cluster that was created with --attachable");
+        _network = One("NETWORK", "A network on this machine, or a cluster network that was created with --attachable");
         _container = One(ContainerText.Argument, ContainerText.Form);
         if (!isConnected)
         {

@@ -28,15 +28,15 @@ internal sealed class NetworkCreateCommand : CliCommand
     {
         _driver = Text("--driver", $"{NetworkJson.Driver} (default), or {NetworkJson.LocalDriver}: on this machine only", "-d");
         _ipv6 = Switch("--ipv6", "Enable IPv6 in addition to IPv4");
-        _subnets = Texts("--subnet", "Addresses of the network, such as 10.0.1.0/24 (default: the next free ones); with --ipv6 also fd00:1::/64");
+        _subnets = Texts("--subnet", "Subnet in CIDR format, such as 10.0.1.0/24 (default: the next free subnet); with --ipv6 also fd00:1::/64");
         _gateway = Text("--gateway", "Gateway address, which no task or service gets (default: the subnet's first address)");
         _ipRange = Text("--ip-range", "Range from which tasks and services get addresses, such as 10.0.1.128/25 (default: the whole subnet)");
-        _auxiliaryAddresses = Texts("--aux-address", "Address to reserve for something else, such as router=10.0.1.254");
+        _auxiliaryAddresses = Texts("--aux-address", "Auxiliary address to exclude from allocation, such as router=10.0.1.254");
         _internal = Switch(
             "--internal", "Containers that are only on internal networks cannot reach outside hosts or the nodes; published ports still work");
         _options = Texts(
-            "--opt", "encrypted: WireGuard between nodes; mtu=BYTES: the largest packet (default: what the link between nodes allows)", "-o");
-        _labels = Texts("--label", "Label, key=value");
+            "--opt", "encrypted: WireGuard between nodes; mtu=BYTES: maximum packet size (default: based on the link between nodes)", "-o");
+        _labels = Texts("--label", "Set a label, key=value");
         _name = One("NAME", "Name of the network");
         _attachable = Switch("--attachable", "Allow standalone containers to connect, with 'cluster run --network NAME'");
         NotBuilt("--config-from", "--config-only", "--ipam-driver", "--ipam-opt", "--ipv4", "--scope");
@@ -49,8 +49,8 @@ internal sealed class NetworkCreateCommand : CliCommand
         bool isLocal = driver == NetworkJson.LocalDriver;
         if (driver != NetworkJson.Driver && !isLocal)
         {
-            throw new CliException($"--driver '{driver}' is not known: {NetworkJson.Driver} makes a network of the cluster, "
-                + $"{NetworkJson.LocalDriver} one of this machine");
+            throw new CliException($"unknown --driver '{driver}': {NetworkJson.Driver} creates a cluster network, "
+                + $"{NetworkJson.LocalDriver} a local one");
         }
 
         NetworkSpec spec = new()
@@ -91,7 +91,7 @@ internal sealed class NetworkCreateCommand : CliCommand
             if (routed.IsNone) continue;
             await Context.Error.WriteLineAsync(
                 $"warning: {subnet} overlaps {routed}, to which node {node.Spec.Name} has a route: "
-                    + "containers on this network cannot reach hosts there that have its addresses");
+                    + "containers on this network cannot reach hosts there in the overlapping range");
             return;
         }
     }

@@ -7,30 +7,30 @@ namespace Cluster.Cli.Nodes;
 internal sealed class ClusterSettingFlags
 {
     private readonly Option<string> _certificateExpiry =
-        new("--cert-expiry") { Description = "How long new node certificates are valid, such as 2160h (default: 2160h)" };
+        new("--cert-expiry") { Description = "Validity period of new node certificates, such as 2160h (default: 2160h)" };
     private readonly Option<string> _heartbeat =
-        new("--dispatcher-heartbeat") { Description = "How often nodes report to a manager, such as 5s (default: 5s)" };
+        new("--dispatcher-heartbeat") { Description = "Interval between node heartbeats, such as 5s (default: 5s)" };
     private readonly Option<int?> _historyLimit = new("--task-history-limit")
     {
-        Description = "How many finished tasks to keep for each replica (default: 5)",
+        Description = "Number of finished tasks to keep for each replica (default: 5)",
     };
 
     private readonly Option<int?> _autoRebalance = new("--auto-rebalance")
     {
-        Description = "How many tasks the managers rebalance at a time, as 'cluster service rebalance' does, once no node has joined or left for a "
+        Description = "Number of tasks to rebalance at a time, as 'cluster service rebalance' does, once no node has joined or left for a "
             + "minute (new clusters: 0, disabled)",
     };
 
     private readonly Option<string> _volumeCopies = new("--volume-copies")
     {
         Description =
-            "How many nodes have each volume of a replicated service, unless the volume says otherwise (new clusters: 1)",
+            "Default number of copies of each volume of a replicated service (new clusters: 1)",
     };
 
     private readonly Option<string> _volumeCopiesEvery = new("--volume-copies-every")
     {
         Description =
-            "How often the copies of volumes get the changes, unless the volume says otherwise (new clusters: 1m)",
+            "Default replication interval for volume copies (new clusters: 1m)",
     };
 
     private readonly Option<bool> _autolock = new("--autolock")
@@ -41,7 +41,7 @@ internal sealed class ClusterSettingFlags
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string[]> _externalCas =
-        new("--external-ca") { Description = ExternalCaSyntax.Help + "; 'none': the managers sign", Arity = ArgumentArity.OneOrMore };
+        new("--external-ca") { Description = ExternalCaSyntax.Help + "; 'none': the managers sign certificates", Arity = ArgumentArity.OneOrMore };
 
     public ClusterSettingFlags(Command command)
     {

@@ -8,7 +8,7 @@ namespace Cluster.Cli.Nodes;
 /// </summary>
 internal static class LostLabels
 {
-    public const string AtLeave = "A node that joins the same cluster again has lost its labels. "
+    public const string AtLeave = "A node that rejoins the same cluster loses its labels. "
         + "There, 'cluster node ls' or 'cluster node rm' prints the command that adds them.";
 
     /// <summary>The note for a node that is being removed; null if no label is lost.</summary>

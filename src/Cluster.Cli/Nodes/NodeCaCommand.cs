@@ -26,15 +26,16 @@ internal sealed class NodeCaCommand : CliCommand
             + "the join tokens, and revokes all user certificates that 'cert issue' created under the old root")
     {
         _rotate = Switch("--rotate", "Rotate the root CA: the cluster generates a new one, or uses --ca-cert");
-        _certificate = Text("--ca-cert", "File with the new root's certificate, PEM");
-        _key = Text("--ca-key", "File with the new root's key, PEM; not needed with --external-ca");
+        _certificate = Text("--ca-cert", "Path of the new root certificate (PEM)");
+        _key = Text("--ca-key", "Path of the new root key (PEM); not needed with --external-ca");
         _crossSigned = Text(
             "--ca-cross-cert",
-            "File with the new root cross-signed by the current root, PEM; needed only if the managers do not have the current root's key");
-        _expiry = Text("--cert-expiry", "How long new node certificates are valid, such as 2160h");
-        _external = Texts("--external-ca", ExternalCaSyntax.Help + "; without it, the managers sign");
+            "Path of the new root certificate cross-signed by the current root (PEM); needed only if the managers do not have the "
+                + "current root's key");
+        _expiry = Text("--cert-expiry", "Validity period of new node certificates, such as 2160h");
+        _external = Texts("--external-ca", ExternalCaSyntax.Help + "; without it, the managers sign certificates");
         _detach = Switch("--detach", "Do not wait until all nodes use the new root", "-d");
-        _quiet = Switch("--quiet", "Show no progress", "-q");
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -58,7 +59,7 @@ internal sealed class NodeCaCommand : CliCommand
         if (!flags.GetValue(_detach))
         {
             RotationWaiter waiter = new(daemon, Context, flags.GetValue(_quiet));
-            const string GoesOn = "it, and 'cluster node ca' shows the new root when it is done";
+            const string GoesOn = "the rotation; 'cluster node ca' shows the new root when it is done";
             await WaitTimeout.WaitAsync(Context, timeout: null, GoesOn, ending => waiter.WaitAsync(begun.CertificateDer, ending), ct);
         }
 
@@ -70,7 +71,7 @@ internal sealed class NodeCaCommand : CliCommand
         RotateRootRequest request = new();
         if (flags.GetValue(_certificate) is { } certificate) request.CertificateDer = PemFile.ReadCertificate(certificate);
         else if (flags.GetValue(_key) is not null || flags.GetValue(_crossSigned) is not null)
-            throw new CliException("--ca-key and --ca-cross-cert go with --ca-cert");
+            throw new CliException("--ca-key and --ca-cross-cert require --ca-cert");
         if (flags.GetValue(_key) is { } key) request.KeyPkcs8 = PemFile.ReadKey(key);
         if (flags.GetValue(_crossSigned) is { } cross) request.CrossSignedDer = PemFile.ReadCertificate(cross);
         if (flags.GetValue(_expiry) is { } expiry) request.CertificateExpiryTicks = GoDuration.Parse(expiry).OrFail().Ticks;
@@ -82,7 +83,7 @@ internal sealed class NodeCaCommand : CliCommand
     {
         foreach (Option option in new Option[] { _certificate, _key, _crossSigned, _expiry, _external })
         {
-            if (flags.GetResult(option) is not null) throw new CliException($"{option.Name} is for --rotate");
+            if (flags.GetResult(option) is not null) throw new CliException($"{option.Name} requires --rotate");
         }
     }
 

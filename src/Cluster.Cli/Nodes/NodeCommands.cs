@@ -92,11 +92,11 @@ internal sealed class NodeInspectCommand : CliCommand
     private readonly Argument<string[]> _nodes;
 
     public NodeInspectCommand(CliContext context)
-        : base(context, "inspect", "Show the details of nodes")
+        : base(context, "inspect", "Show detailed information about nodes")
     {
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Status.State}}'", "-f");
-        _pretty = Switch("--pretty", "Print readable text instead of JSON");
-        _nodes = OneOrMore("NODE", "'self', a name, an id or an id prefix");
+        _pretty = Switch("--pretty", "Print human-readable text instead of JSON");
+        _nodes = OneOrMore("NODE", "Node name, id, id prefix or 'self'");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -124,7 +124,7 @@ internal sealed class NodeRemoveCommand : CliCommand
         : base(context, "rm", "Remove nodes that have left or are down; they can no longer connect", "remove")
     {
         _force = Switch("--force", "Remove the node even if it is up", "-f");
-        _nodes = OneOrMore("NODE", "A name, an id or an id prefix");
+        _nodes = OneOrMore("NODE", "Node name, id or id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -143,7 +143,7 @@ internal sealed class NodeRemoveCommand : CliCommand
             await Output.WriteLineAsync(name);
             await Output.FlushAsync(ct);
             await WaitingServices.TellAsync(
-                Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until this machine joins again as {node.Spec.Name}");
+                Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until the machine rejoins as {node.Spec.Name}");
             if (labels is not null) await Context.Error.WriteLineAsync(labels);
         }
     }
@@ -155,10 +155,10 @@ internal sealed class NodeTasksCommand : TaskListCommand
     private readonly Argument<string[]> _nodes;
 
     public NodeTasksCommand(CliContext context)
-        : base(context, "List the tasks on nodes, with their states and why they ended") =>
+        : base(context, "List the tasks on nodes, with their states and errors") =>
         _nodes = Added(new Argument<string[]>("NODE")
         {
-            Description = "'self' (the default), a name, an id or an id prefix",
+            Description = "Node name, id, id prefix or 'self' (default)",
             Arity = ArgumentArity.ZeroOrMore,
         });
 

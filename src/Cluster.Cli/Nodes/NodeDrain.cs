@@ -36,7 +36,7 @@ internal sealed class NodeDrain(CliContext context, DaemonConnection daemon)
             await Task.Delay(Period, context.Time, ct);
         }
 
-        await context.Error.WriteLineAsync(context.Fit($"{node.Spec.Name} is empty"));
+        await context.Error.WriteLineAsync(context.Fit($"{node.Spec.Name} is drained"));
     }
 
     private async Task<string> DescribeAsync(TaskRecord[] left, CancellationToken ct)

@@ -10,7 +10,7 @@ internal sealed class NodeInitCommand : CliCommand
     public const string DataPathHelp =
         "Address or network device for the traffic between containers (default: the address that managers see)";
 
-    public const string SnapshotsBySize = "managers take a snapshot when their log has grown enough, and keep what they need";
+    public const string SnapshotsBySize = "managers take snapshots automatically, based on the size of their log";
 
     private readonly Option<string> _name;
     private readonly Option<string> _advertise;
@@ -31,13 +31,13 @@ internal sealed class NodeInitCommand : CliCommand
             "--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, port 2377)");
         _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)");
         _dataPath = Text("--data-path-addr", DataPathHelp);
-        _availability = Text("--availability", "Whether tasks may run here: active (default), pause or drain");
+        _availability = Text("--availability", "Availability of the node: active (default), pause or drain");
         _settings = new ClusterSettingFlags(this);
         _overlays = new OverlaySettingFlags(this);
         _forceNewCluster = Switch(
             "--force-new-cluster", "Recover from a permanent loss of quorum: continue with this manager alone, keeping the state in its log");
-        _rootCertificate = Text("--ca-cert", "File with a root certificate for the cluster, PEM (default: the cluster generates one)");
-        _rootKey = Text("--ca-key", "File with its key, PEM; without it an --external-ca signs");
+        _rootCertificate = Text("--ca-cert", "Path of a PEM root certificate for the cluster (default: the cluster generates one)");
+        _rootKey = Text("--ca-key", "Path of the root's PEM key; without it, --external-ca signs certificates");
         ValueNotNeededSince(SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
     }
 
@@ -57,7 +57,7 @@ internal sealed class NodeInitCommand : CliCommand
             ForceNewCluster = flags.GetValue(_forceNewCluster),
         };
         if (flags.GetValue(_rootCertificate) is { } root) request.RootCertificateDer = PemFile.ReadCertificate(root);
-        else if (flags.GetValue(_rootKey) is not null) throw new CliException("--ca-key goes with --ca-cert");
+        else if (flags.GetValue(_rootKey) is not null) throw new CliException("--ca-key requires --ca-cert");
         if (flags.GetValue(_rootKey) is { } key) request.RootKeyPkcs8 = PemFile.ReadKey(key);
         if (request.ForceNewCluster) RefuseOthers(flags);
         InitResponse response = await daemon.CallAsync(() => daemon.Node.InitAsync(request, cancellationToken: ct));
@@ -75,7 +75,7 @@ internal sealed class NodeInitCommand : CliCommand
 
                 cluster node join --token {response.WorkerToken} {response.ManagerAddress}
 
-            'cluster node join-token worker' shows this again; 'cluster node join-token manager' is for more managers.
+            'cluster node join-token worker' shows this again; 'cluster node join-token manager' shows the command for managers.
             """));
         if (spec.Autolock) await UnlockKeyNotice.WriteAsync(daemon, Output, ct);
     }

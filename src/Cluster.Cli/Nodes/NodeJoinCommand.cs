@@ -17,14 +17,14 @@ internal sealed class NodeJoinCommand : CliCommand
     public NodeJoinCommand(CliContext context)
         : base(context, "join", "Join a cluster; 'cluster node join-token worker' on a manager prints the whole command")
     {
-        _token = Text("--token", "The join token (required); '-' reads it from standard input");
+        _token = Text("--token", "Join token (required); '-' reads it from standard input");
         _token.Required = true;
         _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
         _advertise = Text("--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT]");
         _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT]");
         _dataPath = Text("--data-path-addr", NodeInitCommand.DataPathHelp);
-        _availability = Text("--availability", "Whether tasks may run here: active (default), pause or drain");
-        _managers = OneOrMore("HOST:PORT", "A manager's address; several are tried in turn");
+        _availability = Text("--availability", "Availability of the node: active (default), pause or drain");
+        _managers = OneOrMore("HOST:PORT", "Manager address; several are tried in order");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -10,10 +10,10 @@ internal sealed class NodeJoinTokenCommand : CliCommand
     private readonly Argument<string> _role;
 
     public NodeJoinTokenCommand(CliContext context)
-        : base(context, "join-token", "Show how another machine joins this cluster, as worker or manager")
+        : base(context, "join-token", "Show the command that joins another machine to this cluster as a worker or manager")
     {
-        _quiet = Switch("--quiet", "Only the token", "-q");
-        _rotate = Switch("--rotate", "Generate a new token; the old one stops working");
+        _quiet = Switch("--quiet", "Print only the token", "-q");
+        _rotate = Switch("--rotate", "Rotate the token; the old one stops working");
         _role = One("ROLE", "worker or manager");
     }
 

@@ -10,7 +10,7 @@ internal sealed class NodeLeaveCommand : CliCommand
     public NodeLeaveCommand(CliContext context)
         : base(context, "leave", "Leave the cluster, after this node's tasks have moved to other nodes") =>
         _force = Switch(
-            "--force", "Leave at once, even as the last manager, in which case the cluster state is lost; volumes and images stay", "-f");
+            "--force", "Leave immediately, even as the last manager, in which case the cluster state is lost; volumes and images stay", "-f");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

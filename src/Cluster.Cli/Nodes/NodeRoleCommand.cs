@@ -14,14 +14,14 @@ internal sealed class NodeRoleCommand : CliCommand
         : base(context, name, description)
     {
         _role = role;
-        _nodes = OneOrMore("NODE", "'self', a name, an id or an id prefix");
+        _nodes = OneOrMore("NODE", "Node name, id, id prefix or 'self'");
     }
 
     public static NodeRoleCommand Promote(CliContext context) => new(
-        context, NodeRole.Manager, "promote", "Make workers managers");
+        context, NodeRole.Manager, "promote", "Promote workers to managers");
 
     public static NodeRoleCommand Demote(CliContext context) => new(
-        context, NodeRole.Worker, "demote", "Make managers workers");
+        context, NodeRole.Worker, "demote", "Demote managers to workers");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

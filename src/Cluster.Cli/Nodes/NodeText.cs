@@ -11,14 +11,14 @@ internal static class NodeText
         null or "active" => NodeAvailability.Active,
         "pause" => NodeAvailability.Pause,
         "drain" => NodeAvailability.Drain,
-        _ => throw new CliException($"availability '{text}' is not known: you can use active, pause and drain"),
+        _ => throw new CliException($"unknown availability '{text}': you can use active, pause and drain"),
     };
 
     public static NodeRole ParseRole(string text) => text.ToLowerInvariant() switch
     {
         "worker" => NodeRole.Worker,
         "manager" => NodeRole.Manager,
-        _ => throw new CliException($"role '{text}' is not known: you can use worker and manager"),
+        _ => throw new CliException($"unknown role '{text}': you can use worker and manager"),
     };
 
     /// <summary>

@@ -29,9 +29,9 @@ internal sealed class NodeUnlockKeyCommand : CliCommand
         : base(context, "unlock-key", "Show the key that unlocks a locked manager (autolock). After --rotate, "
             + "a manager that was down during the rotation still needs the old key")
     {
-        _quiet = Switch("--quiet", "Only the key", "-q");
+        _quiet = Switch("--quiet", "Print only the key", "-q");
         _rotate = Switch(
-            "--rotate", "Generate a new key; keep the old one until every manager has been up since the rotation");
+            "--rotate", "Rotate the key; keep the old one until every manager has been up since the rotation");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -62,7 +62,7 @@ internal static class UnlockKeyNotice
 
     public static Task WriteAsync(TextWriter output, string unlockKey) => output.WriteLineAsync($"""
 
-        To unlock a manager after it was started again, run 'cluster node unlock' on it and give it this key:
+        To unlock a manager after a restart, run 'cluster node unlock' on it and give it this key:
 
             {unlockKey}
 

@@ -18,12 +18,12 @@ internal sealed class NodeUpdateCommand : CliCommand
     private readonly Argument<string?> _node;
 
     public NodeUpdateCommand(CliContext context)
-        : base(context, "update", "Change a node: drain it, put labels on it for --constraint node.labels.KEY==VALUE. Without NODE: "
-            + "change settings of the whole cluster")
+        : base(context, "update", "Update a node: drain it, or set labels for --constraint node.labels.KEY==VALUE. Without NODE: "
+            + "update cluster-wide settings")
     {
         _name = Text("--name", "With NODE: rename the node; constraints on node.hostname use this name");
-        _availability = Text("--availability", "With NODE: active, pause (no new tasks) or drain (no new tasks, and running ones move away)");
-        _addLabels = Texts("--label-add", "With NODE: add or change a label, key=value");
+        _availability = Text("--availability", "With NODE: active, pause (no new tasks) or drain (no new tasks, and running ones are rescheduled)");
+        _addLabels = Texts("--label-add", "With NODE: add or update a label, key=value");
         _removeLabels = Texts("--label-rm", "With NODE: remove a label by its key");
         _role = Text("--role", "With NODE: worker or manager");
         _wait = Switch("--wait", "With --availability drain: wait until no tasks run on the node");
@@ -32,7 +32,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         ValueNotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
         _node = Added(new Argument<string?>("NODE")
         {
-            Description = "'self', a name, an id or an id prefix",
+            Description = "Node name, id, id prefix or 'self'",
             Arity = ArgumentArity.ZeroOrOne,
         });
     }
@@ -69,7 +69,7 @@ internal sealed class NodeUpdateCommand : CliCommand
     {
         bool waits = flags.GetValue(_wait);
         bool drains = flags.GetValue(_availability) is { } availability && NodeText.ParseAvailability(availability) == NodeAvailability.Drain;
-        if (waits && !drains) throw new CliException("--wait waits until a node is empty: give --availability drain with it");
+        if (waits && !drains) throw new CliException("--wait waits until a node is drained, and requires --availability drain");
         bool isPromoted = false;
         await NodeChange.ApplyAsync(
             daemon,
@@ -88,7 +88,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         if (drains) await WaitingServices.WarnAsync(daemon, Context, name, ct);
         if (!waits) return;
         await Output.FlushAsync(ct);
-        string goesOn = $"moving tasks away: 'cluster node ps {name}' shows what is left";
+        string goesOn = $"draining the node: 'cluster node ps {name}' shows what is left";
         await WaitTimeout.WaitAsync(Context, flags.GetValue(_timeout), goesOn, ending => new NodeDrain(Context, daemon).WaitAsync(name, ending), ct);
     }
 

@@ -14,7 +14,7 @@ internal sealed class OverlaySettingFlags
     };
     private readonly Option<int?> _maskLength = new("--default-addr-pool-mask-length")
     {
-        Description = $"Length of the prefix of these subnets (default: {OverlaySettings.Default.SubnetPrefixLength})",
+        Description = $"Prefix length of these subnets (default: {OverlaySettings.Default.SubnetPrefixLength})",
     };
     private readonly Option<int?> _port = new("--data-path-port")
     {

@@ -40,7 +40,7 @@ internal sealed class RotationWaiter(DaemonConnection daemon, CliContext context
 
         if (authority.RootCertificateDer.Equals(newRoot))
         {
-            Show(["the cluster has its new root"]);
+            Show(["the root CA has been rotated"]);
             return true;
         }
 
@@ -56,7 +56,7 @@ internal sealed class RotationWaiter(DaemonConnection daemon, CliContext context
         if (awaited.Count > MaxNamed) yield return string.Create(CultureInfo.InvariantCulture, $"  and {awaited.Count - MaxNamed} others");
         int away = authority.Pending.Count - awaited.Count;
         if (away > 0)
-            yield return string.Create(CultureInfo.InvariantCulture, $"  not waiting for {away} that are down: they change over when they come back");
+            yield return string.Create(CultureInfo.InvariantCulture, $"  not waiting for {away} that are down: they switch when they return");
     }
 
     private void Show(List<string> lines)

@@ -24,7 +24,7 @@ internal sealed class ListFilter
             int equals = filter.IndexOf('=', StringComparison.Ordinal);
             string key = (equals < 0 ? filter : filter[..equals]).Trim().ToLowerInvariant();
             if (equals < 0) throw new CliException($"--filter '{filter}' is not key=value; keys are {string.Join(", ", known)}");
-            if (!known.Contains(key)) throw new CliException($"--filter: '{key}' is not known; keys are {string.Join(", ", known)}");
+            if (!known.Contains(key)) throw new CliException($"--filter: unknown key '{key}'; keys are {string.Join(", ", known)}");
             if (!result._values.TryGetValue(key, out List<string>? values)) result._values.Add(key, values = []);
             values.Add(filter[(equals + 1)..].Trim());
         }

@@ -46,7 +46,7 @@ internal sealed class ListFormat
     {
         string? unknown = template.Fields.FirstOrDefault(field => _columns.All(column => column.Field != field));
         if (unknown is not null)
-            throw new CliException($"--format: there is no field '{unknown}'; fields are {string.Join(", ", _columns.Select(c => c.Field))}");
+            throw new CliException($"--format: unknown field '{unknown}'; fields are {string.Join(", ", _columns.Select(c => c.Field))}");
     }
 
     private JsonObject Headers()

@@ -35,10 +35,10 @@ internal sealed class RegistryLoginCommand : CliCommand
         _roots = Text("--ca-cert", "PEM file with additional CA certificates that nodes trust for this registry");
         _mirrors = Texts("--mirror", "Mirror to try first; it also resolves tags, so use one that you trust; can be repeated");
         _insecure =
-            Switch("--insecure", "Nodes use plain HTTP if the registry has no HTTPS: only in a network that you trust");
+            Switch("--insecure", "Allow plain HTTP if the registry does not support HTTPS; use only on trusted networks");
         _isToken =
-            Switch("--identity-token", "Log in with an identity token, which is read like a password, and no user");
-        _unchecked = Switch("--no-check", "Do not test the login: for a registry that managers cannot reach");
+            Switch("--identity-token", "Log in with an identity token, which is read like a password, instead of a user name");
+        _unchecked = Switch("--no-check", "Do not verify the login; use this for a registry that managers cannot reach");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -49,10 +49,10 @@ internal sealed class RegistryLoginCommand : CliCommand
             ? await InputFile.ReadTextAsync(Context, file, RegistryValidator.MaxRoots, ct)
             : "";
         if (flags.GetValue(_roots) is { } empty && roots.Length == 0)
-            throw new CliException($"--ca-cert: '{empty}' is empty, and must have a certificate in PEM");
+            throw new CliException($"--ca-cert: '{empty}' is empty, but must contain a PEM certificate");
         if (flags.GetValue(_isToken))
         {
-            if (user.Length > 0) throw new CliException("--identity-token needs no --username: leave one of them out");
+            if (user.Length > 0) throw new CliException("--identity-token cannot be combined with --username");
             user = Model.Objects.Registry.IdentityTokenUser;
         }
 
@@ -60,8 +60,8 @@ internal sealed class RegistryLoginCommand : CliCommand
         ValueList<string> mirrors = (flags.GetValue(_mirrors) ?? []).Select(mirror => RegistryName.Parse(mirror).OrFail()).ToValueList();
         if (user.Length == 0 && roots.Length == 0 && mirrors.IsEmpty && !isInsecure)
             throw new CliException(
-                "--username is missing; where no login is wanted, --ca-cert alone has nodes trust the registry, "
-                    + "--insecure use it without TLS, and --mirror use others");
+                "--username is missing; without a login, use --ca-cert to trust the registry, "
+                    + "--insecure to use it without TLS, or --mirror to add mirrors");
         Model.Objects.Registry registry = new()
         {
             Name = name, User = user, Password = user.Length == 0 ? "" : await ReadPasswordAsync(flags, user, name, ct), Roots = roots,
@@ -79,6 +79,6 @@ internal sealed class RegistryLoginCommand : CliCommand
     private async Task<string> ReadPasswordAsync(ParseResult flags, string user, string registry, CancellationToken ct) => flags.GetValue(_fromInput)
         ? (await InputFile.ReadTextAsync(Context, "-", RegistryValidator.MaxPassword, ct)).TrimEnd('\r', '\n')
         : Context.ReadSecret(
-            flags.GetValue(_isToken) ? $"Identity token for {registry}: " : $"Password of {user} at {registry}: ")
+            flags.GetValue(_isToken) ? $"Identity token for {registry}: " : $"Password for {user} at {registry}: ")
             ?? "";
 }

@@ -28,7 +28,7 @@ internal sealed partial class HistoryCommand : CliCommand
     {
         _isStack = isStack;
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Revision}} {{.By}}'");
-        _noTrunc = Switch("--no-trunc", "Do not shorten the list of changes");
+        _noTrunc = Switch("--no-trunc", "Do not truncate the list of changes");
         _name = One(isStack ? "STACK" : "SERVICE", "Name, id or id prefix");
     }
 
@@ -98,7 +98,7 @@ internal static class RevisionOption
         option.Validators.Add(static result =>
         {
             if (result.Tokens.Count == 1 && int.TryParse(result.Tokens[0].Value, out int number) && number < 1)
-                result.AddError("--to: revisions count from 1");
+                result.AddError("--to: revision numbers start at 1");
         });
         return option;
     }

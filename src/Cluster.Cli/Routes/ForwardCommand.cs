@@ -23,12 +23,12 @@ internal sealed class ForwardCommand : CliCommand
 
     public ForwardCommand(CliContext context)
         : base(context, "forward",
-            "Lead a TCP port of this machine to a service that need not publish it, until Ctrl-C")
+            "Forward a local TCP port to a service until Ctrl-C; the service does not need to publish the port")
     {
-        _service = One("SERVICE", "Name or id");
+        _service = One("SERVICE", "Service name or id");
         _ports = OneOrMore(
-            "PORT", "[ADDRESS:]LOCAL:REMOTE as in 3000:80, one number for both, or :80 for a free port; the address "
-                + "is 127.0.0.1");
+            "PORT", "[ADDRESS:]LOCAL:REMOTE as in 3000:80, one number for both, or :80 for a free port; ADDRESS defaults "
+                + "to 127.0.0.1");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -15,7 +15,7 @@ internal abstract class RouteQueryCommand : CliCommand
 
     protected RouteQueryCommand(CliContext context, string name, string description, params string[] aliases)
         : base(context, name, description, aliases) =>
-        _noResolve = Switch("--no-resolve", "Do not look the hosts up in DNS");
+        _noResolve = Switch("--no-resolve", "Do not resolve the hosts in DNS");
 
     /// <summary>Describes the routes, sorted by host and path.</summary>
     protected async Task<JsonObject[]> DescribeAsync(
@@ -103,7 +103,7 @@ internal sealed class RouteListCommand : RouteQueryCommand
 
     public RouteListCommand(CliContext context)
         : base(context, "ls",
-            "List the routes: what answers, whether the name leads to a node, and how long the certificate is valid",
+            "List routes, with their targets, DNS status and certificate expiry",
             "list")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Route}} {{.NotAfter}}'");
@@ -135,7 +135,7 @@ internal sealed class RouteInspectCommand : RouteQueryCommand
         : base(context, "inspect", "Show routes with all their options")
     {
         _format = Text("--format", "json, or a template such as '{{.Definition}}'", "-f");
-        _routes = OneOrMore("ROUTE", "A route as 'cluster route ls' shows it, a host, or a service");
+        _routes = OneOrMore("ROUTE", "Route as shown by 'cluster route ls', a host, or a service");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -15,21 +15,21 @@ internal sealed class RouteConfigCommand : CliCommand
     private readonly Option<bool> _labels, _root;
 
     public RouteConfigCommand(CliContext context)
-        : base(context, "config", "Show or change where certificates come from, and whether Traefik's labels count")
+        : base(context, "config", "Show or change the HTTP routing settings: the source of certificates, and support for Traefik labels")
     {
         _server = Text(
             "--acme",
             "Order certificates from this ACME server, and accept its terms: letsencrypt, letsencrypt-staging, the "
                 + "URL of a directory, or off");
-        _email = Text("--acme-email", "The contact address of a new ACME account");
+        _email = Text("--acme-email", "Contact email address for a new ACME account");
         _roots = Text(
-            "--acme-ca", "A PEM file with the root of a private ACME server; empty: trust the system's roots");
+            "--acme-ca", "PEM file with the root CA of a private ACME server; empty: trust the system's roots");
         _challenge = Text("--acme-challenge",
-            "How names are proven: auto (default), http, tls-alpn, or dns with 'clusterd --acme-dns-hook'");
+            "ACME challenge type: auto (default), http, tls-alpn, or dns with 'clusterd --acme-dns-hook'");
         _challenge.AcceptOnlyFromAmong(Challenges);
         _labels = Switch(
-            "--traefik-labels", "Make routes of the traefik.* labels of services; --traefik-labels=false stops that");
-        _root = Switch("--print-root", "Print only the cluster's own root for sites, in PEM");
+            "--traefik-labels", "Create routes from the traefik.* labels of services; --traefik-labels=false disables this");
+        _root = Switch("--print-root", "Print only the root certificate of the cluster's internal CA for routes (PEM)");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -43,7 +43,7 @@ internal sealed class RouteConfigCommand : CliCommand
         if (flags.GetValue(_root))
         {
             if (config.SiteRoot.Length == 0)
-                throw new CliException("the cluster makes its root for sites with the first route that has TLS");
+                throw new CliException("the cluster creates its internal CA for routes when the first route with TLS is added");
             await Output.WriteLineAsync(config.SiteRoot);
             return;
         }
@@ -77,6 +77,6 @@ internal sealed class RouteConfigCommand : CliCommand
         return path.Length == 0 || (change.AcmeRoots.Contains("BEGIN CERTIFICATE", StringComparison.Ordinal)
             && !change.AcmeRoots.Contains("PRIVATE KEY", StringComparison.Ordinal))
             ? change
-            : throw new CliException($"--acme-ca: {path} must have certificates in PEM, and no key");
+            : throw new CliException($"--acme-ca: {path} must contain PEM certificates, and no key");
     }
 }

@@ -12,7 +12,7 @@ internal sealed class RouteFlags : SpecFlags
     public RouteFlags(bool isUpdate)
         : base(isUpdate) => _routes = List(
             "--route",
-            "Answer for a name on ports 80 and 443 of every node: shop.example.org, example.org/api,port=8080,strip "
+            "Route requests for a host name on ports 80 and 443 of every node to the service: shop.example.org, example.org/api,port=8080,strip "
                 + "or tcp:5432. "
                 + $"Options: {string.Join(", ", RouteSyntax.Options)}",
             "route", "its host and path");

@@ -88,7 +88,7 @@ internal static class TraefikStacks
     {
         if (traefik.Container.Args.Concat(traefik.Container.Env).FirstOrDefault(GuardsEntryPoint) is { } guard)
             throw new CliException(
-                $"service {traefik.Name} guards all sites with '{guard}', which managers of version {LabelsOnlyVersion} ignore: "
+                $"service {traefik.Name} protects all sites with '{guard}', which managers of version {LabelsOnlyVersion} ignore: "
                 + "upgrade all managers first");
         if (traefik.Ports.FirstOrDefault(static port => port.IsLoopbackOnly && IsWebPort(port)) is { } local)
             throw new CliException(

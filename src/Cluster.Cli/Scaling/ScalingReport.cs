@@ -16,14 +16,14 @@ internal static class ScalingReport
         ExplainScalingRequest request = new() { Service = service.Id.ToString() };
         ExplainScalingResponse now =
             await daemon.CallAsync(() => daemon.Usage.ExplainScalingAsync(request, daemon.Soon(ct)));
-        string verb = now.Replicas == service.Spec.Replicas ? "stays at" : "goes to";
+        string verb = now.Replicas == service.Spec.Replicas ? "stays at" : "is scaling to";
         List<string> lines =
         [
             $"it scales within {ScalingSyntax.FormatRange(policy)} replicas, and {verb} {now.Replicas}: {now.Reason}",
             .. now.Figures.Select(static figure => "  " + figure),
         ];
         if (now.NextAtTicks > 0)
-            lines.Add($"  the schedule's next time is {HumanText.Minute(new ClusterTime(now.NextAtTicks))}");
+            lines.Add($"  the next scheduled change is at {HumanText.Minute(new ClusterTime(now.NextAtTicks))}");
         if (service.Scaling.Steps is [.., var step])
         {
             string when = HumanText.Ago(step.At, time).ToLowerInvariant();

@@ -22,7 +22,7 @@ internal sealed class SecretListCommand : CliCommand
         : base(context, "ls", $"List {SecretReferenceSyntax.Name(kind)}s", "list")
     {
         _kind = kind;
-        _filter = Texts("--filter", $"Only {SecretReferenceSyntax.Name(kind)}s with key=value: id, name, label", "-f");
+        _filter = Texts("--filter", $"Show only {SecretReferenceSyntax.Name(kind)}s with key=value: id, name, label", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.CreatedAt}}'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
     }
@@ -59,13 +59,15 @@ internal sealed class SecretInspectCommand : CliCommand
     private readonly Argument<string[]> _names;
 
     public SecretInspectCommand(CliContext context, SecretKind kind)
-        : base(context, "inspect", kind == SecretKind.Secret ? "Show the details of secrets, without their contents" : "Show the details of configs")
+        : base(context, "inspect", kind == SecretKind.Secret
+            ? "Show detailed information about secrets, without their contents"
+            : "Show detailed information about configs")
     {
         _kind = kind;
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Spec.Name}}'", "-f");
-        _pretty = Switch("--pretty", "Print readable text instead of JSON");
+        _pretty = Switch("--pretty", "Print human-readable text instead of JSON");
         _names = OneOrMore(
-            SecretReferenceSyntax.Name(kind).ToUpperInvariant(), $"A {SecretReferenceSyntax.Name(kind)}'s name, id or the start of its id");
+            SecretReferenceSyntax.Name(kind).ToUpperInvariant(), $"Name, id or id prefix of a {SecretReferenceSyntax.Name(kind)}");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -94,7 +96,7 @@ internal sealed class SecretRemoveCommand : CliCommand
     public SecretRemoveCommand(CliContext context, SecretKind kind)
         : base(context, "rm", $"Remove {SecretReferenceSyntax.Name(kind)}s that no service uses", "remove") =>
         (_kind, _names) = (kind, OneOrMore(
-            SecretReferenceSyntax.Name(kind).ToUpperInvariant(), $"A {SecretReferenceSyntax.Name(kind)}'s name, id or the start of its id"));
+            SecretReferenceSyntax.Name(kind).ToUpperInvariant(), $"Name, id or id prefix of a {SecretReferenceSyntax.Name(kind)}"));
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

@@ -22,10 +22,10 @@ internal sealed class SecretCreateCommand : CliCommand
             + $"cluster {SecretReferenceSyntax.Name(kind)} create {(kind == SecretKind.Secret ? "db-password -" : "site.conf ./site.conf")}")
     {
         _kind = kind;
-        _labels = Texts("--label", "Label, key=value", "-l");
+        _labels = Texts("--label", "Set a label, key=value", "-l");
         _name = One("NAME", "Name by which services refer to it");
-        _file = One("FILE", "A path, or - for standard input");
-        _template = Text("--template-driver", "golang: fill in {{.Node.Hostname}}, {{secret \"NAME\"}}, {{env \"NAME\"}} and the like for each task");
+        _file = One("FILE", "File path, or - for standard input");
+        _template = Text("--template-driver", "golang: fill in {{.Node.Hostname}}, {{secret \"NAME\"}}, {{env \"NAME\"}} and so on for each task");
         if (kind == SecretKind.Secret) NotBuiltSince("the cluster stores secrets itself and does not support external stores", "--driver", "-d");
     }
 
@@ -33,7 +33,7 @@ internal sealed class SecretCreateCommand : CliCommand
     {
         byte[] content = await InputFile.ReadAsync(Context, flags.GetRequiredValue(_file), SecretSpecValidator.MaxBytes(_kind), ct);
         if (flags.GetValue(_template) is { } driver && driver != SecretSpec.TemplateDriver)
-            throw new CliException($"--template-driver {driver} is not known: the only allowed value is {SecretSpec.TemplateDriver}");
+            throw new CliException($"unknown --template-driver {driver}: the only allowed value is {SecretSpec.TemplateDriver}");
         SecretSpec spec = new()
         {
             Kind = _kind,

@@ -32,17 +32,17 @@ internal sealed class SecretUpdateCommand : CliCommand
         : base(context, "update", $"Replace the content of a {SecretReferenceSyntax.Name(kind)}; services that use it get a rolling update")
     {
         (_kind, _noun) = (kind, SecretReferenceSyntax.Name(kind));
-        _addLabels = Texts("--label-add", "Add or change a label, key=value");
+        _addLabels = Texts("--label-add", "Add or update a label, key=value");
         _removeLabels = Texts("--label-rm", "Remove a label by its key");
-        _refresh = Text("--refresh", "rolling (new containers, by each service's update settings), or live: running containers see the new file");
+        _refresh = Text("--refresh", "rolling (new containers, using each service's update settings), or live: running containers see the new file");
         _signal = Text("--signal", "With --refresh live: signal to send to the containers afterwards, such as SIGHUP");
-        _detach = Switch("--detach", "Do not wait until the services have it", "-d");
+        _detach = Switch("--detach", "Do not wait for the services to be updated", "-d");
         Add(_timeout);
-        _quiet = Switch("--quiet", "No progress", "-q");
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
         _file = One(_noun.ToUpperInvariant(), "Name, id or id prefix");
         _content = Added(new Argument<string?>("FILE")
         {
-            Description = "A path, or - for standard input; without it only labels change",
+            Description = "File path, or - for standard input; without it only labels change",
             Arity = ArgumentArity.ZeroOrOne,
         });
     }

@@ -45,7 +45,7 @@ internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)
         from place in NodesWith(port).ToLookup(node => IsOfManager(node, port), static node => node.Spec.Name)
         let name = port.Protocol == PortProtocol.Tcp ? $"{port.PublishedPort}" : $"{port.PublishedPort}/{PortSyntax.Name(port.Protocol)}"
         let answer = place.Key ? "clusterd itself: publish another port" : "another program: stop that program, or publish another port"
-        select $"port {name} on {string.Join(", ", place.Order(StringComparer.Ordinal))} answers with {answer}";
+        select $"port {name} on {string.Join(", ", place.Order(StringComparer.Ordinal))} is served by {answer}";
 
     /// <summary>Returns the names of the nodes on which the port is closed.</summary>
     public IEnumerable<string> NodesOf(PortSpec port) => NodesWith(port).Select(static node => node.Spec.Name).Order(StringComparer.Ordinal);

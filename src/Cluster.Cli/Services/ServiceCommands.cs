@@ -15,7 +15,7 @@ internal sealed class ServiceListCommand : CliCommand
     public ServiceListCommand(CliContext context)
         : base(context, "ls", "List services and their numbers of running tasks", "list")
     {
-        _filter = Texts("--filter", "Show only services with key=value: id or name (their beginning), label, mode", "-f");
+        _filter = Texts("--filter", "Show only services with key=value: id or name (prefix), label, mode", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Replicas}}'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
     }
@@ -36,10 +36,10 @@ internal sealed class ServiceInspectCommand : CliCommand
     private readonly Argument<string[]> _services;
 
     public ServiceInspectCommand(CliContext context)
-        : base(context, "inspect", "Show the details of services")
+        : base(context, "inspect", "Show detailed information about services")
     {
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Spec.Mode.Replicated.Replicas}}'", "-f");
-        _pretty = Switch("--pretty", "Print readable text instead of JSON");
+        _pretty = Switch("--pretty", "Print human-readable text instead of JSON");
         _services = OneOrMore("SERVICE", "Service name, id or id prefix");
     }
 
@@ -72,7 +72,7 @@ internal sealed class ServiceRemoveCommand : CliCommand
     public ServiceRemoveCommand(CliContext context)
         : base(context, "rm", "Remove services and stop their tasks", "remove")
     {
-        _wait = Switch("--wait", "Wait until their tasks are gone too");
+        _wait = Switch("--wait", "Wait until their tasks have been removed");
         Add(_timeout);
         _services = OneOrMore("SERVICE", "Service name, id or id prefix");
     }
@@ -112,10 +112,10 @@ internal sealed class ServiceTasksCommand : TaskListCommand
     private readonly Option<bool> _timeline;
 
     public ServiceTasksCommand(CliContext context)
-        : base(context, "List the tasks of services, with where they run and why they ended")
+        : base(context, "List the tasks of services, with their nodes, states and errors")
     {
         _services = OneOrMore("SERVICE", "Service name, id or id prefix");
-        _timeline = Switch("--timeline", "Show the steps of each task's life, with their times. " + TimelineTable.Help);
+        _timeline = Switch("--timeline", "Show a timeline of each task's lifecycle. " + TimelineTable.Help);
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -19,16 +19,16 @@ internal sealed class ServiceLogsCommand : CliCommand
     public ServiceLogsCommand(CliContext context)
         : base(context, "logs", "Show the logs of a service or task")
     {
-        _follow = Switch("--follow", "Keep printing new lines until Ctrl-C", "-f");
-        _tail = Text("--tail", "Show only the last lines of each task (default: all)", "-n");
+        _follow = Switch("--follow", "Follow log output until Ctrl-C", "-f");
+        _tail = Text("--tail", "Number of lines to show from the end of each task's logs (default: all)", "-n");
         _since = Text("--since", $"Show logs since this time: {PointInTime.Forms}");
-        _timestamps = Switch("--timestamps", "Show when each line was printed", "-t");
-        _details = Switch("--details", "Show the labels and variables of each container that --log-opt labels=... and env=... name");
+        _timestamps = Switch("--timestamps", "Show timestamps", "-t");
+        _details = Switch("--details", "Show the labels and variables of each container selected by --log-opt labels=... and env=...");
         _raw = Switch("--raw", "Print only the lines, without the names of tasks");
-        _noTaskIds = Switch("--no-task-ids", "Leave out the ids of tasks");
+        _noTaskIds = Switch("--no-task-ids", "Do not include task ids");
         _noResolve = Switch("--no-resolve", "Show ids instead of names");
-        _noTrunc = Switch("--no-trunc", "Do not shorten ids");
-        _target = One("SERVICE|TASK", "A service's name or id, or a task's id");
+        _noTrunc = Switch("--no-trunc", "Do not truncate ids");
+        _target = One("SERVICE|TASK", "Service name or id, or task id");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -21,7 +21,7 @@ internal sealed class ServiceRebalanceCommand : CliCommand
             context, "rebalance",
             "Spread tasks evenly again, for example after a node returns, using each service's update settings. Local volumes move with their tasks")
     {
-        _dryRun = Switch("--dry-run", "Only print which task would go where, and why");
+        _dryRun = Switch("--dry-run", "Only print which tasks would move to which nodes, and why");
         _detach = Switch("--detach", "Do not wait until the tasks run elsewhere", "-d");
         Add(_timeout);
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.To}}'");

@@ -20,7 +20,7 @@ internal sealed class ServiceRollbackCommand : CliCommand
         Add(_to);
         _detach = Switch("--detach", "Do not wait until the tasks are replaced", "-d");
         Add(_timeout);
-        _quiet = Switch("--quiet", "No progress", "-q");
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
         _service = One("SERVICE", "Service name, id or id prefix");
     }
 

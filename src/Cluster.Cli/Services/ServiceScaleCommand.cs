@@ -11,11 +11,11 @@ internal sealed class ServiceScaleCommand : CliCommand
     private readonly Argument<string[]> _targets;
 
     public ServiceScaleCommand(CliContext context)
-        : base(context, "scale", "Change how many tasks services have, such as: cluster service scale web=5")
+        : base(context, "scale", "Set the number of replicas of services, such as: cluster service scale web=5")
     {
-        _detach = Switch("--detach", "Do not wait until the tasks run", "-d");
+        _detach = Switch("--detach", "Do not wait until the tasks are running", "-d");
         Add(_timeout);
-        _targets = OneOrMore("SERVICE=REPLICAS", "Service name, id or id prefix, and a number");
+        _targets = OneOrMore("SERVICE=REPLICAS", "Service name, id or id prefix, and a number of replicas");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -26,8 +26,8 @@ internal sealed class ServiceScaleCommand : CliCommand
             changed.Add(await ServiceChange.ScaleAsync(daemon, service, replicas, ct));
             await Output.WriteLineAsync($"{service} scaled to {replicas}");
             if (changed[^1].Spec.Scaling is not null)
-                await Context.Error.WriteLineAsync($"note: {service} has a range of replicas, and scales on from here; "
-                    + $"'cluster service update --replicas {replicas} {service}' fixes the count");
+                await Context.Error.WriteLineAsync($"note: {service} has a range of replicas, and keeps autoscaling; "
+                    + $"'cluster service update --replicas {replicas} {service}' sets a fixed number");
         }
 
         await Output.FlushAsync(ct);

@@ -17,14 +17,14 @@ internal sealed class ServiceStatsCommand : CliCommand
     private readonly Argument<string?> _service;
 
     public ServiceStatsCommand(CliContext context)
-        : base(context, "stats", "Show CPU, memory, network and disk use of the tasks of a service, or of all")
+        : base(context, "stats", "Show CPU, memory, network and disk usage of the tasks of one or all services")
     {
-        _service = Added(new Argument<string?>("SERVICE") { Description = "A service (default: all)", Arity = ArgumentArity.ZeroOrOne });
+        _service = Added(new Argument<string?>("SERVICE") { Description = "Service (default: all services)", Arity = ArgumentArity.ZeroOrOne });
         _noStream = Switch("--no-stream", "Print once and exit");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.CPUPerc}}'");
-        _since = Text("--since", $"Show the use of SERVICE over time, with its requests. {FigureTable.Help}");
+        _since = Text("--since", $"Show resource and request metrics of SERVICE over time. {FigureTable.Help}");
         NotNeededSince("only running containers use resources", "--all", "-a");
-        NotNeededSince("nothing is shortened here; --format '{{.ID}}' shows whole ids", "--no-trunc");
+        NotNeededSince("output is not truncated; --format '{{.ID}}' shows full ids", "--no-trunc");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -26,26 +26,26 @@ internal sealed class ServiceUpdateCommand : CliCommand
     private readonly Argument<string> _service;
 
     public ServiceUpdateCommand(CliContext context)
-        : base(context, "update", "Change a service, such as: cluster service update --image lab/web:2 web")
+        : base(context, "update", "Update a service, such as: cluster service update --image lab/web:2 web")
     {
-        _image = Text("--image", "Another image");
+        _image = Text("--image", "New image");
         _spec = new ServiceFlags(isUpdate: true, context.Environment);
         _spec.AddTo(this);
         _force = Switch("--force", "Replace all tasks even if nothing changed; a job runs now");
         _releaseVolumes = Switch(
             "--release-volumes",
-            "Let tasks that wait for the node with their volumes start elsewhere, "
-                + "with the volume of that name there or an empty one. The data stays on its node");
+            "Allow tasks that are waiting for their volume's node to start on another node, "
+                + "with that node's volume of the same name or an empty one. The data stays on its node");
         _rollback = Switch("--rollback", "Roll back to the previous revision, like 'cluster service rollback'");
-        _pause = Switch("--pause", "Pause the running update; a canary keeps its share");
-        _continue = Switch("--continue", "Resume a paused update, or end the wait of a canary or blue-green update");
-        _abort = Switch("--abort", "Roll back the update that has not completed");
+        _pause = Switch("--pause", "Pause the running update; a canary keeps its share of requests");
+        _continue = Switch("--continue", "Resume a paused update, or skip the pause of a canary or blue-green update");
+        _abort = Switch("--abort", "Abort the update in progress and roll it back");
         _detach = Switch("--detach", "Do not wait until the tasks are replaced", "-d");
         Add(_timeout);
         _noResolve = Switch(
             "--no-resolve-image",
             "Do not query the registry for the image digest; each node resolves the tag itself");
-        _quiet = Switch("--quiet", "No progress", "-q");
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
         NoteRegistryAuth();
         _service = One("SERVICE", "Service name, id or id prefix");
     }

@@ -51,7 +51,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         DaemonConnection daemon, CliContext context, bool isQuiet, IReadOnlyList<Service> changed, TimeSpan? timeout, CancellationToken ct)
     {
         string names = string.Join(' ', changed.Select(service => service.Spec.Name));
-        return WaitTimeout.WaitAsync(context, timeout, $"it: 'cluster service ps {names}' shows how far it is", WaitForEachAsync, ct);
+        return WaitTimeout.WaitAsync(context, timeout, $"the operation: 'cluster service ps {names}' shows the progress", WaitForEachAsync, ct);
 
         async Task WaitForEachAsync(CancellationToken ending)
         {
@@ -231,6 +231,6 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         string task = TaskName.Short(service, ended.Slot, ended.SlotNode), state = ended.Status.State.ToString().ToLowerInvariant();
         string error = ended.Status.Error.Length > 0 ? $": {ended.Status.Error}" : "";
         string again = isOfJob ? $", and 'cluster service update --force {service}' runs it again" : "";
-        return $"task {task} has ended ({state}) and is not restarted{error}; 'cluster service logs {service}' may tell more{again}";
+        return $"task {task} has ended ({state}) and is not restarted{error}; 'cluster service logs {service}' may show why{again}";
     }
 }

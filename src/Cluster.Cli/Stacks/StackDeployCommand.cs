@@ -33,13 +33,13 @@ internal sealed class StackDeployCommand : CliCommand
         Add(_file);
         _profiles = Texts("--profile", "Deploy services of this profile too (also: COMPOSE_PROFILES)");
         _build = Switch("--build", "Build the images of all services with 'build' on this manager first");
-        _prune = Switch("--prune", "Also remove what is no longer in the file");
+        _prune = Switch("--prune", "Remove services and other objects that are no longer in the file");
         _stopTraefik = Switch("--stop-traefik", "Deploy the stack's Traefik without tasks and ports, before 'route config --traefik-labels'");
-        _dryRun = Switch("--dry-run", "Show what would change, and change nothing");
-        _detach = Switch("--detach", "Do not wait until the services run", "-d");
+        _dryRun = Switch("--dry-run", "Show what would change, without applying it");
+        _detach = Switch("--detach", "Do not wait until the services are running", "-d");
         Add(_timeout);
-        _quiet = Switch("--quiet", "No progress", "-q");
-        _stack = Added(new Argument<string?>("STACK") { Description = "The stack's name (default: the file's)", Arity = ArgumentArity.ZeroOrOne });
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        _stack = Added(new Argument<string?>("STACK") { Description = "Stack name (default: from the file)", Arity = ArgumentArity.ZeroOrOne });
         _resolveImage = Text(
             "--resolve-image", "When to resolve image digests at the registry: always (default), changed (only changed image names), never");
         _resolveImage.AcceptOnlyFromAmong("always", "changed", "never");
@@ -64,7 +64,7 @@ internal sealed class StackDeployCommand : CliCommand
                 && !fields.Contains((change.Member, change.Name))
                 && (await daemon.GetServiceAsync(change.Name, ct)).Service.ToModel().Update
                     is { IsPaused: true, IsPausedOnRequest: false })
-                await Output.WriteLineAsync("  nothing differs, but its paused update would go on");
+                await Output.WriteLineAsync("  no changes, but its paused update would resume");
         }
 
         if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");

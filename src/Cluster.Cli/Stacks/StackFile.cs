@@ -15,7 +15,7 @@ internal static class StackFile
 
     public static Option<string[]> CreateOption() => new("--compose-file", "-c")
     {
-        Description = "The Compose file, or - for standard input; later files override earlier ones",
+        Description = "Path of a Compose file, or - for standard input; later files override earlier ones",
         Arity = ArgumentArity.OneOrMore,
     };
 
@@ -39,7 +39,7 @@ internal static class StackFile
 
     private static ComposeResult Read(CliContext context, IReadOnlyList<string>? paths, Func<ComposeInput, ComposeInput> complete)
     {
-        if (paths is not [_, ..]) throw new CliException("no Compose file is given: name one with --compose-file");
+        if (paths is not [_, ..]) throw new CliException("no Compose file specified: use --compose-file");
         (string FileName, string Text)[] files = [.. paths.Select(path => ReadText(context, path))];
         ComposeResult result = ComposeReader.Read(complete(new ComposeInput
         {
@@ -65,7 +65,7 @@ internal static class StackFile
         try
         {
             byte[] content =
-                isInput ? ReadAll(context.OpenInput()) : ReadFile(path) ?? throw new CliException($"there is no file '{path}' (--compose-file)");
+                isInput ? ReadAll(context.OpenInput()) : ReadFile(path) ?? throw new CliException($"no such file '{path}' (--compose-file)");
             return (name, TextFileDecoder.Decode(content, name).OrFail());
         }
         catch (IOException e)

@@ -14,18 +14,18 @@ internal sealed class StackLogsCommand : CliCommand
     private readonly Argument<string[]> _services;
 
     public StackLogsCommand(CliContext context)
-        : base(context, "logs", "Show what the containers of a stack printed")
+        : base(context, "logs", "Show the logs of a stack")
     {
-        _follow = Switch("--follow", "Keep printing new lines until Ctrl-C", "-f");
-        _tail = Text("--tail", "Show only the last lines of each task (default: all)", "-n");
-        _since = Text("--since", $"Only from a time on: {PointInTime.Forms}");
-        _timestamps = Switch("--timestamps", "Show when each line was printed", "-t");
+        _follow = Switch("--follow", "Follow log output until Ctrl-C", "-f");
+        _tail = Text("--tail", "Number of lines to show from the end of each task's logs (default: all)", "-n");
+        _since = Text("--since", $"Show logs since this time: {PointInTime.Forms}");
+        _timestamps = Switch("--timestamps", "Show timestamps", "-t");
         _raw = Switch("--raw", "Print only the lines, without the names of tasks");
-        _noTaskIds = Switch("--no-task-ids", "Leave out the ids of tasks");
-        _stack = One("STACK", "A stack's name, id or the start of its id");
+        _noTaskIds = Switch("--no-task-ids", "Do not include task ids");
+        _stack = One("STACK", "Stack name, id or id prefix");
         _services = Added(new Argument<string[]>("SERVICE")
         {
-            Description = "Only these services, with or without the stack's name before them (default: all)",
+            Description = "Show only these services, with or without the stack name prefix (default: all)",
             Arity = ArgumentArity.ZeroOrMore,
         });
     }

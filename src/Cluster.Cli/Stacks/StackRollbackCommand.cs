@@ -19,9 +19,9 @@ internal sealed class StackRollbackCommand : CliCommand
     {
         _to = RevisionOption.Create();
         Add(_to);
-        _detach = Switch("--detach", "Do not wait until all services run", "-d");
+        _detach = Switch("--detach", "Do not wait until all services are running", "-d");
         Add(_timeout);
-        _quiet = Switch("--quiet", "No progress", "-q");
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
         _stack = One("STACK", "Stack name, id or id prefix");
     }
 
@@ -40,7 +40,7 @@ internal sealed class StackRollbackCommand : CliCommand
             && (await daemon.GetStackAsync(stack.Id, ct)).Revision?.Number == stack.Revision?.Number;
         if (isUnchanged)
             await Context.Error.WriteLineAsync(
-                $"nothing to take back: stack {stack.Name} already is what this rollback would make it; "
+                $"nothing to roll back: stack {stack.Name} already matches that revision; "
                     + $"'cluster stack history {stack.Name}' shows its revisions");
         if (flags.GetValue(_detach)) return;
         await new StackWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))

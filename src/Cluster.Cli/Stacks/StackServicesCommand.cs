@@ -13,7 +13,7 @@ internal sealed class StackServicesCommand : CliCommand
     public StackServicesCommand(CliContext context)
         : base(context, "services", "List the services of a stack and their numbers of running tasks")
     {
-        _filter = Texts("--filter", "Show only services with key=value: id or name (their beginning), label, mode", "-f");
+        _filter = Texts("--filter", "Show only services with key=value: id or name (prefix), label, mode", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Replicas}}'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
         _stack = One("STACK", "Stack name, id or id prefix");

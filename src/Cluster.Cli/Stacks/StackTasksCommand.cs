@@ -11,7 +11,7 @@ internal sealed class StackTasksCommand : TaskListCommand
     private readonly Argument<string> _stack;
 
     public StackTasksCommand(CliContext context)
-        : base(context, "List the tasks of a stack, with where they run and why they ended") =>
+        : base(context, "List the tasks of a stack, with their nodes, states and errors") =>
         _stack = One("STACK", "Stack name, id or id prefix");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -26,7 +26,7 @@ internal sealed class StackWaiter(DaemonConnection daemon, CliContext context, b
                     && names?.Contains(service.Spec.Name) != false)
                 .Select(static service => service.Id),
         ];
-        string goesOn = $"it: 'cluster stack ps {stack.Name}' shows how far it is";
+        string goesOn = $"the operation: 'cluster stack ps {stack.Name}' shows the progress";
         await WaitTimeout.WaitAsync(context, timeout, goesOn, ending => WaitAsync(services, ending), ct);
     }
 

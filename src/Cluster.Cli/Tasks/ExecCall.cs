@@ -7,7 +7,7 @@ namespace Cluster.Cli.Tasks;
 internal static class ExecCall
 {
     /// <summary>The help text for how to name a task.</summary>
-    public const string TaskForm = "SERVICE.SLOT as in web.1, an id or an id prefix, as 'cluster service ps' shows them";
+    public const string TaskForm = "SERVICE.SLOT as in web.1, or a task id or id prefix, as shown by 'cluster service ps'";
 
     /// <param name="context">Receives the output.</param>
     /// <param name="daemon">Any manager, or the local daemon for a standalone container.</param>

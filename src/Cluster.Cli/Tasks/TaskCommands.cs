@@ -19,7 +19,7 @@ internal abstract class TaskListCommand : CliCommand
         _filter = Texts("--filter", "Show only tasks with key=value: id, name, label, node, desired-state (running, shutdown, accepted)", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Node}} {{.CurrentState}}'");
         _noResolve = Switch("--no-resolve", "Show ids instead of names");
-        _noTrunc = Switch("--no-trunc", "Do not shorten ids and errors");
+        _noTrunc = Switch("--no-trunc", "Do not truncate ids and errors");
         _quiet = Switch("--quiet", "Print only ids", "-q");
     }
 
@@ -36,7 +36,7 @@ internal abstract class TaskListCommand : CliCommand
 internal sealed class AllTasksCommand : TaskListCommand
 {
     public AllTasksCommand(CliContext context)
-        : base(context, "List the tasks of all services, with where they run and why they ended", "ls", "list", "ps")
+        : base(context, "List the tasks of all services, with their nodes, states and errors", "ls", "list", "ps")
     {
     }
 
@@ -59,10 +59,10 @@ internal sealed class TaskInspectCommand : CliCommand
     private readonly Argument<string[]> _tasks;
 
     public TaskInspectCommand(CliContext context)
-        : base(context, "inspect", "Show the details of tasks")
+        : base(context, "inspect", "Show detailed information about tasks")
     {
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Status.State}}'", "-f");
-        _tasks = OneOrMore("TASK", "An id or an id prefix, as 'cluster service ps' shows it");
+        _tasks = OneOrMore("TASK", "Task id or id prefix, as shown by 'cluster service ps'");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

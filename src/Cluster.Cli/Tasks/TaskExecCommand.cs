@@ -46,7 +46,7 @@ internal sealed class TaskExecCommand : CliCommand
 
     public static TaskExecCommand OfContainers(CliContext context) =>
         new(
-            context, isLocal: true, "Run a command in a container on this machine, or of a task of the cluster", ContainerText.OrTask,
+            context, isLocal: true, "Run a command in a container on this machine, or in a cluster task", ContainerText.OrTask,
             ContainerText.OrTaskForm);
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

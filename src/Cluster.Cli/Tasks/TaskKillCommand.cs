@@ -14,7 +14,7 @@ internal sealed class TaskKillCommand : CliCommand
     public TaskKillCommand(CliContext context)
         : base(context, "kill", "Kill the container of a task on any node; its service starts another")
     {
-        _signal = Text("--signal", "The signal to send, such as TERM or HUP (default: KILL)", "-s");
+        _signal = Text("--signal", "Signal to send, such as TERM or HUP (default: KILL)", "-s");
         _task = One("TASK", ExecCall.TaskForm);
     }
 

@@ -9,7 +9,7 @@ namespace Cluster.Cli.Tasks;
 /// <summary>The table of <c>service ps --timeline</c>: one row for each step of a task.</summary>
 internal static class TimelineTable
 {
-    public const string Help = "--format then knows ID, Name, Node, Step, Time, After, Took and Detail";
+    public const string Help = "--format then accepts the fields ID, Name, Node, Step, Time, After, Took and Detail";
 
     private const int TasksInCall = 100, DetailLength = 60;
 
@@ -56,7 +56,7 @@ internal static class TimelineTable
         foreach (string node in partial.Distinct())
         {
             await context.Error.WriteLineAsync(
-                $"Steps on node {node} are missing: it does not answer, or it ran the task with an older version.");
+                $"Steps on node {node} are missing: it does not respond, or it ran the task with an older version.");
         }
     }
 

@@ -14,9 +14,9 @@ internal sealed class VolumeSaveCommand : VolumeCommand
         : base(context, "save",
             "Save a volume as a tar archive, from a snapshot if it is in use: cluster volume save -o db.tar db")
     {
-        _volume = One("VOLUME", "A volume's name");
+        _volume = One("VOLUME", "Volume name");
         _output = Text("--output", "File to write; it appears only when complete (default: standard output)", "-o");
-        _snapshot = Text("--snapshot", "Save this snapshot instead of the present files");
+        _snapshot = Text("--snapshot", "Save this snapshot instead of the current files");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -50,11 +50,11 @@ internal sealed class VolumeLoadCommand : VolumeCommand
     private readonly Option<string> _input;
 
     public VolumeLoadCommand(CliContext context)
-        : base(context, "load", "Fill an empty volume from a tar archive, or create one on this machine or on --node: "
+        : base(context, "load", "Load a tar archive into an empty volume, or into a new one on this machine or on --node: "
             + "cluster volume load -i db.tar db")
     {
-        _volume = One("VOLUME", "A volume's name");
-        _input = Text("--input", "The archive, which may be gzipped (default: standard input)", "-i");
+        _volume = One("VOLUME", "Volume name");
+        _input = Text("--input", "Archive to read, optionally gzipped (default: standard input)", "-i");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -67,7 +67,7 @@ internal sealed class VolumeLoadCommand : VolumeCommand
         List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, volume, withSize: false, ct);
         VolumeNode node = VolumeNode.Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null)
             ?? (nodes is [var only] ? only : nodes.Find(static one => one.IsHere))
-            ?? throw new CliException($"there is no volume {volume} yet: say with --node where to create it");
+            ?? throw new CliException($"there is no volume {volume} yet: use --node to specify where to create it");
         await node.RunAsync(new VolumeRequest { Action = VolumeAction.Load, Volume = volume }, input, null, ct);
         await Output.WriteLineAsync(volume);
     }
@@ -87,11 +87,11 @@ internal sealed class VolumeCopyCommand : VolumeCommand
             + "cluster volume cp site:/index.html .   or   cluster volume cp public/. site:/")
     {
         _source =
-            One("SOURCE", "VOLUME:PATH, or a path of this machine, or - for an archive (tar) from standard input");
+            One("SOURCE", "VOLUME:PATH, or a local path, or - to read a tar archive from standard input");
         _target = One("TARGET", "Destination; - writes a tar archive to standard output");
         _archive = Switch("--archive", "Preserve user and group ids", "-a");
-        _snapshot = Text("--snapshot", "Copy out of this snapshot of the volume");
-        _quiet = Switch("--quiet", "Do not say how much was copied", "-q");
+        _snapshot = Text("--snapshot", "Copy from this snapshot of the volume");
+        _quiet = Switch("--quiet", "Do not print the amount copied", "-q");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -99,11 +99,11 @@ internal sealed class VolumeCopyCommand : VolumeCommand
         CopyPlace source = CopyPlace.Parse(flags.GetRequiredValue(_source));
         CopyPlace target = CopyPlace.Parse(flags.GetRequiredValue(_target));
         if (source.IsLocal == target.IsLocal)
-            throw new CliException("one side must be VOLUME:PATH, and the other a path of this machine, such as "
+            throw new CliException("one side must be VOLUME:PATH, and the other a local path, such as "
                 + "'cluster volume cp db:/ .'");
         string? snapshot = flags.GetValue(_snapshot);
         if (source.IsLocal && snapshot is not null)
-            throw new CliException("a snapshot never changes: --snapshot is for copying out");
+            throw new CliException("snapshots are read-only: --snapshot can only be used to copy from a volume");
         VolumeRequest request =
             new() { Volume = source.IsLocal ? target.Container : source.Container, Snapshot = snapshot ?? "" };
         VolumeNode node = await VolumeNode.FindAsync(daemon, request.Volume, snapshot, flags.GetValue(NodeFlag), ct);
@@ -128,7 +128,7 @@ internal sealed class VolumeCopyCommand : VolumeCommand
         string path = Path.GetFullPath(source.Path);
         bool isLink = new FileInfo(path).LinkTarget is not null;
         bool isDirectory = Directory.Exists(path) && (!isLink || source.IsContent);
-        if (!isDirectory && !isLink && !File.Exists(path)) throw new CliException($"there is no {source}");
+        if (!isDirectory && !isLink && !File.Exists(path)) throw new CliException($"no such file: {source}");
         bool? isThere = await IsDirectoryAsync(node, request, target.Path + "/.", ct)
             ?? await IsDirectoryAsync(node, request, target.Path, ct);
         (string directory, string name) =
@@ -146,7 +146,7 @@ internal sealed class VolumeCopyCommand : VolumeCommand
         CancellationToken ct)
     {
         bool isDirectory = await IsDirectoryAsync(node, request, source.Path, ct)
-            ?? throw new CliException($"there is no {source}");
+            ?? throw new CliException($"no such file: {source}");
         string path = source.IsContent ? source.Path.TrimEnd('.') + "." : source.Path;
         VolumeRequest read = new(request) { Action = VolumeAction.Read, Path = path };
         if (target.IsStream)
@@ -160,7 +160,7 @@ internal sealed class VolumeCopyCommand : VolumeCommand
 
         bool? isThere = Directory.Exists(target.Path) ? true : File.Exists(target.Path) ? false : null;
         (string directory, string name) = target.Receive(source, isDirectory, isThere);
-        if (!Directory.Exists(directory)) throw new CliException($"there is no directory '{directory}'");
+        if (!Directory.Exists(directory)) throw new CliException($"no such directory: '{directory}'");
         ArchiveReceiver receiver =
             new(Path.GetFullPath(Path.Combine(directory, name)), skipped: source.IsContent ? 0 : 1, keepsOwners);
         await WrittenContent.PassAsync(

@@ -28,14 +28,14 @@ internal sealed class VolumeListCommand : VolumeCommand
     private readonly Option<bool> _quiet, _allNodes, _cluster;
 
     public VolumeListCommand(CliContext context)
-        : base(context, "ls", "List the volumes of all nodes, or those of this machine if it is no manager", "list")
+        : base(context, "ls", "List the volumes of all nodes, or those of this machine if it is not a manager", "list")
     {
         _filter = Texts(
             "--filter",
                 "Show only volumes with key=value: name (a pattern, such as ^data$), driver, label, dangling (true: no container uses it)", "-f");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Mountpoint}}'");
         _quiet = Switch("--quiet", "Print only names", "-q");
-        _allNodes = Switch("--all-nodes", "List all nodes also with --quiet or --format, which otherwise stay on this machine");
+        _allNodes = Switch("--all-nodes", "List the volumes of all nodes even with --quiet or --format, which default to this machine");
         _cluster = Switch("--cluster", "List only the volumes of CSI drivers, with their status");
     }
 
@@ -57,7 +57,7 @@ internal sealed class VolumeListCommand : VolumeCommand
         List<VolumeNode> nodes = isWide
             ? await ListNodesAsync(flags, daemon, "", withSize, ct)
             : [await VolumeNode.HereAsync(daemon, new ListNodeVolumesRequest { WithSize = withSize }, ct)];
-        if (flags.GetValue(_allNodes) && !nodes[0].IsInCluster) throw new CliException("--all-nodes needs a manager, and this machine is none");
+        if (flags.GetValue(_allNodes) && !nodes[0].IsInCluster) throw new CliException("--all-nodes needs a manager, and this machine is not one");
         await VolumeNode.WarnAsync(Context, nodes);
         Dictionary<(string, string), ManagedVolumeState> states = await VolumeNode.StatesAsync(nodes, ct);
         IEnumerable<JsonObject> rows = nodes.SelectMany(static node => node.Found.Volumes.Select(volume => (node, volume)))
@@ -122,10 +122,11 @@ internal sealed class VolumeInspectCommand : VolumeCommand
     private readonly Argument<string[]> _volumes;
 
     public VolumeInspectCommand(CliContext context)
-        : base(context, "inspect", "Show the details of volumes: node, path, size, containers, snapshots; a volume of this machine is meant first")
+        : base(context, "inspect",
+            "Show detailed information about volumes: node, path, size, containers, snapshots; a volume on this machine takes precedence")
     {
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Mountpoint}}'", "-f");
-        _volumes = OneOrMore("VOLUME", "A volume's name");
+        _volumes = OneOrMore("VOLUME", "Volume name");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -23,13 +23,14 @@ internal sealed class VolumeCreateCommand : CliCommand
 
     public VolumeCreateCommand(CliContext context)
         : base(context, "create",
-            "Create a volume on this machine, to fill or configure it in advance; services create their own volumes where they run")
+            "Create a volume on this machine, to populate or configure it in advance; services create their own volumes where they run")
     {
         _name = One("NAME", "Name of the volume, as used in mounts");
         _driver = Text("--driver", $"{Local} (default), or a CSI driver for a volume in other storage, such as nfs.csi.k8s.io", "-d");
         _labels = Texts("--label", "Label for the volume, key=value");
         _options = Texts(
-            "--opt", "Mount options, as in mount(8): type=nfs, o=addr=10.0.0.9,rw, device=:/export (default: a directory); or a CSI driver's", "-o");
+            "--opt", "Mount options, as in mount(8): type=nfs, o=addr=10.0.0.9,rw, device=:/export (default: a directory); or "
+                + "options for a CSI driver", "-o");
         _copies = new VolumeCopyFlags(this, isUpdate: false);
         _csi = new CsiCreateFlags(this);
     }

@@ -13,13 +13,13 @@ internal sealed class VolumeMoveCommand : CliCommand
 
     public VolumeMoveCommand(CliContext context)
         : base(context, "move",
-        "Move a volume and its tasks to another node: it is copied while they run, and the rest while they restart")
+        "Move a volume and its tasks to another node: the data is copied while they run, and the final changes while they restart")
     {
         _node = Text("--node", VolumeCopyFlags.NodeHelp);
         _detach = Switch("--detach", "Do not wait until the volume has moved", "-d");
         Add(_timeout);
-        _volume = One("VOLUME", "A volume's name");
-        _target = One("NODE", "'self', a name, an id or an id prefix");
+        _volume = One("VOLUME", "Volume name");
+        _target = One("NODE", "Node name, id, id prefix or 'self'");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -36,10 +36,10 @@ internal sealed class VolumeMoveCommand : CliCommand
         await Output.WriteLineAsync(name);
         await Output.FlushAsync(ct);
         string target = volume.Move?.TargetNodeId ?? volume.WantedNodeId;
-        if (target.Length == 0) await Context.Error.WriteLineAsync($"volume {name} is on {volume.NodeName} already");
+        if (target.Length == 0) await Context.Error.WriteLineAsync($"volume {name} is already on {volume.NodeName}");
         if (target.Length == 0 || flags.GetValue(_detach)) return;
         await WaitTimeout.WaitAsync(
-            Context, flags.GetValue(_timeout), "the move: 'cluster events --filter type=volume' shows its end",
+            Context, flags.GetValue(_timeout), "the move: 'cluster events --filter type=volume' shows when it completes",
             ending => VolumeMoves.WaitAsync(daemon, Context, volume, target, ending), ct);
     }
 }

@@ -114,7 +114,8 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
         List<VolumeNode> nodes =
             await ListAsync(daemon, new ListNodeVolumesRequest { Volume = volume, Node = node ?? "" }, ct);
         if (nodes.All(one => one.Find(volume) is null) && await CsiVolumeLists.FindAsync(daemon, volume, node, ct) is { } csi)
-            throw new CliException($"volume {volume} belongs to the CSI driver {csi.Spec.Driver}: only a service that mounts it reaches its files");
+            throw new CliException(
+                $"volume {volume} belongs to the CSI driver {csi.Spec.Driver}: only a service that mounts it can access its files");
         if (snapshot is null)
             return Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null)
                 ?? throw NoVolume(nodes, volume);
@@ -129,7 +130,7 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
     public static async Task WarnAsync(CliContext context, IEnumerable<VolumeNode> nodes)
     {
         foreach (VolumeNode node in nodes.Where(static node => node.Found.Error.Length > 0))
-            await context.Error.WriteLineAsync($"warning: node {node.Name} was not asked: {node.Found.Error}");
+            await context.Error.WriteLineAsync($"warning: node {node.Name} was not queried: {node.Found.Error}");
     }
 
     /// <summary>
@@ -210,7 +211,7 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
     }
 
     private static string Silent(List<VolumeNode> nodes) =>
-        nodes.Any(static node => node.Found.Error.Length > 0) ? " on the nodes that answer" : "";
+        nodes.Any(static node => node.Found.Error.Length > 0) ? " on the nodes that respond" : "";
 
     private static async Task<long> ReceiveAsync(
         IAsyncStreamReader<ExecOutput> answers, Stream? output, CancellationToken ct)
@@ -233,7 +234,7 @@ internal abstract class VolumeCommand : CliCommand
 {
     protected VolumeCommand(CliContext context, string name, string description, params string[] aliases)
         : base(context, name, description, aliases) =>
-        NodeFlag = Text("--node", "The node to work on; needed when several nodes have a volume of this name");
+        NodeFlag = Text("--node", "Node of the volume; required when several nodes have a volume of this name");
 
     protected Option<string> NodeFlag { get; }
 

@@ -14,9 +14,9 @@ internal sealed class VolumeRemoveCommand : VolumeCommand
 
     public VolumeRemoveCommand(CliContext context)
         : base(context, "rm",
-            "Remove volumes with their data, copies and snapshots; those of another node need --node", "remove")
+            "Remove volumes with their data, copies and snapshots; use --node for volumes on another node", "remove")
     {
-        _volumes = OneOrMore("VOLUME", "A volume's name");
+        _volumes = OneOrMore("VOLUME", "Volume name");
         _force = Switch("--force", "Do not fail if a volume does not exist; forget a CSI volume whose removal is stuck", "-f");
     }
 
@@ -109,7 +109,7 @@ internal sealed class VolumePruneCommand : VolumeCommand
         : base(context, "prune", "Remove anonymous volumes that no container uses, including their data; those with "
             + "snapshots or copies stay")
     {
-        _all = Switch("--all", "Also remove named volumes, even though services may return to them", "-a");
+        _all = Switch("--all", "Also remove named volumes, even if services may use them again", "-a");
         _allNodes = Switch("--all-nodes", "On all nodes, instead of this machine; the default with a context");
         _force = Switch("--force", "Do not prompt for confirmation", "-f");
         _filter = Texts("--filter", "Only volumes with label=KEY or label=KEY=VALUE, or without (label!=...)");
@@ -142,7 +142,7 @@ internal sealed class VolumePruneCommand : VolumeCommand
     {
         List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, "", withSize: false, ct);
         if (nodes is [{ IsInCluster: false }])
-            throw new CliException("--all-nodes needs a manager, and this machine is none");
+            throw new CliException("--all-nodes needs a manager, and this machine is not one");
         await VolumeNode.WarnAsync(Context, nodes);
         List<string> removed = [];
         foreach (VolumeNode node in nodes.Where(static node => node.Found.Error.Length == 0))

@@ -12,10 +12,10 @@ internal sealed class SnapshotCreateCommand : VolumeCommand
 
     public SnapshotCreateCommand(CliContext context)
         : base(context, "create",
-            "Keep the files of a volume as they are now, on its node; its containers pause for a moment")
+            "Take a snapshot of a volume on its node; its containers are paused briefly")
     {
-        _volume = One("VOLUME", "A volume's name");
-        _name = Optional("NAME", "The snapshot's name (default: the date and time in UTC)");
+        _volume = One("VOLUME", "Volume name");
+        _name = Optional("NAME", "Snapshot name (default: the date and time in UTC)");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -55,7 +55,7 @@ internal sealed class SnapshotListCommand : VolumeCommand
     public SnapshotListCommand(CliContext context)
         : base(context, "ls", "List the snapshots of volumes on all nodes", "list")
     {
-        _volume = Optional("VOLUME", "Only those of this volume");
+        _volume = Optional("VOLUME", "Show only the snapshots of this volume");
         _all = Switch("--all", "Also list the snapshots that copies and moves use", "-a");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.TakenAt}}'");
         _quiet = Switch("--quiet", "Print only names", "-q");
@@ -96,8 +96,8 @@ internal sealed class SnapshotRemoveCommand : VolumeCommand
     public SnapshotRemoveCommand(CliContext context)
         : base(context, "rm", "Remove snapshots of a volume", "remove")
     {
-        _volume = One("VOLUME", "A volume's name");
-        _snapshots = OneOrMore("SNAPSHOT", "A snapshot's name");
+        _volume = One("VOLUME", "Volume name");
+        _snapshots = OneOrMore("SNAPSHOT", "Snapshot name");
     }
 
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
@@ -126,11 +126,11 @@ internal sealed class VolumeRestoreCommand : VolumeCommand
 
     public VolumeRestoreCommand(CliContext context)
         : base(context, "restore",
-            "Give a stopped volume the files of a snapshot, and keep its present files as another snapshot")
+            "Restore a stopped volume from a snapshot; its current files are kept as another snapshot")
     {
-        _volume = One("VOLUME", "A volume's name");
-        _snapshot = One("SNAPSHOT", "A name from 'cluster volume snapshot ls'");
-        _to = Text("--to", "Create a new volume with this name on the snapshot's node, and leave VOLUME as it is");
+        _volume = One("VOLUME", "Volume name");
+        _snapshot = One("SNAPSHOT", "Snapshot name from 'cluster volume snapshot ls'");
+        _to = Text("--to", "Create a new volume with this name on the snapshot's node, and leave VOLUME unchanged");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -164,7 +164,7 @@ internal sealed class VolumeRestoreCommand : VolumeCommand
 
         await node.AskAsync(request, ct);
         if (request.KeepAs.Length > 0)
-            await Context.Error.WriteLineAsync($"The former files are in snapshot {request.KeepAs}");
+            await Context.Error.WriteLineAsync($"The previous files are in snapshot {request.KeepAs}");
         await Output.WriteLineAsync(created);
     }
 }

@@ -12,11 +12,11 @@ internal sealed class VolumeUpdateCommand : CliCommand
     private readonly Argument<string> _volume;
 
     public VolumeUpdateCommand(CliContext context)
-        : base(context, "update", "Change the copies of a local volume, or the availability and size of a CSI driver's volume")
+        : base(context, "update", "Update the replication settings of a local volume, or the availability and size of a CSI driver's volume")
     {
         _copies = new VolumeCopyFlags(this, isUpdate: true);
         _csi = new CsiUpdateFlags(this);
-        _volume = One("VOLUME", "A volume's name");
+        _volume = One("VOLUME", "Volume name");
     }
 
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
@@ -28,7 +28,7 @@ internal sealed class VolumeUpdateCommand : CliCommand
 /// <summary>The flags of <c>volume create</c> and <c>volume update</c> that ask for copies.</summary>
 internal sealed class VolumeCopyFlags
 {
-    public const string NodeHelp = "The node that has the volume, if several have one of this name";
+    public const string NodeHelp = "Node of the volume; required when several nodes have a volume of this name";
 
     private const string Inherit = "default";
 
@@ -38,11 +38,11 @@ internal sealed class VolumeCopyFlags
 
     public VolumeCopyFlags(Command command, bool isUpdate)
     {
-        string back = isUpdate ? $"; '{Inherit}' follows the service or the cluster again" : "";
+        string back = isUpdate ? $"; '{Inherit}' reverts to the service or cluster setting" : "";
         _copies.Description =
-            $"How many nodes have the volume, 1 to {CopyPolicy.MaxCopies}; with 2, its service survives the loss of a node{back}";
+            $"Number of nodes that store the volume, 1 to {CopyPolicy.MaxCopies}; with 2, its service survives the loss of a node{back}";
         _every.Description =
-            $"How often the copies get the changes, which is what the loss of a node can cost (default: 1m){back}";
+            $"Replication interval; changes since the last replication are lost if the node fails (default: 1m){back}";
         command.Add(_copies);
         command.Add(_every);
         if (isUpdate) command.Add(_node);
@@ -119,6 +119,6 @@ internal sealed class VolumeCopyFlags
                 $"only {able} of {volume.Policy.Copies} copies are made until more nodes of this version join");
         if (nodes.Count(static node => node.Manager is not null) < 3)
             await context.Error.WriteLineAsync(
-                "tasks with this volume stop while no majority of the managers answers: three managers survive the loss of one");
+                "tasks with this volume stop while the managers have no quorum: three managers survive the loss of one");
     }
 }

@@ -7,7 +7,7 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
 {
     private const string ServiceScheme = "service:";
     private const string Elsewhere = "build the image with another program, and name it under image";
-    private const string Cache = "the builder keeps its own cache of steps";
+    private const string Cache = "the builder keeps its own build cache";
     private const string Attestations = "the builder writes no attestations";
 
     private static readonly Dictionary<string, string> Refused = new(StringComparer.Ordinal)
@@ -21,7 +21,7 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
     {
         ["cache_from"] = Cache,
         ["cache_to"] = Cache,
-        ["isolation"] = "it is for containers of Windows",
+        ["isolation"] = "it is for Windows containers",
         ["platforms"] = "the image is built for the platform of the manager",
         ["provenance"] = Attestations,
         ["sbom"] = Attestations,
@@ -139,14 +139,14 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
             FieldMap map = item.Map();
             (source, id) = (map["source"], map["target"].UnlessEmpty().Text());
             map.Done(idle: IdleOfSecrets);
-            if (!source.IsPresent) item.Error("source is missing: name what is declared at the top of the file");
+            if (!source.IsPresent) item.Error("source is missing: name a top-level declaration");
         }
 
         if (source.Text() is not { } key || secrets.Secrets.Use(source, key) is not { } declared) return null;
         SecretSpec? own =
             secrets.Specs.FirstOrDefault(spec => spec.Kind == SecretKind.Secret && spec.Name == declared.Name);
         if (own is not null) return new ComposeBuildSecret(id ?? key, own.Content);
-        source.Error($"the cluster never gives out the external secret {key}: declare it with file or environment");
+        source.Error($"the cluster never reveals the external secret {key}: declare it with file or environment");
         return null;
     }
 
@@ -171,7 +171,7 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
     {
         string context = field.UnlessEmpty().Text() ?? ".";
         if (IsRemote(context))
-            field.Error($"'{context}' is not a directory of this machine: clone it, and name the directory");
+            field.Error($"'{context}' is not a local directory: clone it, and name the directory");
         return Path.TrimEndingDirectorySeparator(files.Resolve(field, context));
     }
 

@@ -15,7 +15,7 @@ internal sealed class DocumentFinalizer
     {
         (YamlValue value, long size) = new DocumentFinalizer().Look(root);
         return size <= YamlReader.MaxValues ? value : throw new YamlFormatException(
-            root.Position, $"the stack has more than {YamlReader.MaxValues} values, with what its files and services repeat");
+            root.Position, $"the stack has more than {YamlReader.MaxValues} values, including those repeated through include and extends");
     }
 
     private (YamlValue Value, long Size) Look(YamlValue value)

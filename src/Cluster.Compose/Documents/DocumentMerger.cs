@@ -66,7 +66,7 @@ internal sealed class DocumentMerger(Interpolation variables)
     private void Count(YamlValue at, int values)
     {
         _made += values;
-        if (_made > MaxMade) throw new YamlFormatException(at.Position, "services and files repeat too much of each other");
+        if (_made > MaxMade) throw new YamlFormatException(at.Position, "include and extends repeat too many values");
     }
 
     private List<YamlValue> Join(YamlList lower, YamlList upper, string path)

@@ -26,7 +26,7 @@ internal sealed record IncludeItem(Field Place, IReadOnlyList<Field> Paths, stri
             (place, variables) = (map["path"], map["env_file"]);
             if (map["project_directory"].Text() is { } start) directory = files.Resolve(map["project_directory"], start);
             map.Done();
-            if (!place.IsPresent) item.Error("path is missing: the file to include");
+            if (!place.IsPresent) item.Error("path is required: the file to include");
         }
 
         IReadOnlyList<Field> paths = place.OneOrMore();

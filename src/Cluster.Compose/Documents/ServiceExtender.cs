@@ -48,7 +48,7 @@ internal sealed class ServiceExtender(DocumentLoader documents, DocumentMerger o
             FieldMap map = extends.Map();
             (name, file) = (map["service"], map["file"]);
             map.Done();
-            if (!name.IsPresent) extends.Error("service is missing: the one to extend");
+            if (!name.IsPresent) extends.Error("service is required: the service to extend");
         }
 
         if (name.Text() is not { } wanted) return null;
@@ -63,7 +63,7 @@ internal sealed class ServiceExtender(DocumentLoader documents, DocumentMerger o
 
         if (services[wanted] is { } found) return isHere ? Extended(services, fields, found, length + 1) : found.Value;
         string? nearest = NearestName.Of(wanted, services.Entries.Select(entry => entry.Key));
-        name.Error($"there is no service '{wanted}' {(isHere ? "here" : "there")}{(nearest is null ? "" : $": do you mean {nearest}?")}");
+        name.Error($"there is no service '{wanted}' {(isHere ? "here" : "there")}{(nearest is null ? "" : $": did you mean {nearest}?")}");
         return null;
     }
 }

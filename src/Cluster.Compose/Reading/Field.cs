@@ -100,7 +100,7 @@ internal sealed class Field(YamlValue? value, string path, Position position, Pr
 
     private T? Wrong<T>(string wanted) where T : class
     {
-        Error($"this must be {wanted}, and is {value!.Kind}");
+        Error($"this must be {wanted}, but is {value!.Kind}");
         return null;
     }
 }

@@ -48,7 +48,7 @@ internal sealed class FieldMap(Field owner, IReadOnlyList<YamlEntry> entries)
             }
 
             string? nearest = NearestName.Of(entry.Key, _known);
-            owner.ErrorAt(entry, $"the key '{entry.Key}' is not known here{(nearest is null ? "" : $": do you mean {nearest}?")}; "
+            owner.ErrorAt(entry, $"unknown key '{entry.Key}'{(nearest is null ? "" : $": did you mean {nearest}?")}; "
                 + $"you can use {string.Join(", ", _known)}");
         }
     }

@@ -13,7 +13,7 @@ internal static class ScalingSection
     {
         if (!field.IsPresent) return service;
         FieldMap map = field.Map();
-        if (field.IsMap && !map["replicas"].IsPresent) field.Error("there is no replicas: give a range such as 2..20");
+        if (field.IsMap && !map["replicas"].IsPresent) field.Error("replicas is required: give a range such as 2..20");
         (int min, int max) = map["replicas"].Parse(ScalingSyntax.ParseRange) ?? (service.Replicas, service.Replicas);
         ScalingPolicy policy = new()
         {

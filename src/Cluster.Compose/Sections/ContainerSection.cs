@@ -78,7 +78,7 @@ internal sealed class ContainerSection(
     {
         string? user = NotEmpty(field);
         if (user is not [':', .. var group]) return user;
-        field.Warn($"'{user}' names no user, so the containers run as root; for ${{UID}}:${{GID}}, type this first: "
+        field.Warn($"'{user}' names no user, so the containers run as root; for ${{UID}}:${{GID}}, run this first: "
             + "export UID GID=$(id -g)");
         return group.Length == 0 ? "0" : "0" + user;
     }

@@ -66,8 +66,8 @@ internal sealed class Declarations(string noun, string section)
         string? nearest = NearestName.Of(key, _all.Keys);
         string names = string.Join(", ", _all.Keys.Take(ShownNames)) + (_all.Count > ShownNames ? " and more" : "");
         string known = _all.Count == 0
-            ? $"there is nothing below '{section}'"
-            : $"{(nearest is null ? "" : $"do you mean {nearest}? ")}Declared are {names}";
+            ? $"'{section}' is empty"
+            : $"{(nearest is null ? "" : $"did you mean {nearest}? ")}Declared: {names}";
         reference.Error($"{noun} '{key}' is not declared under '{section}' at the top of the file: {known}");
         return null;
     }

@@ -66,7 +66,7 @@ internal static class DeploySection
         if (!field.IsPresent) return null;
         if (!field.IsMap) return field.Text() is { } text ? new JobSchedule { Cron = text } : null;
         FieldMap map = field.Map();
-        if (!map["cron"].IsPresent) field.Error("there is no cron: give an expression such as '0 3 * * *'");
+        if (!map["cron"].IsPresent) field.Error("cron is required: give an expression such as '0 3 * * *'");
         JobSchedule result = new()
         {
             Cron = map["cron"].Text() ?? "",

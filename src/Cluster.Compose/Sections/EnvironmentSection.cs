@@ -66,7 +66,7 @@ internal sealed class EnvironmentSection(SourceFiles files, ProblemList problems
             isRaw = map["format"].Choice((Raw, true)) ?? false;
             isRequired = map["required"].Flag() ?? true;
             map.Done();
-            if (!path.IsPresent) file.Error("path is missing: the file to read");
+            if (!path.IsPresent) file.Error("path is required: the file to read");
         }
 
         if (path.Text() is not { } name || files.Read(path, name, isRequired) is not { } content) return;

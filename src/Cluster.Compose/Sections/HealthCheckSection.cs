@@ -40,7 +40,7 @@ internal static class HealthCheckSection
         if (!isKnown) field.Error("a list begins with CMD and a program, with CMD-SHELL and one line for the shell, or is [NONE]");
         else if (words[0] == "CMD-SHELL" && words.Count > 2 && !words[1].Contains('$', StringComparison.Ordinal))
             field.Warn(
-                $"as with Docker, the shell runs only '{words[1]}': write all words in one text, or begin with CMD");
+                $"as with Docker, the shell runs only '{words[1]}': write the command as one string, or begin with CMD");
         return words;
     }
 }

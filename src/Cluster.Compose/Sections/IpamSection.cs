@@ -5,7 +5,7 @@ namespace Cluster.Compose.Sections;
 /// <summary>Reads a network's <c>ipam</c>: its addresses and how they are allocated.</summary>
 internal static class IpamSection
 {
-    private const string Follows = "IPv6 addresses follow from those of IPv4";
+    private const string Follows = "IPv6 addresses are derived from the IPv4 addresses";
 
     private static readonly Dictionary<string, string> IdleForIpv6 = new(StringComparer.Ordinal)
     {

@@ -70,7 +70,7 @@ internal static class PortSection
         if (address.Trim('[', ']') is "" or "0.0.0.0" or "::" || IsLoopback(address)) return true;
         field.Error(
             $"a port cannot be published on {address} alone, which not every node has: write {PortSyntax.Loopback} "
-            + "for the programs of each node, or leave the address out for everybody");
+            + "for local access on each node, or omit the address to publish on all addresses");
         return false;
     }
 

@@ -23,7 +23,7 @@ internal sealed class PrivilegeSection(SourceFiles files)
         if (option.Text() is not { } text) return present;
         if (text.Split('=', ':') is ["label", not "disable", ..])
         {
-            option.Warn("this has no effect: containers have no label of SELinux");
+            option.Warn("this has no effect: containers have no SELinux labels");
             return present;
         }
 
@@ -72,7 +72,7 @@ internal sealed class PrivilegeSection(SourceFiles files)
     {
         FieldMap map = item.Map();
         Field capabilities = map["capabilities"], driver = map["driver"], count = map["count"], ids = map["device_ids"];
-        map.Done(idle: new Dictionary<string, string>(StringComparer.Ordinal) { ["options"] = "a device is given as its node has it" });
+        map.Done(idle: new Dictionary<string, string>(StringComparer.Ordinal) { ["options"] = "devices are passed through unchanged" });
         if (driver.IsPresent && driver.Text() == "cdi") return ids.Texts();
         if ((driver.IsPresent && driver.Text() != "nvidia") || (capabilities.IsPresent && !capabilities.Texts().Contains("gpu")))
         {

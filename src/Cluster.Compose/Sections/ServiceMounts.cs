@@ -58,7 +58,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
     {
         bool isFile = files.IsFile(mount.Source) || VolumeSyntax.IsSocket(mount.Source);
         if (isFile && source[0] != '/')
-            field.Warn($"{mount.Source} must exist on the nodes, because local files are not copied: declare it under 'configs' to send it along");
+            field.Warn($"{mount.Source} must exist on the nodes, because local files are not copied: declare it under 'configs' to distribute it");
         else if (!isFile && source[0] != '/')
             field.Warn($"{mount.Source} is a separate path on each node, created if missing: its local content is not copied");
         return mount with { CreatesSource = !isFile };
@@ -151,7 +151,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         if (path.StartsWith(DockersFiles, StringComparison.Ordinal))
         {
             field.Warn(
-                "containers here keep nothing there: the logging drivers syslog and journald send logs on, and cluster volume ls shows volumes");
+                "containers store nothing there: the logging drivers syslog and journald forward logs, and cluster volume ls shows volumes");
         }
 
         return path;

@@ -29,7 +29,7 @@ internal static class ServiceSecrets
             string target = map["target"].Text() ?? key ?? "";
             int uid = map["uid"].Number() ?? 0, gid = map["gid"].Number() ?? 0, mode = map["mode"].FileMode() ?? SecretReference.DefaultMode;
             map.Done();
-            if (key is null) item.Error("source is missing: name what is declared at the top of the file");
+            if (key is null) item.Error("source is missing: name a top-level declaration");
             else if (declared.Use(source, key) is { } found)
                 yield return new SecretReference(kind, found.Name, default(SecretId), target, uid, gid, mode);
         }

@@ -76,7 +76,7 @@ internal sealed class ServiceSection(
                 FieldMap map = value.Map();
                 condition = map["condition"].Parse(PolicyNames.ParseDependency) ?? condition;
                 isRequired = map["required"].Flag() ?? true;
-                if (map["restart"] is { } restart && restart.Flag() == true) restart.Warn("this has no effect: an update restarts no others");
+                if (map["restart"] is { } restart && restart.Flag() == true) restart.Warn("this has no effect: an update restarts no other services");
                 map.Done();
             }
 
@@ -86,7 +86,7 @@ internal sealed class ServiceSection(
             else if (isRequired)
             {
                 string? nearest = NearestName.Of(name, wanted);
-                value.Error($"there is no service {name}, or its profile is not enabled{(nearest is null ? "" : $": do you mean {nearest}?")}");
+                value.Error($"there is no service {name}, or its profile is not enabled{(nearest is null ? "" : $": did you mean {nearest}?")}");
             }
         }
 

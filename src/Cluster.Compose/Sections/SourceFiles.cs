@@ -55,7 +55,7 @@ internal sealed class SourceFiles(ComposeInput input)
             if (content is not null && _bytes <= MaxBytes) return content;
             if (content is not null)
                 field.Error($"with {resolved} the referenced files exceed {MaxBytes} bytes, counting every reference");
-            else if (isRequired) field.Error($"there is no file {resolved}");
+            else if (isRequired) field.Error($"no such file {resolved}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -65,7 +65,7 @@ internal static class DotEnvFile
             if (characters <= MaxCharacters) continue;
 
             // Each line can repeat the values of the lines above it.
-            error(number, $"with this the values have more than {MaxCharacters} characters together");
+            error(number, $"the values exceed {MaxCharacters} characters in total");
             break;
         }
 

@@ -17,7 +17,7 @@ internal static partial class PastedText
             if (OddSpace().Match(line) is not { Success: true } match) continue;
             int character = line[match.Length - 1];
             string kind = character == 0xA0 ? "a no-break space" : "an invisible character";
-            string message = $"{kind} (U+{character:X4}) stands here, which is no space to YAML: replace all by spaces";
+            string message = $"{kind} (U+{character:X4}) is not white space in YAML: replace all of them with spaces";
             return [new(file, index + 1, match.Length, "", message)];
         }
 

@@ -39,18 +39,18 @@ internal sealed class YamlReader
         }
         catch (YamlException e) when (e.Message.Contains(" tab ", StringComparison.Ordinal) && FirstTab(text) is { } tab)
         {
-            throw new YamlFormatException(tab with { Source = source }, "this is not YAML: a tab cannot indent a line, only spaces can");
+            throw new YamlFormatException(tab with { Source = source }, "invalid YAML: a tab cannot indent a line, only spaces can");
         }
         catch (YamlException e)
         {
-            throw new YamlFormatException(reader.PositionOf(e.Start), $"this is not YAML: {e.Message}");
+            throw new YamlFormatException(reader.PositionOf(e.Start), $"invalid YAML: {e.Message}");
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
             // The scanner throws these for some input, such as a line that begins a key while a bracket above is open.
             throw new YamlFormatException(
                 reader.PositionOf(reader._parser.Current?.End ?? Mark.Empty),
-                "this is not YAML from here on: is a bracket, a brace or a quote not closed?");
+                "invalid YAML from here on: is a bracket, a brace or a quote not closed?");
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class YamlReader
     {
         ParsingEvent start = _parser.Current!;
         if (start is AnchorAlias alias) return Repeat(alias, depth);
-        if (start is not NodeEvent node) throw Error(start, "this is not YAML: a value is missing here, write null for none");
+        if (start is not NodeEvent node) throw Error(start, "invalid YAML: a value is missing here, write null for none");
         (int values, int characters, int deepest) = (_values, _characters, _deepest);
         _deepest = depth;
         CheckDepth(start);
@@ -143,7 +143,7 @@ internal sealed class YamlReader
 
     private void CheckDepth(ParsingEvent at)
     {
-        if (_deepest > MaxDepth) throw Error(at, $"values are nested more than {MaxDepth} deep, with those that aliases repeat");
+        if (_deepest > MaxDepth) throw Error(at, $"values are nested more than {MaxDepth} deep, including those repeated by aliases");
     }
 
     private void Count(ParsingEvent at, int values, int characters)
@@ -151,8 +151,8 @@ internal sealed class YamlReader
         if (at is Scalar { Value: var text } && HasHalfCharacter(text)) throw Error(at, "half of a character (a lone surrogate) is not valid text");
         _values += values;
         _characters += characters;
-        if (_values > MaxValues) throw Error(at, $"the file has more than {MaxValues} values, with those that aliases repeat");
-        if (_characters > MaxCharacters) throw Error(at, $"the file has more than {MaxCharacters} characters, with those that aliases repeat");
+        if (_values > MaxValues) throw Error(at, $"the file has more than {MaxValues} values, including those repeated by aliases");
+        if (_characters > MaxCharacters) throw Error(at, $"the file has more than {MaxCharacters} characters, including those repeated by aliases");
     }
 
     /// <summary>

@@ -36,7 +36,7 @@ internal sealed class ArchiveReader : IDisposable, IAsyncDisposable
         _bytesAboutAll += TarHeaderLimit.Check(_archive);
         return _bytesAboutAll <= MaxBytesAboutAll
             ? _reader.GetNextEntry()
-            : throw new ImageFormatException($"the archive has headers of more than {MaxBytesAboutAll >> 20} MiB about its entries");
+            : throw new ImageFormatException($"the archive has headers of more than {MaxBytesAboutAll >> 20} MiB in total");
     }
 
     /// <summary>

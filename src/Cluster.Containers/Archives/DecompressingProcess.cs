@@ -47,7 +47,7 @@ internal sealed class DecompressingProcess : ForwardStream
         if (_process.ExitCode == 0) return 0;
         if (_feeding.IsFaulted) await _feeding; // the input has failed, not its content
         string reason = (await _errors).Trim().Split('\n')[0];
-        throw new InvalidDataException($"it is compressed with {_program}, and damaged or cut off ({reason})");
+        throw new InvalidDataException($"it is compressed with {_program}, and damaged or truncated ({reason})");
     }
 
     public override async ValueTask DisposeAsync()

@@ -82,7 +82,7 @@ internal sealed class TarHeaderLimit(Stream archive) : ForwardStream
             if (bytes <= MaxBytes && digit is >= (byte)'0' and <= (byte)'7') bytes = bytes * 8 + (digit - '0');
         }
 
-        if (bytes > MaxBytes) throw new ImageFormatException($"the archive has a header of more than {MaxBytes >> 20} MiB about one of its entries");
+        if (bytes > MaxBytes) throw new ImageFormatException($"the archive has an entry header of more than {MaxBytes >> 20} MiB");
         return bytes;
     }
 

@@ -42,7 +42,7 @@ internal static class DeviceInterface
 
         string others = known.Count > 0 ? $"; there are {string.Join(", ", known)}" : "";
         if (Files("*.yaml").FirstOrDefault() is { } unread)
-            others += $"; {unread} is not read: write it as JSON (nvidia-ctk cdi generate --format=json)";
+            others += $"; {unread} is ignored: write it as JSON (nvidia-ctk cdi generate --format=json)";
         throw new RuntimeException(
             $"no file in {string.Join(" or ", Directories)} of this node describes the device {name}{others}", IsTemporary: false);
     }
@@ -58,7 +58,7 @@ internal static class DeviceInterface
         }
         catch (JsonException e)
         {
-            throw new RuntimeException($"{file} is no JSON: {e.Message}", IsTemporary: false, e);
+            throw new RuntimeException($"{file} is not valid JSON: {e.Message}", IsTemporary: false, e);
         }
     }
 

@@ -43,6 +43,6 @@ internal sealed class ArchiveLoader(BlobStore blobs, ImageInstaller installer, s
     {
         if (directory is null) return;
         long room = DiskBudget.Of(directory);
-        if (bytes > room) throw new ImageFormatException($"a part of it has {bytes} bytes, and the disk of this node has room for {room}");
+        if (bytes > room) throw new ImageFormatException($"a part of it has {bytes} bytes, and the disk of this node has only {room} free");
     }
 }

@@ -90,7 +90,7 @@ internal sealed class BlobStore(ContainerdClient client)
         {
             ByteString data = call.ResponseStream.Current.Data;
             if (bytes.Length + data.Length > maxBytes)
-                throw new ImageFormatException($"{digest} has more than {maxBytes} bytes: no document of an image is that large");
+                throw new ImageFormatException($"{digest} has more than {maxBytes} bytes: too large for image metadata");
             data.WriteTo(bytes);
         }
 

@@ -76,6 +76,6 @@ internal sealed partial class ImageGarbageCollector(
     [LoggerMessage(LogLevel.Information, "clusterd removed image {Image}, which no container has used for {Hours:F1} h")]
     private partial void LogRemoved(string image, double hours);
 
-    [LoggerMessage(LogLevel.Warning, "clusterd could not remove unused images, and tries again in some minutes")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not remove unused images and will retry in a few minutes")]
     private partial void LogNotSwept(Exception exception);
 }

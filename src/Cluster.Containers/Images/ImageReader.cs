@@ -50,7 +50,7 @@ internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
     public static DescriptorDocument Checked(DescriptorDocument? descriptor, string what) =>
         descriptor is { Digest: { } digest, Size: >= 0 } && BlobDigest.IsValid(digest)
             ? descriptor
-            : throw new ImageFormatException($"the descriptor of {what} has no valid digest and size (only sha256 is known)");
+            : throw new ImageFormatException($"the descriptor of {what} has no valid digest and size (only sha256 is supported)");
 
     private async Task<ImageLayers> LayersAsync(string digest, ManifestDocument manifest, CancellationToken ct)
     {
@@ -84,7 +84,7 @@ internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
         }
         catch (JsonException e)
         {
-            throw new ImageFormatException($"{name} is not the JSON document that it must be: {e.Message}", e);
+            throw new ImageFormatException($"{name} is not a valid JSON document: {e.Message}", e);
         }
     }
 }

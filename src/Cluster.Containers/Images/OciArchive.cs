@@ -25,7 +25,7 @@ internal static class OciArchive
         catch (EndOfStreamException e)
         {
             throw new ImageFormatException(
-                "not a readable tar archive: it ends too early, as after a download that broke off", e);
+                "not a readable tar archive: it is truncated, possibly by an interrupted download", e);
         }
         catch (Exception e) when (e is InvalidDataException or FormatException)
         {

@@ -19,7 +19,7 @@ internal sealed class PeerSource(IClusterImages cluster) : IImageSource
         if (count > ImageReader.MaxDocumentBytes) throw new ImageFormatException($"the manifest of {image.Familiar} is too large");
         byte[] content = buffer[..count];
         string actual = BlobDigest.Of(content);
-        if (digest is not null && digest != actual) throw new ImageFormatException($"a node answered {digest} with {actual}");
+        if (digest is not null && digest != actual) throw new ImageFormatException($"a node returned {actual} for {digest}");
         ManifestDocument document = ImageReader.Parse(content, ImageDocumentsContext.Default.ManifestDocument, actual);
         string? type = document.MediaType ?? (document.Manifests is null ? null : IndexType);
         return (new DescriptorDocument { MediaType = type, Digest = actual, Size = count }, content);

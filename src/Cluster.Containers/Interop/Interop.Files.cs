@@ -99,13 +99,13 @@ internal static partial class Interop
 
     public static void ChangeOwner(SafeFileHandle file, int uid, int gid)
     {
-        if (fchown(file, uid, gid) != 0) throw Failure($"give a file to {uid}:{gid}");
+        if (fchown(file, uid, gid) != 0) throw Failure($"change the owner of a file to {uid}:{gid}");
     }
 
     /// <summary>Changes the owner of the link itself.</summary>
     public static void ChangeLinkOwner(string path, int uid, int gid)
     {
-        if (lchown(path, uid, gid) != 0) throw Failure($"give a link to {uid}:{gid}");
+        if (lchown(path, uid, gid) != 0) throw Failure($"change the owner of a link to {uid}:{gid}");
     }
 
     /// <summary>Creates a hard link.</summary>

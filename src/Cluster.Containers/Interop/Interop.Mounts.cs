@@ -66,7 +66,7 @@ internal static partial class Interop
         if (setns(mountNamespace, CloneNewMounts) != 0) throw Failure("enter a container's mount namespace");
         ChangeDirectory(Path.GetDirectoryName(target)!);
         string name = Path.GetFileName(target);
-        if (FileSystemOf(name) != memory) throw new IOException($"mount {target} in a container: something else is there by now");
+        if (FileSystemOf(name) != memory) throw new IOException($"mount {target} in a container: something else now exists there");
         if (move_mount(MoveMount, file, "", CurrentDirectory, name, FromHandle | Beneath) == 0) Unmount(name);
         else if (move_mount(MoveMount, file, "", CurrentDirectory, name, FromHandle) != 0) // before Linux 6.5: what it covers stays until the end
             throw Failure($"mount {target} in a container");
@@ -88,7 +88,7 @@ internal static partial class Interop
     public static void MakePrivate(string target)
     {
         if (mount("none", target, "", MsRecursive | MsPrivate, "") == 0 || Marshal.GetLastPInvokeError() is InvalidArgument) return;
-        throw Failure($"keep {target} apart");
+        throw Failure($"make the mount {target} private");
     }
 
     /// <summary>Unmounts the target. Succeeds if nothing is mounted there.</summary>

@@ -10,7 +10,7 @@ internal static partial class Interop
 
     public static void MakePipe(string path)
     {
-        if (mkfifo(path, OwnersOnly) != 0) throw Failure($"make the pipe {path}");
+        if (mkfifo(path, OwnersOnly) != 0) throw Failure($"create the pipe {path}");
     }
 
     /// <summary>Does not wait for a writer.</summary>

@@ -9,7 +9,7 @@ internal static partial class Interop
     /// <summary>Disables core dumps of this process. Programs that it starts can still dump core.</summary>
     public static void ForbidCoreDumps()
     {
-        if (prctl(SetDumpable, 0, 0, 0, 0) != 0) throw Failure("forbid core dumps");
+        if (prctl(SetDumpable, 0, 0, 0, 0) != 0) throw Failure("disable core dumps");
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal static partial class Interop
     public static HostDevice? FindDevice(string path)
     {
         if (statx(CurrentDirectory, path, 0, TypeAndMode | Owner, out FileStatus status) != 0)
-            return Marshal.GetLastPInvokeError() is NoSuchFile or NotADirectory ? null : throw Failure($"look at {path}");
+            return Marshal.GetLastPInvokeError() is NoSuchFile or NotADirectory ? null : throw Failure($"stat {path}");
         bool isCharacter = (status.Mode & TypeMask) == CharacterDevice;
         return isCharacter || (status.Mode & TypeMask) == BlockDevice
             ? new HostDevice(isCharacter ? "c" : "b", status.DeviceMajor, status.DeviceMinor, (uint)(status.Mode & ModeMask), status.Uid, status.Gid)
@@ -25,7 +25,7 @@ internal static partial class Interop
     /// <summary>Returns the type, mode and owner of the open file.</summary>
     public static (bool IsDirectory, UnixFileMode Mode, int Uid, int Gid) StatusOf(SafeFileHandle file)
     {
-        if (statx((int)file.DangerousGetHandle(), "", EmptyPath, TypeAndMode | Owner, out FileStatus status) != 0) throw Failure("look at a file");
+        if (statx((int)file.DangerousGetHandle(), "", EmptyPath, TypeAndMode | Owner, out FileStatus status) != 0) throw Failure("stat a file");
         return ((status.Mode & TypeMask) == DirectoryType, (UnixFileMode)(status.Mode & AllModesMask), (int)status.Uid, (int)status.Gid);
     }
 
@@ -37,7 +37,7 @@ internal static partial class Interop
     private static (uint, uint) FileSystemOf(string path) =>
         statx(CurrentDirectory, path, FollowNoLink, TypeAndMode, out FileStatus status) == 0
             ? (status.FileSystemMajor, status.FileSystemMinor)
-            : throw Failure($"look at {path}");
+            : throw Failure($"stat {path}");
 
     /// <summary>Describes a directory entry without following a link. Null if there is none.</summary>
     public static FoundFile? Look(SafeFileHandle directory, string name)
@@ -54,7 +54,7 @@ internal static partial class Interop
                 };
             }
 
-            return Marshal.GetLastPInvokeError() is NoSuchFile or NotADirectory ? null : throw Failure($"look at {name}");
+            return Marshal.GetLastPInvokeError() is NoSuchFile or NotADirectory ? null : throw Failure($"stat {name}");
         }
         finally
         {
@@ -76,7 +76,7 @@ internal static partial class Interop
     /// </summary>
     public static ulong? MountOf(string path)
     {
-        if (statx(CurrentDirectory, path, 0, MountNumber, out FileStatus status) != 0) throw Failure($"look at {path}");
+        if (statx(CurrentDirectory, path, 0, MountNumber, out FileStatus status) != 0) throw Failure($"stat {path}");
         return (status.Known & MountNumber) != 0 ? status.Mount : null;
     }
 

@@ -44,7 +44,7 @@ internal static partial class Interop
         const uint wanted = BasicStatus | MountNumber;
         if (statx_raw(directory, Raw(name), FollowNoLink | EmptyPath, wanted, out InodeStatus status) == 0)
             return status;
-        return Marshal.GetLastPInvokeError() is NoSuchFile ? null : throw Failure($"look at {Shown(name)}");
+        return Marshal.GetLastPInvokeError() is NoSuchFile ? null : throw Failure($"stat {Shown(name)}");
     }
 
     /// <summary>Returns null if the entry is gone, or is a link or not a directory although one was wanted.</summary>

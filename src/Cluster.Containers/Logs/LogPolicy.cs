@@ -27,7 +27,7 @@ internal sealed record LogPolicy(long SegmentBytes, long TotalBytes)
         if (driver is null) return Default;
         if (driver.Name == LogDriver.None) return null;
         if (LogDriver.OptionsOf(driver.Name) is null)
-            throw new RuntimeException($"this version does not know the log driver '{driver.Name}'", IsTemporary: false);
+            throw new RuntimeException($"this version does not support the log driver '{driver.Name}'", IsTemporary: false);
         if (driver.Options.Get("max-size") is null && driver.Options.Get("max-file") is null) return Default;
         long size = driver.Options.Get("max-size") is { } maxSize ? ParseSize(maxSize) : Default.TotalBytes;
         long files = driver.Options.Get("max-file") is not { } maxFile ? 1

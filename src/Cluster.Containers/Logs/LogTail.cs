@@ -112,7 +112,8 @@ internal sealed class LogTail : IDisposable
         if (dropped <= 0) return;
         long next = _outputs[(int)stream].LineAfter(position + dropped);
         _outputs[(int)stream].Free(next);
-        byte[] note = Encoding.UTF8.GetBytes($"[{next - position} bytes of output were dropped here: more came at once than this log may keep]");
+        byte[] note = Encoding.UTF8.GetBytes(
+            $"[{next - position} bytes of output were dropped here: the output exceeded the size limit of this log]");
         byte[] record = new byte[LogRecord.SizeOf(note.Length)];
         LogRecord.Write(record, now, stream, next, note);
         _writer.Append(stream, record);

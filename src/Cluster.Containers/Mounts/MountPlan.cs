@@ -84,7 +84,7 @@ internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<V
                     break;
                 case MountType.Volume: volumes.Add(Volume(taskId, mount, target, volumes.Count, isShared)); break;
                 case MountType.Image: images.Add(new ImageUse(mount.Source, target, mount.Subpath)); break;
-                default: throw Wrong($"the mount type {mount.Type} is not known");
+                default: throw Wrong($"unknown mount type {mount.Type}");
             }
         }
 

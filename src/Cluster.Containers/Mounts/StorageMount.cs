@@ -49,7 +49,7 @@ internal static class StorageMount
         }
         catch (SocketException e)
         {
-            throw new RuntimeException($"the volume's server '{host}' is not known on this node: {e.Message}", IsTemporary: true, e);
+            throw new RuntimeException($"the volume's server '{host}' cannot be resolved on this node: {e.Message}", IsTemporary: true, e);
         }
     }
 }

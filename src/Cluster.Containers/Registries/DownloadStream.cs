@@ -24,7 +24,7 @@ internal sealed class DownloadStream(HttpResponseMessage response, Stream body, 
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
             throw new IOException(
-                string.Create(CultureInfo.InvariantCulture, $"nothing came for {_timeout.TotalSeconds} s"), e);
+                string.Create(CultureInfo.InvariantCulture, $"no data received for {_timeout.TotalSeconds} s"), e);
         }
     }
 

@@ -73,7 +73,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         };
         return digest is null || digest == descriptor.Digest
             ? (descriptor, content)
-            : throw new ImageFormatException($"{image.Domain} answered {digest} with {descriptor.Digest}");
+            : throw new ImageFormatException($"{image.Domain} returned {descriptor.Digest} for {digest}");
     }
 
     /// <summary>
@@ -160,7 +160,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
             {
                 // A firewall may drop connections to port 443 of a registry that has only port 80.
                 if (e.InnerException is not TimeoutException || !await MayOmitTlsAsync(registry))
-                    throw new RegistryException($"{image.Domain} does not answer", IsTemporary: true, e);
+                    throw new RegistryException($"{image.Domain} does not respond", IsTemporary: true, e);
                 registry = RegistryAddress.WithoutTls(image, registry);
             }
         }
@@ -259,10 +259,10 @@ internal sealed class RegistryClient : IImageSource, IDisposable
 
     private static string ReasonOf(ImageReference image, HttpRequestException e) => e.HttpRequestError switch
     {
-        HttpRequestError.NameResolutionError => "no DNS answer",
+        HttpRequestError.NameResolutionError => "no DNS response",
         _ when AnswersWithoutTls(e) =>
-            $"it answers HTTP, not HTTPS; "
-                + $"'cluster registry login --insecure {image.Domain}' has nodes use it without TLS",
+            $"it serves HTTP, not HTTPS; "
+                + $"'cluster registry login --insecure {image.Domain}' makes nodes use it without TLS",
         HttpRequestError.SecureConnectionError => $"{(e.InnerException ?? e).Message}; 'cluster registry login --ca-cert' makes nodes trust it",
         _ => (e.InnerException ?? e).Message,
     };
@@ -281,12 +281,12 @@ internal sealed class RegistryClient : IImageSource, IDisposable
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new RegistryException(
                 $"{image.Domain} does not have it, or not for {who}{said}", IsTemporary: false) { IsForbidden = true },
             _ when PauseOf(response) is { } pause => new RegistryException(
-                $"{image.Domain} answers {status}{said}, and asks to try again in {(long)pause.TotalSeconds} s",
+                $"{image.Domain} responded with {status}{said}, and asks to retry in {(long)pause.TotalSeconds} s",
                 IsTemporary: true)
             {
                 AsksForPause = true,
             },
-            _ => new RegistryException($"{image.Domain} answers {status}{said}", IsTemporary: status is 408 or 429 or >= 500),
+            _ => new RegistryException($"{image.Domain} responded with {status}{said}", IsTemporary: status is 408 or 429 or >= 500),
         };
     }
 
@@ -323,7 +323,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException && !ct.IsCancellationRequested)
         {
-            throw new RegistryException($"{image.Domain} did not send a whole manifest: {e.Message}", IsTemporary: true, e);
+            throw new RegistryException($"{image.Domain} did not send a complete manifest: {e.Message}", IsTemporary: true, e);
         }
     }
 }

@@ -21,10 +21,10 @@ internal static class ContainerTimeout
         KeepAsync("made", () => Reason(mounts), isTemporary: false, create, time, ct);
 
     public static Task StartAsync(Func<CancellationToken, Task> start, TimeProvider time, CancellationToken ct) =>
-        KeepAsync("started", static () => "its runtime does not answer", isTemporary: false, start, time, ct);
+        KeepAsync("started", static () => "its runtime does not respond", isTemporary: false, start, time, ct);
 
     public static Task EndAsync(Func<CancellationToken, Task> end, TimeProvider time, CancellationToken ct) =>
-        KeepAsync("ended", static () => "its runtime or the kernel does not answer", isTemporary: true, end, time, ct);
+        KeepAsync("ended", static () => "its runtime or the kernel does not respond", isTemporary: true, end, time, ct);
 
     private static async Task KeepAsync(
         string done, Func<string> reason, bool isTemporary, Func<CancellationToken, Task> work, TimeProvider time, CancellationToken ct)
@@ -50,7 +50,7 @@ internal static class ContainerTimeout
                 .Select(static mount => $"{mount.Destination} ({mount.Type} {mount.Source})"),
         ];
         return remote.Length > 0
-            ? $"the server of {string.Join(" or ", remote)} does not answer"
-            : "something that it mounts does not answer";
+            ? $"the server of {string.Join(" or ", remote)} does not respond"
+            : "something that it mounts does not respond";
     }
 }

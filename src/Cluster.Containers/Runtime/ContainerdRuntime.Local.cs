@@ -50,7 +50,7 @@ internal sealed partial class ContainerdRuntime
         return true;
     }, ct);
 
-    public Task RefreshNetworkAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("tell a container of its network", () =>
+    public Task RefreshNetworkAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("update a container's network configuration", () =>
     {
         taskFiles.Refresh(plan, host);
         return Task.FromResult(true);

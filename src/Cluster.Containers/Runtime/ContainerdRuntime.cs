@@ -65,7 +65,7 @@ internal sealed partial class ContainerdRuntime(
         string id = taskId.ToString();
         Process process = await tasks.GetAsync(id, ct)
             ?? throw new RuntimeException("the prepared container is gone: it must be prepared again", IsTemporary: false);
-        if (process.Status == Status.Unknown) throw new RuntimeException("the container's shim does not answer", IsTemporary: true);
+        if (process.Status == Status.Unknown) throw new RuntimeException("the container's shim does not respond", IsTemporary: true);
         if (process.Status != Status.Created) return (int)process.Pid;
         await _starts.WaitAsync(ct);
         try
@@ -129,7 +129,7 @@ internal sealed partial class ContainerdRuntime(
     }, ct);
 
     public Task ReloadSecretsAsync(TaskId taskId, ValueList<ContainerSecret> files, CancellationToken ct) =>
-        GuardAsync("exchange secrets and configs of a container", async () =>
+        GuardAsync("update secrets and configs of a container", async () =>
         {
             using SafeFileHandle mounts = await OpenMountsAsync(taskId, ct);
             foreach (string signal in await secrets.ExchangeAsync(taskId, SecretLayout.Of(files, secrets.PathOf(taskId), others: []), mounts))
@@ -148,7 +148,7 @@ internal sealed partial class ContainerdRuntime(
             mounts.Dispose();
         }
 
-        throw new RuntimeException("the container has ended", IsTemporary: true);
+        throw new RuntimeException("the container has exited", IsTemporary: true);
     }
 
     public Task StopAsync(TaskId taskId, StopOptions options, CancellationToken ct) => GuardAsync("stop a container", async () =>
@@ -221,7 +221,7 @@ internal sealed partial class ContainerdRuntime(
     public Task<IReadOnlyList<RuntimeTask>> ListAsync(CancellationToken ct) => GuardAsync("list containers", () => inventory.ListAsync(ct), ct);
 
     public Task<IReadOnlyList<TaskUsage>> ReadUsageAsync(CancellationToken ct) =>
-        GuardAsync<IReadOnlyList<TaskUsage>>("see what containers use", async () =>
+        GuardAsync<IReadOnlyList<TaskUsage>>("read container resource usage", async () =>
         [
             .. (await tasks.ListAsync(ct)).Where(static process => TaskCalls.StateOf(process.Status) == RuntimeTaskState.Running)
                 .Select(process => TaskId.TryParse(process.Id, out TaskId taskId) ? _usage.Read(taskId, (int)process.Pid) : null)
@@ -296,7 +296,7 @@ internal sealed partial class ContainerdRuntime(
         killShim(taskId);
         return await tasks.GetAsync(id, ct) is var left && left is not { Status: Status.Unknown }
             ? left
-            : throw new RuntimeException("the container's shim does not answer, and no signal ends it", IsTemporary: true);
+            : throw new RuntimeException("the container's shim does not respond, and cannot be killed", IsTemporary: true);
     }
 
     private async Task EndRunAsync(TaskId taskId, CancellationToken ct)

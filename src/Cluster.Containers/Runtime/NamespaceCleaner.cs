@@ -46,7 +46,7 @@ internal sealed class NamespaceCleaner(
         catch (RpcException e)
         {
             ct.ThrowIfCancellationRequested();
-            throw ContainerdFailure.Of("remove all that this node has in containerd", e);
+            throw ContainerdFailure.Of("remove this node's containerd resources", e);
         }
 
         cgroups.RemoveAll();

@@ -124,6 +124,6 @@ internal sealed partial class OutputRescue(
     [LoggerMessage(LogLevel.Warning, "the logs of {Count} container outputs had stopped, as after a full disk; they continue, but lines are missing")]
     private partial void LogTaken(int count);
 
-    [LoggerMessage(LogLevel.Warning, "clusterd could not read the output of containers after a full disk, and tries again; they may hang until then")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not read the output of containers after a full disk and will retry; they may hang until then")]
     private partial void LogNotTaken(Exception exception);
 }

@@ -121,6 +121,6 @@ internal sealed partial class StrayShims(
     [LoggerMessage(LogLevel.Warning, "clusterd killed the shim {Pid} of task {TaskId}, which containerd no longer knew")]
     private partial void LogStray(TaskId taskId, int pid);
 
-    [LoggerMessage(LogLevel.Warning, "clusterd could not remove what lost containers left behind, and tries again")]
+    [LoggerMessage(LogLevel.Warning, "clusterd could not remove the leftovers of lost containers and will retry")]
     private partial void LogNotSwept(Exception exception);
 }

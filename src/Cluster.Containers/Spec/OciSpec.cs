@@ -114,7 +114,7 @@ internal sealed record OciHooks
         "startContainer" => this with { StartContainer = [.. StartContainer ?? [], hook] },
         "poststart" => this with { Poststart = [.. Poststart ?? [], hook] },
         "poststop" => this with { Poststop = [.. Poststop ?? [], hook] },
-        _ => throw new RuntimeException($"a hook '{name}' of a device is not known", IsTemporary: false),
+        _ => throw new RuntimeException($"unknown device hook '{name}'", IsTemporary: false),
     };
 }
 

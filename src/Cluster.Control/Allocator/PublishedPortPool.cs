@@ -19,7 +19,7 @@ internal static class PublishedPortPool
         {
             if (port.PublishedPort > 0 && FindHolder(view, service, port) is { } holder)
                 return ClusterError.FailedPrecondition(
-                    $"service {service.Spec.Name}: port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is taken by {holder}: "
+                    $"service {service.Spec.Name}: port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is in use by {holder}: "
                         + "publish another one, or none to get a free one");
         }
 

@@ -26,7 +26,7 @@ internal static class SubnetPool
         if (wanted.IsNone) return NextFree(view, settings);
         if (wanted.Overlaps(settings.Ingress))
             return ClusterError.FailedPrecondition(
-                $"subnet {wanted} overlaps {settings.Ingress}, which is kept for published ports: give another one");
+                $"subnet {wanted} overlaps {settings.Ingress}, which is reserved for published ports: give another one");
         if (view.FindNetworkOverlapping(wanted) is { } other)
             return ClusterError.FailedPrecondition(
                 $"subnet {wanted} overlaps {other.Subnet} of network {other.Spec.Name}: give another one, or none to get the next free one");

@@ -48,7 +48,7 @@ public static class ClusterCommands
             Id = init.NodeId,
             Spec = init.NodeSpec with { Role = NodeRole.Manager },
             Description = init.Description,
-            Status = new NodeStatus { State = NodeState.Unknown, Message = "not heard of yet", Since = transaction.Now },
+            Status = new NodeStatus { State = NodeState.Unknown, Message = "no heartbeat yet", Since = transaction.Now },
             Certificate = new NodeCertificate(
                 init.PublicKeyDigest, init.CertificateDer, NodeRole.Manager, RootAuthority.DigestOf(init.Root.CertificateDer)),
             Manager = init.Manager,

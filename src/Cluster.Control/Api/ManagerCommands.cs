@@ -21,12 +21,12 @@ public static class ManagerCommands
             return ClusterError.FailedPrecondition(
                 $"incarnation: this manager is of incarnation {incarnation} of the cluster, which is in incarnation {transaction.Incarnation}: "
                     + "it becomes another member");
-        if (info.RaftMemberId == 0) return ClusterError.Invalid("raft_member_id: 0 is no member");
+        if (info.RaftMemberId == 0) return ClusterError.Invalid("raft_member_id: 0 is not a valid member id");
         if (!IsHostAndPort(info.Address)) return ClusterError.Invalid($"address: '{info.Address}' is not host:port");
         if (transaction.GetNode(id) is not { } node) return Lookup.NotFound("node", id.ToString());
         if (node.Spec.Role != NodeRole.Manager)
             return ClusterError.FailedPrecondition(
-                $"node {node.Name} has the role worker, not manager: run 'cluster node promote {node.Name}' on a manager first");
+                $"node {node.Name} is a worker, not a manager: run 'cluster node promote {node.Name}' on a manager first");
         foreach (NodeRecord other in transaction.Managers)
         {
             if (other.Id != id && other.Manager!.RaftMemberId == info.RaftMemberId)

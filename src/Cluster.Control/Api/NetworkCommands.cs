@@ -12,7 +12,7 @@ public static class NetworkCommands
         network => network.Id.Value,
         (view, id) => view.GetNetwork(new NetworkId(id)) is { } network
             ? network
-            : ClusterError.NotFound($"network {new NetworkId(id)} was created by this request and removed since"));
+            : ClusterError.NotFound($"network {new NetworkId(id)} was created by this request and has since been removed"));
 
     public static readonly RequestKind<NetworkId> RemoveRequest = new("network.remove", id => id.Value, (_, id) => new NetworkId(id));
 

@@ -10,7 +10,7 @@ public static class NodeCommands
     public static readonly RequestKind<NodeRecord> UpdateRequest = new(
         "node.update",
         node => node.Id.Value,
-        (view, id) => view.GetNode(new NodeId(id)) is { } node ? node : ClusterError.NotFound($"node {new NodeId(id)} was removed since"));
+        (view, id) => view.GetNode(new NodeId(id)) is { } node ? node : ClusterError.NotFound($"node {new NodeId(id)} has since been removed"));
 
     public static readonly RequestKind<NodeId> RemoveRequest = new("node.remove", id => id.Value, (_, id) => new NodeId(id));
 

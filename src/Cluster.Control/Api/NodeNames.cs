@@ -37,11 +37,11 @@ internal static class NodeNames
     }
 
     public static ClusterError Taken(NodeRecord holder) => ClusterError.AlreadyExists(
-        $"another node is called '{holder.Spec.Name}' already: give another name, "
+        $"another node is already named '{holder.Spec.Name}': give another name, "
         + $"or rename that node first ('cluster node update --name OTHER {holder.Spec.Name}')");
 
     public static ClusterError TakenAtJoin(NodeRecord holder) => ClusterError.AlreadyExists(
-        $"another node is called '{holder.Spec.Name}' ({(holder.Status.State == NodeState.Down ? "down" : "not down")}): "
+        $"another node is named '{holder.Spec.Name}' ({(holder.Status.State == NodeState.Down ? "down" : "not down")}): "
         + $"join under another name with 'cluster node join --name OTHER …'; "
         + "or, if this machine was that node, run "
         + $"{(holder.Spec.Role == NodeRole.Manager ? $"'cluster node demote {holder.Spec.Name}' and then " : "")}"

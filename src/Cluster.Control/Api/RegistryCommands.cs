@@ -38,7 +38,7 @@ public static class RegistryCommands
             && (registry.IsInsecure || registry.User == Registry.IdentityTokenUser))
         {
             string kind = registry.IsInsecure ? "insecure registries" : "identity tokens";
-            return FeatureLevels.TooLow($"the cluster cannot keep {kind}");
+            return FeatureLevels.TooLow($"the cluster cannot store {kind}");
         }
 
         ValueList<Registry> registries = Without(cluster, registry.Name).Append(registry)

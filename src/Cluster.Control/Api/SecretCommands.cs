@@ -108,7 +108,7 @@ public static class SecretCommands
         file => file.Id.Value,
         (view, id) => view.GetSecret(new SecretId(id)) is { } file
             ? file
-            : ClusterError.NotFound($"{SecretReferenceSyntax.Name(kind)} {new SecretId(id)} was created by this request and removed since"));
+            : ClusterError.NotFound($"{SecretReferenceSyntax.Name(kind)} {new SecretId(id)} was created by this request and has since been removed"));
 
     private static RequestKind<SecretId> RemoveRequestOf(SecretKind kind) =>
         new($"{SecretReferenceSyntax.Name(kind)}.remove", id => id.Value, (_, id) => new SecretId(id));

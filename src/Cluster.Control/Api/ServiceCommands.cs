@@ -11,9 +11,9 @@ namespace Cluster.Control.Api;
 public static class ServiceCommands
 {
     public static readonly RequestKind<ServiceRecord> CreateRequest = new(
-        "service.create", s => s.Id.Value, (view, id) => Find(view, id, "was created by this request and removed since"));
+        "service.create", s => s.Id.Value, (view, id) => Find(view, id, "was created by this request and has since been removed"));
     public static readonly RequestKind<ServiceRecord> UpdateRequest = new(
-        "service.update", s => s.Id.Value, (view, id) => Find(view, id, "was removed since"));
+        "service.update", s => s.Id.Value, (view, id) => Find(view, id, "has since been removed"));
     public static readonly RequestKind<ServiceRecord> RollbackRequest = UpdateRequest with { Operation = "service.rollback" };
     public static readonly RequestKind<ServiceId> RemoveRequest = new("service.remove", id => id.Value, (_, id) => new ServiceId(id));
 
@@ -71,7 +71,7 @@ public static class ServiceCommands
         if (accepted.Error is { } error) return error;
         if (accepted.Value != service.Spec) return Put(transaction, ServiceRevisions.Change(transaction, service, accepted.Value));
         return service.Update is { IsPaused: true, IsPausedOnRequest: false }
-            ? Put(transaction, ServiceRevisions.Resume(transaction, service, "goes on after a pause"))
+            ? Put(transaction, ServiceRevisions.Resume(transaction, service, "resumes after a pause"))
             : service;
     }
 
@@ -104,7 +104,7 @@ public static class ServiceCommands
         {
             string reason = service.Update is null
                 ? "it has not been changed since it was created"
-                : "it has been rolled back already, because its update failed";
+                : "it has already been rolled back, because its update failed";
             return ClusterError.FailedPrecondition($"service {service.Spec.Name} has no previous spec to roll back to: {reason}");
         }
 

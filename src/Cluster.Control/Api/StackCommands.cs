@@ -12,7 +12,7 @@ public static class StackCommands
         deployment => deployment.Stack.Id.Value,
         (view, id) => view.GetStack(new StackId(id)) is { } stack
             ? new StackDeployment(stack, [])
-            : ClusterError.NotFound($"stack {new StackId(id)} was deployed by this request and removed since"));
+            : ClusterError.NotFound($"stack {new StackId(id)} was deployed by this request and has since been removed"));
 
     public static readonly RequestKind<StackDeployment> RollbackRequest = DeployRequest with { Operation = "stack.rollback" };
 

@@ -28,7 +28,7 @@ public static class UpdateCommands
         if (found is not { IsOk: true, Value: { Update: { } update } service }) return found;
         if (update.IsPaused)
             return ServiceCommands.Put(
-                transaction, ServiceRevisions.Resume(transaction, service, "goes on after a pause"));
+                transaction, ServiceRevisions.Resume(transaction, service, "resumes after a pause"));
         return update.Trial is { ReachedAt.IsNone: false } trial
             ? ServiceCommands.Put(
                 transaction, service with { Update = update with { Trial = trial with { ReachedAt = default } } })
@@ -42,11 +42,11 @@ public static class UpdateCommands
         if (found is not { IsOk: true, Value: { Update: { } update } service }) return found;
         string name = service.Spec.Name;
         if (update.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused)
-            return ClusterError.FailedPrecondition($"service {name} is being rolled back already");
+            return ClusterError.FailedPrecondition($"service {name} is already being rolled back");
         if (!update.CompletedAt.IsNone || service.PreviousSpec is not { } previous)
         {
             return ClusterError.FailedPrecondition(
-                $"the update of service {name} has no spec to go back to: "
+                $"the update of service {name} has no spec to roll back to: "
                     + $"'cluster service update --pause {name}' stops it");
         }
 

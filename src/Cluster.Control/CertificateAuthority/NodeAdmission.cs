@@ -52,7 +52,7 @@ public static class NodeAdmission
             Status = new NodeStatus
             {
                 State = NodeState.Unknown,
-                Message = "joined, not heard of yet",
+                Message = "joined, no heartbeat yet",
                 Address = request.Address,
                 Since = transaction.Now,
             },

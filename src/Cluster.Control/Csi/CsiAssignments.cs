@@ -45,7 +45,7 @@ internal static class CsiAssignments
         { Problem.Message: { Length: > 0 } problem } => problem,
         not null => "the driver is mounting it",
         _ when volume is { Spec.IsExclusive: true, Attachments: [var other] } =>
-            "another node still has it" + (other.Problem.Message.Length > 0 ? $": {other.Problem.Message}" : ""),
-        _ => $"the driver {volume.Spec.Driver} does not answer on this node",
+            "another node is still using it" + (other.Problem.Message.Length > 0 ? $": {other.Problem.Message}" : ""),
+        _ => $"the driver {volume.Spec.Driver} does not respond on this node",
     };
 }

@@ -85,9 +85,9 @@ public static class CsiOutcomes
     /// <summary>Checks an answer before it is stored.</summary>
     private static string? FindFault(CsiCall call, CsiResult result)
     {
-        if (call.Kind is CsiCallKind.Create or CsiCallKind.CreateSnapshot && result.Handle.Length == 0) return "the driver's answer has no id";
+        if (call.Kind is CsiCallKind.Create or CsiCallKind.CreateSnapshot && result.Handle.Length == 0) return "the driver's response has no id";
         return result.Handle.Length + CsiVolumeSpecValidator.LengthOf([result.Context, .. result.Accessible]) > CsiVolumeSpecValidator.MaxText
-            ? $"the driver's answer has more than {CsiVolumeSpecValidator.MaxText} characters"
+            ? $"the driver's response has more than {CsiVolumeSpecValidator.MaxText} characters"
             : null;
     }
 
@@ -96,7 +96,7 @@ public static class CsiOutcomes
         string node = view.GetNode(call.NodeId)?.Name ?? $"node {call.NodeId}";
         return call.Kind switch
         {
-            CsiCallKind.Create when volume.Removing => "finding out whether it was created",
+            CsiCallKind.Create when volume.Removing => "checking whether it was created",
             CsiCallKind.Create => "creating",
             CsiCallKind.Delete => "deleting",
             CsiCallKind.Expand => "expanding",

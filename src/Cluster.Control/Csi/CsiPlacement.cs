@@ -100,7 +100,7 @@ internal sealed class CsiPlacement(ContainerSpec container)
 
         if (CheckUsers(view, volume, mount, node, without) is { } taken) return taken;
         if (CsiDriver.On(node, spec.Driver) is not { NodeHandle.Length: > 0 } driver)
-            return ($"the driver {spec.Driver} does not answer on the node", "run the driver as a global service, and read its logs");
+            return ($"the driver {spec.Driver} does not respond on the node", "run the driver as a global service, and read its logs");
         if (!info.IsReachableFrom(driver.Topology))
             return ($"it is reachable only from {string.Join(" or ", info.Accessible.Select(CsiSyntax.Format))}", "let the service run there");
         if (driver.MaxVolumes <= 0) return null;
@@ -123,7 +123,7 @@ internal sealed class CsiPlacement(ContainerSpec container)
             NodeRecord? holder = view.GetNode(user.NodeId);
             string name = holder?.Name ?? "a removed node";
             return holder is { Status.State: NodeState.Down }
-                ? ($"{rule} on {name}, which is down", $"bring {name} back, or switch it off and run 'cluster node rm {name}'")
+                ? ($"{rule} on {name}, which is down", $"bring {name} back, or power it off and run 'cluster node rm {name}'")
                 : ($"{rule} on {name}", "wait for that task to end, or use a volume with another scope and sharing");
         }
 

@@ -133,14 +133,14 @@ internal sealed class CsiPlan(StoreView view, CsiVolume present, ClusterTime now
         if (ExplainAbsence(attachment.NodeId) is { } absence) return new(absence);
         NodeRecord node = view.GetNode(attachment.NodeId)!;
         if (CsiDriver.On(node, _volume.Spec.Driver) is not { NodeHandle.Length: > 0 })
-            return new($"the driver {_volume.Spec.Driver} does not answer on {node.Name}");
+            return new($"the driver {_volume.Spec.Driver} does not respond on {node.Name}");
         CsiCall call = NewCall(kind, node.Id, attachment.Problem) with { NodeId = node.Id, Boot = node.Description.CsiBoot };
         return Offer(call with { Bytes = _volume.Info!.NodeBytes }, attachment.Problem);
     }
 
     private string? ExplainAbsence(NodeId id) => view.GetNode(id) is { Status.State: NodeState.Ready }
         ? null
-        : $"{NameOf(id)} is down and may still use the volume: bring it back, or switch it off and run 'cluster node rm {NameOf(id)}'";
+        : $"{NameOf(id)} is down and may still use the volume: bring it back, or power it off and run 'cluster node rm {NameOf(id)}'";
 
     /// <summary>Considers a call, and returns the problem that its step has now. The last error stays visible.</summary>
     private CsiProblem Offer(CsiCall call, CsiProblem problem)

@@ -79,7 +79,7 @@ public static class CsiVolumeCommands
         if (volume.Removing) return Going(volume);
         if (volume.Info is null) return ClusterError.FailedPrecondition($"volume {volume.Name} is not created yet");
         if (Lacks(transaction, volume, CsiFeatures.Snapshots))
-            return ClusterError.FailedPrecondition($"the driver {volume.Spec.Driver} has no snapshots");
+            return ClusterError.FailedPrecondition($"the driver {volume.Spec.Driver} does not support snapshots");
         if (volume.FindSnapshot(name) is not null) return ClusterError.AlreadyExists($"volume {volume.Name} already has a snapshot {name}");
         if (volume.Snapshots.Count >= MaxSnapshots)
             return new ClusterError(ErrorKind.LimitExceeded, $"volume {volume.Name} has {MaxSnapshots} snapshots: remove one first");
@@ -144,7 +144,7 @@ public static class CsiVolumeCommands
             if (source?.FindSnapshot(snapshotName) is not { IsReady: true, Removing: false } snapshot)
                 return ClusterError.NotFound($"volume {spec.Name}: there is no complete snapshot {spec.FromSnapshot}");
             if (source.Spec.Driver != spec.Driver)
-                return ClusterError.Invalid($"volume {spec.Name}: snapshot {spec.FromSnapshot} is of the driver {source.Spec.Driver}");
+                return ClusterError.Invalid($"volume {spec.Name}: snapshot {spec.FromSnapshot} belongs to the driver {source.Spec.Driver}");
             volume = volume with { SourceHandle = snapshot.Handle, Controller = source.Controller, ControllerTopology = source.ControllerTopology };
         }
 
@@ -156,7 +156,7 @@ public static class CsiVolumeCommands
     private static ClusterError? Check(StoreView view, CsiVolumeSpec spec)
     {
         if (view.Cluster is not { FeatureLevel: >= FeatureLevels.Second })
-            return FeatureLevels.TooLow("there can be no cluster volumes");
+            return FeatureLevels.TooLow("cluster volumes are not available");
         return CsiVolumeSpecValidator.Validate(spec)
             ?? (CsiPlan.FindMissingSecret(view, spec) is { } secret ? ClusterError.NotFound($"volume {spec.Name}: no such secret: {secret}") : null);
     }

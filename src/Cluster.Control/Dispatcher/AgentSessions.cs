@@ -59,11 +59,11 @@ public sealed partial class AgentSessions(IIdSource ids, Random random, Assignme
             return new(
                 SessionDecision.Behind,
                 null,
-                $"this manager is at version {committed.Version}, the node has seen {agent.Version}; ask another manager");
+                $"this manager is at version {committed.Version}, the node has seen {agent.Version}; try another manager");
         }
 
         AgentSession? older = _sessions.GetValueOrDefault(node);
-        if (older is null && _sessions.Count >= MaxSessions) return Busy($"this manager serves {_sessions.Count} nodes already; ask another one");
+        if (older is null && _sessions.Count >= MaxSessions) return Busy($"this manager already serves {_sessions.Count} nodes; try another one");
         if (!MayOpen(node, now)) return Busy($"node {node} opens sessions too often; try again in {OpeningWindow.TotalSeconds:0} s");
         if (older is not null) End(older);
         FollowPeriod(committed);

@@ -107,7 +107,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         {
             warn($"The clock of node {node.Name} is {GoDuration.Format(skew.Duration())} "
                 + $"{(skew > TimeSpan.Zero ? "ahead of" : "behind")} this manager's: "
-                + "certificates may be refused, and times in logs are wrong; use the same time servers for both");
+                + "certificates may be refused, and log timestamps are wrong; use the same time servers for both");
         }
 
         submit("clocks", tx => NodeStatusUpdates.SetClockSkew(tx, node.Id, skew));

@@ -94,9 +94,9 @@ public abstract record MembershipStep
     /// <summary>Describes the step for the log.</summary>
     public sealed override string ToString() => this switch
     {
-        Change { Wish: { Kind: MembershipChangeKind.AddLearner, Member: var member } } => $"manager {member} joins without a vote",
-        Change { Wish: { Kind: MembershipChangeKind.AddVoter, Member: var member } } => $"manager {member} gets a vote",
-        Change { Wish: { Kind: MembershipChangeKind.Demote, Member: var member } } => $"manager {member} loses its vote",
+        Change { Wish: { Kind: MembershipChangeKind.AddLearner, Member: var member } } => $"manager {member} joins as a non-voter",
+        Change { Wish: { Kind: MembershipChangeKind.AddVoter, Member: var member } } => $"manager {member} becomes a voter",
+        Change { Wish: { Kind: MembershipChangeKind.Demote, Member: var member } } => $"manager {member} becomes a non-voter",
         Change { Wish.Member: var member } => $"manager {member} is removed",
         TransferLeadership { To: var member } => $"manager {member} becomes the leader",
         Release { Node: var node, Member: var member } => $"node {node} is no longer manager {new MemberId(member)}",

@@ -29,7 +29,7 @@ internal static class CronTimes
         }
 
         if (!TimeZoneInfo.TryFindSystemTimeZoneById(ZoneOf(schedule), out TimeZoneInfo? zone))
-            return ClusterError.Invalid($"time zone '{schedule.TimeZone}' is not known to the manager: give a name such as Europe/Berlin");
+            return ClusterError.Invalid($"unknown time zone '{schedule.TimeZone}': give a name such as Europe/Berlin");
         return Earliest(expressions, view.Now, zone) is null
             ? ClusterError.Invalid($"schedule '{schedule.Cron}' never runs: there is no such day")
             : null;

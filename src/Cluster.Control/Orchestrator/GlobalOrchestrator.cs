@@ -50,7 +50,7 @@ internal static class GlobalOrchestrator
         // An update does not wait for nodes that are down or paused; it resumes when they are back.
         if (!isOutdated || service.Update is not { IsGoingOn: false, IsPaused: false }) return true;
         if (!context.HasRoom(1)) return false;
-        context.Put(service, ServiceRevisions.Resume(transaction, service, "goes on where a node has come back"));
+        context.Put(service, ServiceRevisions.Resume(transaction, service, "continues on a node that is back up"));
         return true;
     }
 

@@ -64,7 +64,7 @@ internal static class JobHistory
             State = !isOver ? JobRunState.Cancelled : failed.Length > 0 ? JobRunState.Failed : JobRunState.Completed,
             Succeeded = tasks.Count(static task => task.Status.State == TaskState.Complete),
             Failed = failed.Length,
-            Message = !isOver ? "the next run took its place" : failed.Length > 0 ? Explain(failed[0]) : "",
+            Message = !isOver ? "replaced by the next run" : failed.Length > 0 ? Explain(failed[0]) : "",
         };
     }
 

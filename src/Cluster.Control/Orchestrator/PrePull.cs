@@ -34,7 +34,7 @@ internal static class PrePull
             Template = template.Id,
             NodeId = old.NodeId,
             DesiredState = TaskState.Complete,
-            Status = new TaskStatus { State = TaskState.Assigned, Since = context.Now, Message = $"gets the image for {next.Id}" },
+            Status = new TaskStatus { State = TaskState.Assigned, Since = context.Now, Message = $"pulls the image for {next.Id}" },
         });
     }
 

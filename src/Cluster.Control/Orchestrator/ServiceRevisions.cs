@@ -102,7 +102,7 @@ internal static class ServiceRevisions
     /// </summary>
     public static ServiceRecord Rebalance(WorkingTransaction transaction, ServiceRecord service, ValueList<TaskId> moves) => service with
     {
-        Update = Begin(transaction, UpdateState.Updating, "spreads tasks again") with { CompletedAt = transaction.Now, Moves = moves },
+        Update = Begin(transaction, UpdateState.Updating, "rebalances tasks") with { CompletedAt = transaction.Now, Moves = moves },
     };
 
     /// <summary>

@@ -40,7 +40,7 @@ internal static class TaskReplacement
         {
             Retire(ended, context);
             return new(
-                "restart", $"{service.Spec.Name}.{ended.Slot}", $"not restarted: {policy.MaxAttempts} attempts of its restart policy are used up");
+                "restart", $"{service.Spec.Name}.{ended.Slot}", $"not restarted: the limit of {policy.MaxAttempts} restart attempts was reached");
         }
 
         isOver = false;
@@ -83,7 +83,7 @@ internal static class TaskReplacement
     public static void WithImage(ServiceRecord service, TaskRecord old, ReconcileContext context)
     {
         Retire(old, context);
-        Make(service, old, old.Template, context.Now, TaskState.Ready, $"restart of {old.Id}: a node has got its image", context);
+        Make(service, old, old.Template, context.Now, TaskState.Ready, $"restart of {old.Id}: a node now has its image", context);
     }
 
     /// <summary>

@@ -79,6 +79,6 @@ internal static class UpdateFailureRules
     {
         if (before != TaskState.Running) return end == TaskState.Rejected ? "could not run on its node" : "failed before it was ready";
         return $"{(end == TaskState.Complete ? "ended" : "failed")} {GoDuration.Format(TimeSpan.FromMilliseconds((long)ran.TotalMilliseconds))} "
-            + "after it had begun to run";
+            + "after it started";
     }
 }

@@ -81,7 +81,7 @@ public static class RouteCommands
             $"ACME server '{server}' is not the https URL of a directory",
         { AcmeEmail: { Length: > 0 } email } when email.Split('@') is not [{ Length: > 0 }, { Length: > 0 }] =>
             $"'{email}' is not an email address",
-        _ when !Enum.IsDefined(settings.Challenge) => "this version does not know the challenge",
+        _ when !Enum.IsDefined(settings.Challenge) => "this version does not support the challenge type",
         _ => null,
     };
 }
@@ -129,7 +129,7 @@ internal static class RouteChecks
         .FirstOrDefault();
 
     private static string AdviceFor(ServiceSpec publisher) => TraefikService.IsTraefik(publisher)
-        ? "deploy it with 'cluster stack deploy --stop-traefik'. Its guards protect routes only while the service exists"
+        ? "deploy it with 'cluster stack deploy --stop-traefik'. Its middlewares protect routes only while the service exists"
         : "publish another port, or use only routes";
 
     /// <summary>Refuses to remove a secret that has the certificate or key of a route.</summary>
@@ -146,7 +146,7 @@ internal static class RouteChecks
         bool IsRival(RouteSpec other) =>
             route.ConflictsWith(other) && !(route.Redirect == RouteSpec.ToHttps && other.Redirect == RouteSpec.ToHttps);
         if (table.Services.FirstOrDefault(other => other.Name != spec.Name && other.Routes.Any(IsRival)) is { } holder)
-            return $"is taken by service {holder.Name}: use another host or path";
+            return $"is already used by service {holder.Name}: use another host or path";
         if (route.TcpPort > 0 && PublishedPortPool.OwnUseOf(view, route.TcpPort) is { } use)
             return $"needs a port that the nodes use for {use}";
         if (route.TcpPort is >= HostPortClaims.FirstDynamic and <= HostPortClaims.LastDynamic)

@@ -58,9 +58,9 @@ internal sealed record Demand(IReadOnlyList<Demand.Figure> Figures, string? Miss
                 targets.MemoryPercent, Math.Min(known.Length, service.Spec.Replicas));
         }
 
-        return running.Length == 0 ? "no task runs"
+        return running.Length == 0 ? "no task is running"
             : known.Length < running.Length
-                ? $"{running.Length - known.Length} of {running.Length} tasks are not measured"
+                ? $"{running.Length - known.Length} of {running.Length} tasks have no metrics"
             : null;
 
         void Add(string name, double share, int target, int tasks) => figures.Add(new(

@@ -56,7 +56,7 @@ internal sealed class ScalingLoop : IControlLoop
             string reason = clock.Entry is { } entry && entry.Replicas == service.Spec.Replicas
                 ? ScalingRules.Describe(entry)
                 : clock.Entry is { } due && MustWait(service, due) ? ScalingRules.DuringUpdate
-                : "this count holds until the schedule's next time";
+                : "this count applies until the next scheduled change";
             return new([], service.Spec.Replicas, reason, clock.NextAt);
         }
 
@@ -67,7 +67,7 @@ internal sealed class ScalingLoop : IControlLoop
         List<string> figures = [.. demand.Figures.Select(static figure => figure.Text)];
         if (load.Of(service.Id)?.InProgress(now) is > 0 and var open)
             figures.Add($"open requests and connections: {open}");
-        if (demand.Waiting > 0) figures.Add($"requests that wait for a task: {demand.Waiting}");
+        if (demand.Waiting > 0) figures.Add($"requests waiting for a task: {demand.Waiting}");
         if (demand.Missing is { } missing && !decision.Reason.EndsWith(missing, StringComparison.Ordinal))
             figures.Add(missing);
         return new(figures, decision.Replicas, decision.Reason, clock.NextAt);

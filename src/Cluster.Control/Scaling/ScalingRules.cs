@@ -36,7 +36,7 @@ internal static class ScalingRules
         (ScalingPolicy policy, int count) = (service.Spec.Scaling!, service.Spec.Replicas);
         int floor = scheduled?.Replicas ?? policy.Min;
         if (count < floor) return new(floor, Describe(scheduled!));
-        if (count == 0) return demand.Waiting > 0 ? new(1, "a request waits") : new(0, "no request waits");
+        if (count == 0) return demand.Waiting > 0 ? new(1, "a request is waiting") : new(0, "no request is waiting");
         if (demand.Tasks > count * UpAt)
         {
             return count < policy.Max
@@ -47,7 +47,7 @@ internal static class ScalingRules
         if (count == floor)
             return new(count, count == policy.Min ? "that is the minimum" : Describe(scheduled!));
         if (demand.Missing is { } missing)
-            return new(count, $"no task is removed while figures are missing: {missing}");
+            return new(count, $"no task is removed while metrics are missing: {missing}");
         if (service.Update is { IsGoingOn: true } or { IsPaused: true }) return new(count, DuringUpdate);
         if (floor > 0 || Needed(demand.Tasks) > 1)
             return Lower(policy, count, Math.Max(floor, 1), demand, history, now);
@@ -64,7 +64,7 @@ internal static class ScalingRules
     private static ScalingDecision Lower(
         ScalingPolicy policy, int count, int floor, Demand demand, DemandHistory history, ClusterTime now)
     {
-        if (Needed(demand.Tasks) >= count) return new(count, "the load fits");
+        if (Needed(demand.Tasks) >= count) return new(count, "the load is within the target");
         bool isClear = history.HighestSince(now + -policy.DownDelay) <= history.Peak * ClearDrop;
         TimeSpan delay = isClear ? policy.DownDelay : LongDelayOf(policy);
         int needed = Math.Max(floor, Needed(history.HighestSince(now + -delay)));
@@ -72,11 +72,11 @@ internal static class ScalingRules
         {
             return new(needed, demand.Highest is { } figure
                 ? $"lower load for {GoDuration.Format(delay)}: {figure.Text}"
-                : "no target asks for more");
+                : "no target requires more tasks");
         }
 
         TimeSpan expected = demand.Tasks <= history.Peak * ClearDrop ? policy.DownDelay : delay;
-        return new(count, $"fewer tasks would do, if the load stays this low for {GoDuration.Format(expected)}");
+        return new(count, $"scaling down if the load stays this low for {GoDuration.Format(expected)}");
     }
 
     private static int Needed(double tasks) => (int)Math.Min(Math.Ceiling(tasks / FitsUpTo), int.MaxValue);

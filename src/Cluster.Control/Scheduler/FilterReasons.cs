@@ -49,7 +49,7 @@ internal static class FilterReasons
         string label = expression.Key.StartsWith(ConstraintExpression.NodeLabelPrefix, StringComparison.Ordinal)
             ? expression.Key[ConstraintExpression.NodeLabelPrefix.Length..]
             : "";
-        string? useless = isDataElsewhere ? "a label does not help there: the data are on another node"
+        string? useless = isDataElsewhere ? "a label does not help there: the data is on another node"
             : node.Status.State != NodeState.Ready ? "a label does not help while the node is down" : null;
         return new(
             $"constraint {expression.Text}",
@@ -73,12 +73,12 @@ internal static class FilterReasons
         string like = NearestName.Of(volume, node.Description.Volumes) is { } nearest ? $", but {nearest}" : "";
         return new(
             $"external volume {volume}", $"it has no volume of this name{like}",
-            $"cluster volume move {volume} {node.Spec.Name}; or create it there, for data of its own");
+            $"cluster volume move {volume} {node.Spec.Name}; or create it there, with separate data");
     }
 
     /// <param name="node">The name of the node that has the data.</param>
     public static FilterReason OfData(string volume, string node, string service) => new(
-        $"data of volume {volume}", $"the data are on {node}",
+        $"data of volume {volume}", $"the data is on {node}",
         $"let the service run on {node}, which must be up, active and suitable; "
             + $"or cluster service update --release-volumes {service}, to start with the volume of that name that another node has, or an empty one");
 
@@ -97,17 +97,17 @@ internal static class FilterReasons
         string name = string.Create(CultureInfo.InvariantCulture, $"{port.PublishedPort}/{protocol}");
         TaskRecord? holder = view.GetPortClaim(new(node.Id, port.Protocol, port.PublishedPort)) is { } claim ? view.GetTask(claim.TaskId) : null;
         string detail = holder is not null
-            ? $"a task of {view.GetService(holder.ServiceId)?.Spec.Name} has it"
+            ? $"a task of {view.GetService(holder.ServiceId)?.Spec.Name} uses it"
             : view.GetPublishedPort(new(port.Protocol, port.PublishedPort)) is { } published
-                ? $"{view.GetService(published.ServiceId)?.Spec.Name} has it on every node"
+                ? $"{view.GetService(published.ServiceId)?.Spec.Name} publishes it on every node"
                 : "a program on the node uses it";
         return new($"host port {name}", detail, "publish another one, or with mode=ingress");
     }
 
-    public static readonly FilterReason OneForEach = new("one task for each node", "it has its task", "none is missing there");
+    public static readonly FilterReason OneForEach = new("one task for each node", "it already has its task", "no action needed");
 
     public static FilterReason OfReplicas(int most) => new(
-        "tasks per node", string.Create(CultureInfo.InvariantCulture, $"it has {most}, which is the most"),
+        "tasks per node", string.Create(CultureInfo.InvariantCulture, $"it has {most}, which is the maximum"),
         "raise --replicas-max-per-node, or add nodes");
 
     private static FilterReason Lacking(string what, long wanted, long free, long has, Func<long, string> format, string flag) => new(

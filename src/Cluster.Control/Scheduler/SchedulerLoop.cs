@@ -315,7 +315,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             if (group.Explanation.Length == 0 || context.Now >= notBefore)
             {
                 (group.Explanation, group.ExplainedAt, group.MustTell) = (explanation, context.Now, true);
-                reports.Add(new("scheduler", group.Filters!.ServiceName, $"{group.Waiting.Count} tasks wait: {explanation}"));
+                reports.Add(new("scheduler", group.Filters!.ServiceName, $"{group.Waiting.Count} tasks pending: {explanation}"));
             }
             else
             {

@@ -43,7 +43,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
             bool areTogether = _volumes.Length == group.Names.Count
                 && _volumes.All(volume => volume.Phase == first.Phase && volume.Move?.Target == move.Target);
             if (areTogether) Continue(first.Phase, move);
-            else Abort("its services have begun to use other volumes", isFailure: false);
+            else Abort("its services now use other volumes", isFailure: false);
         }
         else if (IsLost && (IsWaitedFor() || _volumes.Any(static volume => volume.Phase == VolumePhase.Asking)))
         {
@@ -66,7 +66,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         if (!Wanted.IsNone)
         {
             string? obstacle = Targets.FindPin() ?? Targets.FindObstacle(Wanted);
-            if (obstacle is null) Copy(Wanted, "it was asked for");
+            if (obstacle is null) Copy(Wanted, "it was requested");
             else Change(
                 volume => Tell(volume with { WantedNode = default }, VolumeEvent.Failed, $"cannot move: {obstacle}"));
         }

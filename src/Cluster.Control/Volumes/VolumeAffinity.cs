@@ -91,7 +91,7 @@ internal sealed class VolumeAffinity
             string places = string.Join(", ", _places.Select(place => $"{place.Volume} on {place.NodeName}").Distinct());
             return Nodes.Count == 0
                 ? $"no suitable node (its volumes are on different nodes: {places}); {release}"
-                : $"no suitable node (its volumes are on nodes that cannot take it: {places}); {release}";
+                : $"no suitable node (its volumes are on nodes that cannot run it: {places}); {release}";
         }
 
         NodeRecord? node = load.Find(Nodes[0])?.Node;
@@ -101,15 +101,15 @@ internal sealed class VolumeAffinity
         if (node is { Status: { State: NodeState.Ready, HasLeft: false }, Spec.Availability: NodeAvailability.Active })
         {
             string unmet = string.Join(" and ", unmetOn(node));
-            string why = unmet.Length > 0 ? $"does not meet {unmet}" : $"cannot take it: {others}";
-            string remedy = unmet.Length > 0 ? $"give {name} the label or correct the constraint" : $"make room on {name}";
-            return $"no suitable node (its data in volume {volumes} are on {name}, which {why}); {remedy}, or {release}";
+            string why = unmet.Length > 0 ? $"does not meet {unmet}" : $"cannot run it: {others}";
+            string remedy = unmet.Length > 0 ? $"give {name} the label or correct the constraint" : $"free resources on {name}";
+            return $"no suitable node (its data in volume {volumes} is on {name}, which {why}); {remedy}, or {release}";
         }
 
         (string state, string wayBack) = node switch
         {
-            null => ("was removed from the cluster", $"it resumes there when this machine has joined again as {name}"),
-            { Status.HasLeft: true } => ("has left the cluster", $"it resumes there when {name} has joined again"),
+            null => ("was removed from the cluster", $"it resumes there when the machine rejoins as {name}"),
+            { Status.HasLeft: true } => ("has left the cluster", $"it resumes there when {name} rejoins"),
             { Status.State: not NodeState.Ready } => ("is down", $"it resumes there when {name} is back"),
             _ =>
                 (node.Spec.Availability == NodeAvailability.Drain ? "is drained" : "is paused",

@@ -68,7 +68,7 @@ public static class VolumeCommands
             return ClusterError.FailedPrecondition(
                 $"volume {name} is in use by service {transaction.GetService(user.ServiceId)!.Spec.Name}: remove the service first");
         if (volume.Phase == VolumePhase.Arriving)
-            return ClusterError.FailedPrecondition($"volume {name} is at the end of a move: try again in a moment");
+            return ClusterError.FailedPrecondition($"volume {name} is finishing a move: try again in a moment");
         foreach (VolumeClaim claim in transaction.VolumeClaimsOfNode(volume.NodeId)
             .Where(claim => claim.Key.Volume == name))
             transaction.Delete(claim);
@@ -115,7 +115,7 @@ public static class VolumeCommands
                 $"No such volume{(node.IsNone ? "" : $" on {VolumeTexts.NameOf(view, node)}")}: {name}");
         if (homes is not [var home]) return Ambiguous(view, name, homes);
         if (VolumeGroup.IsPassing(view, home, name))
-            return ClusterError.FailedPrecondition($"volume {name} has its home on another node: leave out --node");
+            return ClusterError.FailedPrecondition($"volume {name} has its primary on another node: leave out --node");
         if (view.FindVolume(home, name) is { Phase: VolumePhase.Removing })
             return ClusterError.FailedPrecondition($"volume {name} is being removed: its node has yet to delete it");
         return view.GetNode(home)?.Description.SharedVolumes.Contains(name) == true
@@ -128,6 +128,6 @@ public static class VolumeCommands
 
     private static ClusterError Ambiguous(StoreView view, string name, IEnumerable<NodeId> homes) =>
         ClusterError.FailedPrecondition(
-        $"several nodes have a volume called {name}: choose one with --node "
+        $"several nodes have a volume named {name}: choose one with --node "
             + $"({string.Join(", ", homes.Select(home => VolumeTexts.NameOf(view, home)).Order(StringComparer.Ordinal))})");
 }

@@ -86,14 +86,14 @@ internal sealed class VolumeTargets
         foreach (string name in _group.Names)
         {
             if (_view.Volumes.Any(one => one.Name == name && one.FindHolder(id) is { RetireAs.Length: > 0 }))
-                return $"{node.Name} is still putting its old volume {name} aside";
+                return $"{node.Name} is still archiving its old volume {name}";
             bool isComing = _view.Volumes.Any(
                 other => other.Name == name && other.NodeId != _group.Home && other.Move?.Target == id);
             if (isComing || used.Contains(name) || _view.FindVolume(id, name) is not null
                 || (!isRestoring && node.Description.Volumes.Contains(name)))
-                return $"{node.Name} has another volume called {name}";
+                return $"{node.Name} has another volume named {name}";
             if (!isRestoring && !node.Description.TellsAllVolumesUpTo(name))
-                return $"{node.Name} has more than {NodeDescription.MaxVolumes} volumes, perhaps one called {name}";
+                return $"{node.Name} has more than {NodeDescription.MaxVolumes} volumes, perhaps one named {name}";
         }
 
         return null;

@@ -28,10 +28,10 @@ public static class VolumeTexts
             { Move: not null } => $"moves from {home} to {to}: copying the rest{bytes}",
             { Phase: VolumePhase.Returning } => $"is being restored on {home} after a move that failed{error}",
             { Event.Action: VolumeEvent.Blocked } => volume.Event.Message,
-            { Phase: VolumePhase.Asking } => $"fails over from {home}: the other nodes are asked for their copies",
+            { Phase: VolumePhase.Asking } => $"fails over from {home}: checking the copies on the other nodes",
             { WantedNode.IsNone: false } => $"is about to move from {home} to {to}",
             { KeepsTasks: true, Event.Action: VolumeEvent.Failed } =>
-                $"{volume.Event.Message}; the move is tried again",
+                $"{volume.Event.Message}; the move will be retried",
             _ => "",
         };
     }
@@ -59,7 +59,7 @@ public static class VolumeTexts
         return VolumeGroup.Of(view, home, name)
             .Names.FirstOrDefault(one => view.FindVolume(home, one) is not { IsGuarded: true }) is { } plain
             ? ($"volume {name} cannot fail over: it is used together with volume {plain}, which has no copies", false)
-            : ($"volume {name} fails over when {volume.NodeName} has certainly stopped its tasks, "
+            : ($"volume {name} fails over once {volume.NodeName} is guaranteed to have stopped its tasks, "
                 + $"{GoDuration.Format(VolumeLease.FailOverAfter)} after its last contact", true);
     }
 
@@ -82,7 +82,7 @@ public static class VolumeTexts
         if (lack.Length > 0) parts.Add($"{volume.NodeName} cannot take snapshots: {lack}");
         else if (volume.Error.Length > 0) parts.Add($"{volume.NodeName}: {volume.Error}");
         else if (volume.NeedsRestart) parts.Add("copies begin when no container has used the volume for a moment");
-        else if (holders.Length + 1 < volume.Policy.Copies) parts.Add("no further node can take a copy");
+        else if (holders.Length + 1 < volume.Policy.Copies) parts.Add("no other node can store a copy");
         return $"wants {volume.Policy.Copies} copies, every {GoDuration.Format(volume.Policy.Every)}: {string.Join("; ", parts)}";
     }
 
@@ -96,7 +96,7 @@ public static class VolumeTexts
         };
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"what was written on {loss.NodeName} after {loss.From.ToUtc():yyyy-MM-dd HH:mm:ss} UTC is missing "
+            $"data written on {loss.NodeName} after {loss.From.ToUtc():yyyy-MM-dd HH:mm:ss} UTC is missing "
                 + $"({Span(loss.Until - loss.From)} until its last contact); {kept}");
     }
 

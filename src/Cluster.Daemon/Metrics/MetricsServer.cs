@@ -71,7 +71,7 @@ internal sealed class MetricsServer : IHttpApplication<HttpContext>, IAsyncDispo
             "/targets" when _roles.Manager is { } manager =>
                 (StatusCodes.Status200OK, "application/json", ScrapeTargets.ToJson(manager.ListNodes(), context.Connection.LocalPort)),
             "/targets" => (StatusCodes.Status503ServiceUnavailable, "text/plain", "this node is not a manager: ask one for the cluster's nodes\n"),
-            _ => (StatusCodes.Status404NotFound, "text/plain", "there are /metrics and, on managers, /targets\n"),
+            _ => (StatusCodes.Status404NotFound, "text/plain", "available paths: /metrics and, on managers, /targets\n"),
         };
         (context.Response.StatusCode, context.Response.ContentType) = (status, type);
         await context.Response.WriteAsync(body, context.RequestAborted);

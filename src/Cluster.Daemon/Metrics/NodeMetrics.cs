@@ -67,7 +67,7 @@ internal sealed partial class NodeMetrics(
         }
         catch (Exception e) when (!ct.IsCancellationRequested) // whatever a role that is ending may throw: the rest is told
         {
-            LogNotTold(logger, role, e is OperationCanceledException ? "it is too busy to answer" : e.Message);
+            LogNotTold(logger, role, e is OperationCanceledException ? "it is too busy to respond" : e.Message);
         }
 
         return new Sample(isTold ? 1 : 0, ("role", role));
@@ -84,11 +84,11 @@ internal static class ProcessMetrics
     {
         using Process self = Process.GetCurrentProcess();
         text.Gauge("cluster_build_info", "Always 1; the version is the label.", [new Sample(1, ("version", version))]);
-        text.Counter("cluster_process_cpu_seconds_total", "Processor time of clusterd.", Environment.CpuUsage.TotalTime.TotalSeconds);
-        text.Gauge("cluster_process_resident_memory_bytes", "Memory of clusterd.", Environment.WorkingSet);
+        text.Counter("cluster_process_cpu_seconds_total", "CPU time used by clusterd.", Environment.CpuUsage.TotalTime.TotalSeconds);
+        text.Gauge("cluster_process_resident_memory_bytes", "Resident memory of clusterd.", Environment.WorkingSet);
         text.Gauge("cluster_process_heap_bytes", "Memory used by clusterd's managed objects.", GC.GetTotalMemory(forceFullCollection: false));
         text.Gauge(
-            "cluster_process_start_time_seconds", "Start time of clusterd, in seconds since 1970.",
+            "cluster_process_start_time_seconds", "Start time of clusterd, in seconds since the Unix epoch.",
             (self.StartTime.ToUniversalTime() - DateTime.UnixEpoch).TotalSeconds);
     }
 }

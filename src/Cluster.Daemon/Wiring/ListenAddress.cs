@@ -16,7 +16,7 @@ internal static class ListenAddress
         }
         catch (FormatException)
         {
-            return $"'{address}' is no address: {Advice}";
+            return $"'{address}' is not an address: {Advice}";
         }
     }
 

@@ -20,10 +20,10 @@ internal static class BuildQuery
         if (call.Query("version") is not ("" or "1" or "2")
             || call.Query("remote") is "client-session" or "upload-request")
             throw ApiException.Unsupported(
-                "BuildKit is served to buildx only: install buildx, or set DOCKER_BUILDKIT=0 for the client");
+                "BuildKit is available only through buildx: install buildx, or set DOCKER_BUILDKIT=0 for the client");
         foreach (string name in call.QueryNames.Except(Known, StringComparer.Ordinal))
             if (call.Query(name) is not ("" or "0" or "null" or "[]" or "{}" or "false" or "False"))
-                throw ApiException.Invalid($"{name} is not possible in a build here: leave it out");
+                throw ApiException.Invalid($"{name} is not supported in builds: leave it out");
         if (call.Query("platform") is { Length: > 0 } platform) MachineFacts.Check(platform);
         string network = call.Query("networkmode");
         string[] names = [.. call.Queries("t").Where(static name => name.Length > 0)];
@@ -38,7 +38,7 @@ internal static class BuildQuery
             NoCache = call.Flag("nocache"),
             Pull = call.Flag("pull"),
             Network = network is "" or "default" ? NetworkMode.Bridge : NodeNetworks.ModeOf(network)?.ToProto()
-                ?? throw ApiException.Invalid($"networkmode '{network}' is not possible in a build here: default, host or none"),
+                ?? throw ApiException.Invalid($"networkmode '{network}' is not supported in builds: default, host or none"),
         };
     }
 

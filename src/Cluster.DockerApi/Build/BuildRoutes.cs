@@ -28,7 +28,7 @@ internal sealed class BuildRoutes(NodeConnection node)
     {
         foreach (string size in (string[])["keep-storage", "reserved-space", "max-used-space", "min-free-space"])
             if (call.Query(size) is not ("" or "0"))
-                throw ApiException.Invalid($"{size}: steps of builds are forgotten by their age: filter by until");
+                throw ApiException.Invalid($"{size}: the build cache is pruned by age: filter by until");
         PruneFilter filter = new(call, node.Clock);
         IEnumerable<string> forgotten = [];
         if (filter.Allows(Model.Specs.Labels.Empty, createdAtTicks: 0))

@@ -31,7 +31,7 @@ internal static class RpcErrors
             StatusCode.Unimplemented => new(501, detail),
             StatusCode.Aborted => new(500, $"update out of sequence: {detail}"),
             StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.ResourceExhausted => new(
-                503, $"the cluster does not answer: {detail}; it may have no leader at the moment, try again"),
+                503, $"the cluster does not respond: {detail}; it may have no leader at the moment, try again"),
             _ => new(500, detail),
         };
     }

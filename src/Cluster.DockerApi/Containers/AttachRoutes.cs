@@ -59,7 +59,7 @@ internal sealed class AttachRoutes(NodeConnection node)
             Interactive = json.Flag("AttachStdin"),
             Terminal = json.Flag("Tty") ? UsualTerminal : null,
         };
-        json.Refuse("Privileged", "a command may do what its container may: give the container more");
+        json.Refuse("Privileged", "a command has the privileges of its container: grant them to the container");
         if (start.Command.Count == 0) throw ApiException.Invalid("No exec command specified: Cmd is empty");
         CommandResponse created = await node.Containers.CreateCommandAsync(new CreateCommandRequest { Start = start }, node.Soon(call.Ct));
         await call.ReplyAsync(new JsonObject { ["Id"] = created.Command.Id }, 201);

@@ -29,7 +29,7 @@ internal static class UnsupportedContainerFields
         ],
         OfConfig =
         [
-            ("MacAddress", "it follows from the container's address, which --ip chooses"),
+            ("MacAddress", "it is derived from the container's address, which --ip sets"),
             ("NetworkDisabled", "use the network mode none"),
         ];
 

@@ -72,7 +72,7 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
             return new ClusterTime(DateTime.UnixEpoch.Ticks + (long)(seconds * TimeSpan.TicksPerSecond));
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset at)
             ? ClusterTime.FromUtc(at)
-            : throw ApiException.Invalid($"{name} '{text}' is not a time: write seconds since 1970, or 2026-01-02T15:04:05Z");
+            : throw ApiException.Invalid($"{name} '{text}' is not a time: write a Unix timestamp, or 2026-01-02T15:04:05Z");
     }
 
     /// <summary>Opens the body without a size limit or a minimum data rate.</summary>

@@ -23,7 +23,7 @@ internal sealed class ListFilters
         ListFilters filters = new();
         if (text.Length == 0) return filters;
         JsonObject all = RequestJson.Parse(text, "the query 'filters'") as JsonObject
-            ?? throw ApiException.Invalid("invalid filter: a JSON object is needed");
+            ?? throw ApiException.Invalid("invalid filter: a JSON object is required");
         foreach ((string key, JsonNode? values) in all)
         {
             if (!known.Contains(key, StringComparer.Ordinal))
@@ -48,7 +48,7 @@ internal sealed class ListFilters
     {
         null => [],
         { Count: > MostOfWork } => throw ApiException.Invalid(
-            string.Create(CultureInfo.InvariantCulture, $"invalid filter '{key}': it may have {MostOfWork} values")),
+            string.Create(CultureInfo.InvariantCulture, $"invalid filter '{key}': at most {MostOfWork} values are allowed")),
         var values => values,
     };
 
@@ -68,7 +68,7 @@ internal sealed class ListFilters
         [var text] => GoDuration.Parse(text) is { IsOk: true, Value: var age }
             ? new ClusterTime(Math.Max(1, clock.GetUtcNow().UtcTicks - age.Ticks))
             : ApiCall.ReadTime($"invalid filter '{key}'", text),
-        _ => throw ApiException.Invalid($"invalid filter '{key}': one time is enough"),
+        _ => throw ApiException.Invalid($"invalid filter '{key}': only one time is allowed"),
     };
 
     /// <summary>Matches labels against values such as <c>name</c> or <c>name=value</c>.</summary>

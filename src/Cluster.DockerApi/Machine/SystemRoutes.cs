@@ -19,7 +19,7 @@ internal sealed class SystemRoutes(NodeConnection node)
         router.Get("/info", ShowInfoAsync);
         router.Get("/system/df", new DiskUsage(node).AnswerAsync);
         router.Get("/plugins", static call => call.ReplyAsync(new JsonArray())); // clients ask which there are before they show anything
-        router.Get("/plugins/{name+}/json", static call => throw ApiException.NotFound($"plugin {call["name"]} not found: there are none here"));
+        router.Get("/plugins/{name+}/json", static call => throw ApiException.NotFound($"plugin {call["name"]} not found: there are no plugins"));
     }
 
     /// <summary>Clients learn from the response which API version to use, and whether this node is a manager.</summary>

@@ -35,9 +35,9 @@ internal sealed class EndpointRoutes(NodeConnection node)
     public static void PassFacts(JsonFields json)
     {
         if (json.Text("MacAddress") != NetworkJson.MacAddressOf(json.Text("IPAddress")))
-            json.Refuse("MacAddress", "it follows from the container's address, which --ip chooses");
+            json.Refuse("MacAddress", "it is derived from the container's address, which --ip sets");
         json.Refuse("DriverOpts", "networks have no options for single containers");
-        json.Refuse("GwPriority", "the default route always leads over the node's bridge");
+        json.Refuse("GwPriority", "the default route always goes through the node's bridge");
     }
 
     private async Task ConnectAsync(ApiCall call)

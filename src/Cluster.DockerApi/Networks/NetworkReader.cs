@@ -14,8 +14,8 @@ internal static class NetworkReader
         if (driver != NetworkJson.Driver && !isLocal)
         {
             throw ApiException.Invalid(
-                $"Driver '{driver}' is not known: {NetworkJson.Driver} makes a network of the cluster, "
-                    + $"{NetworkJson.LocalDriver} one of this machine");
+                $"unknown Driver '{driver}': {NetworkJson.Driver} creates a cluster network, "
+                    + $"{NetworkJson.LocalDriver} a local one");
         }
 
         json.Only("Scope", isLocal ? NetworkJson.LocalScope : NetworkJson.Scope);

@@ -121,7 +121,7 @@ internal sealed class JsonFields
     {
         string text = Text(name);
         if (text.Length > 0 && !allowed.Contains(text, StringComparer.OrdinalIgnoreCase))
-            throw ApiException.Invalid($"{PathOf(name)} '{text}' is not possible here: leave it out, or write {string.Join(" or ", allowed)}");
+            throw ApiException.Invalid($"{PathOf(name)} '{text}' is not supported: leave it out, or write {string.Join(" or ", allowed)}");
     }
 
     /// <summary>Rejects a field that requests an unsupported feature.</summary>
@@ -129,7 +129,7 @@ internal sealed class JsonFields
     /// <param name="instead">The reason and the alternative.</param>
     public void Refuse(string name, string instead)
     {
-        if (!IsNothing(Take(name))) throw ApiException.Invalid($"{PathOf(name)} is not possible here: {instead}");
+        if (!IsNothing(Take(name))) throw ApiException.Invalid($"{PathOf(name)} is not supported: {instead}");
     }
 
     /// <summary>
@@ -146,7 +146,7 @@ internal sealed class JsonFields
         foreach (JsonFields nested in _nested) nested.RefuseRest();
     }
 
-    public ApiException Wrong(string name, string wanted) => ApiException.Invalid($"{PathOf(name)}: {wanted} is needed");
+    public ApiException Wrong(string name, string wanted) => ApiException.Invalid($"{PathOf(name)}: {wanted} is required");
 
     public string PathOf(string name) => _path.Length == 0 ? name : $"{_path}.{name}";
 

@@ -22,7 +22,7 @@ internal static class RequestJson
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw ApiException.Invalid($"{what} is no JSON: {e.Message}");
+            throw ApiException.Invalid($"{what} is not valid JSON: {e.Message}");
         }
     }
 

@@ -122,7 +122,7 @@ internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
         }
         catch (FormatException)
         {
-            throw json.Wrong("Data", "a content in base64");
+            throw json.Wrong("Data", "base64-encoded content");
         }
     }
 

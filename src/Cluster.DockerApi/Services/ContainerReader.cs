@@ -66,7 +66,7 @@ internal static class ContainerReader
     private static SecretReference SecretOf(JsonFields json, SecretKind kind)
     {
         string id = json.Text($"{kind}ID"), name = json.Text($"{kind}Name");
-        JsonFields file = json.ObjectOrNull("File") ?? throw json.Wrong("File", "where the container is to have it");
+        JsonFields file = json.ObjectOrNull("File") ?? throw json.Wrong("File", "a target in the container");
         string target = file.Text("Name");
         return new SecretReference(
             kind, name.Length > 0 ? name : id, SecretId.TryParse(id, out SecretId known) ? known : default, target.Length > 0 ? target : name,

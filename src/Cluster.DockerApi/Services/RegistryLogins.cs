@@ -20,7 +20,7 @@ internal sealed class RegistryLogins(NodeConnection node)
     public async Task LogInAsync(ApiCall call)
     {
         Registry registry = Read(new JsonFields(await call.BodyAsync()), RegistryName.Default)
-            ?? throw ApiException.Invalid("username: a login is needed");
+            ?? throw ApiException.Invalid("username: a login is required");
         await SetAsync(new SetRegistryRequest { Registry = registry, CheckOnly = true }, call.Ct);
         await call.ReplyAsync(new JsonObject { ["Status"] = "Login Succeeded", ["IdentityToken"] = "" });
     }

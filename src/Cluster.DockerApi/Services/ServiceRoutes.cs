@@ -101,7 +101,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                     id => node.Control.RollbackServiceAsync(new RollbackServiceRequest(rollback) { RequestId = id }, node.Soon(call.Ct)), call.Ct);
                 break;
             default:
-                throw ApiException.Invalid($"rollback '{call.Query("rollback")}' is not known: write previous, or leave it out");
+                throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");
         }
 
         await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings(warning) });

@@ -115,7 +115,7 @@ internal sealed class RawConnection : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            throw new IOException("the client has gone", e);
+            throw new IOException("the client has disconnected", e);
         }
     }
 

@@ -26,7 +26,8 @@ internal static class ClusterSpecReader
         foreach (string own in (string[])["SigningCACert", "SigningCAKey"])
         {
             if (authority.Text(own).Length == 0) continue;
-            throw ApiException.Invalid($"{authority.PathOf(own)}: here the cluster makes the root; 'cluster node ca --rotate' takes one of yours");
+            throw ApiException.Invalid(
+                $"{authority.PathOf(own)}: the cluster generates the root CA; use 'cluster node ca --rotate' to supply your own");
         }
 
         return (Read(json, authority, before), authority.Number("ForceRotate") != 0);
@@ -61,7 +62,7 @@ internal static class ClusterSpecReader
             }
             catch (CryptographicException)
             {
-                throw json.Wrong("CACert", "a certificate in PEM");
+                throw json.Wrong("CACert", "a PEM certificate");
             }
         }
 

@@ -31,7 +31,7 @@ internal sealed partial class ControlService
                 V1.UserRole.Reader => Model.Certificates.UserRole.Reader,
                 V1.UserRole.Operator => Model.Certificates.UserRole.Operator,
                 V1.UserRole.Administrator => Model.Certificates.UserRole.Administrator,
-                _ => throw Replies.Refused(ErrorKind.Invalid, "role: reader, operator or administrator is needed"),
+                _ => throw Replies.Refused(ErrorKind.Invalid, "role: reader, operator or administrator is required"),
             };
             TimeSpan lifetime = request.LifetimeTicks == 0 ? cluster.Spec.CertificateExpiry : new TimeSpan(request.LifetimeTicks);
             if (lifetime < ShortestUserLifetime || lifetime > LongestUserLifetime)

@@ -126,7 +126,7 @@ internal sealed partial class ControlService(
             : throw Replies.Refused(ErrorKind.Invalid, $"{field}: '{text}' is not an id");
 
     private static ClusterRecord ClusterOf(StoreSnapshot view) =>
-        view.Cluster ?? throw Replies.Refused(ErrorKind.FailedPrecondition, "the cluster is not initialised yet");
+        view.Cluster ?? throw Replies.Refused(ErrorKind.FailedPrecondition, "the cluster is not initialized yet");
 
     private string ActorOf(ServerCallContext context) => authorizer.CallerOf(context).Actor;
 

@@ -95,5 +95,5 @@ internal sealed class WatchService(ManagerEventLoop control, TimeProvider timePr
     private static ClusterTime ReadTime(long ticks, string field) =>
         ticks is >= 0 && ticks <= DateTime.MaxValue.Ticks
             ? new ClusterTime(ticks)
-            : throw Replies.Refused(ErrorKind.Invalid, $"{field}: {ticks} is no time");
+            : throw Replies.Refused(ErrorKind.Invalid, $"{field}: {ticks} is not a valid time");
 }

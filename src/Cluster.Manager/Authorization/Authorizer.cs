@@ -158,7 +158,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
                 $"{proof.Error}: node {identity.NodeId} has not renewed it in time ('cluster node leave' there, then join again)")
             : new Status(
                 StatusCode.FailedPrecondition,
-                $"{proof.Error}: node {identity.NodeId} has to renew it before anything else (it does so by itself)");
+                $"{proof.Error}: node {identity.NodeId} has to renew it before anything else (it does so automatically)");
     }
 
     private Status AuthorizeUser(UserIdentity user, Proof proof, Access access, string method)
@@ -177,7 +177,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
         {
             Access.Reader => null,
             Access.Operator when user.Role >= UserRole.Operator => null,
-            Access.Operator => $"user {user.Name} has read-only access, and {method} changes something: an operator's certificate is needed",
+            Access.Operator => $"user {user.Name} has read-only access, and {method} requires write access: an operator's certificate is needed",
             Access.Administrator when user.Role >= UserRole.Administrator => null,
             Access.Administrator =>
                 $"user {user.Name} is not an administrator, and {method} affects access, keys or the whole "
@@ -209,7 +209,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     {
         NodeRecord? node = committed().GetNode(identity.NodeId);
         if (node is null) return $"node {identity.NodeId} is not part of this cluster: run 'cluster node leave' there, then join again";
-        return HasKeyOf(node, proof) ? null : $"node {identity.NodeId} has another key now";
+        return HasKeyOf(node, proof) ? null : $"node {identity.NodeId} now has a different key";
     }
 
     private string? CheckManager(CertificateIdentity identity, string method) =>

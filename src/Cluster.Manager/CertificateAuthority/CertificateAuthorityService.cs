@@ -137,7 +137,7 @@ internal sealed class CertificateAuthorityService(
     }
 
     private ClusterRecord Cluster() =>
-        control.Committed.Current.Cluster ?? throw Replies.Refused(ErrorKind.FailedPrecondition, "the cluster is not initialised yet: try again");
+        control.Committed.Current.Cluster ?? throw Replies.Refused(ErrorKind.FailedPrecondition, "the cluster is not initialized yet: try again");
 
     /// <summary>Supplies a new node's id, which must be the same in the dry run and in the real change.</summary>
     private sealed class FixedId(UInt128 id) : IIdSource

@@ -47,7 +47,7 @@ internal sealed class CertificateSigner(ExternalSigner external, TimeProvider ti
     }
 
     private static ClusterError NoKey => ClusterError.FailedPrecondition(
-        "the managers do not have the root's key, and no external authority signs for it: name one with 'cluster node ca --rotate --external-ca …'");
+        "the managers do not have the root's key, and no external CA signs for it: name one with 'cluster node ca --rotate --external-ca …'");
 
     private static List<ExternalAuthority> External(ClusterRecord cluster, RootAuthority root) =>
         [.. cluster.Spec.ExternalAuthorities.Where(authority => authority.SignsFor(root.CertificateDer))];

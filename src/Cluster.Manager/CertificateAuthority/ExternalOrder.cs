@@ -67,7 +67,7 @@ internal sealed class ExternalOrder
     /// <summary>Returns the certificate, or a description of the problem with the response.</summary>
     public (ImmutableArray<byte> CertificateDer, string Problem) Take(string pem, TimeProvider timeProvider)
     {
-        if (!PemEncoding.TryFind(pem, out PemFields fields) || pem[fields.Label] != CertificateLabel) return ([], "its answer holds no certificate");
+        if (!PemEncoding.TryFind(pem, out PemFields fields) || pem[fields.Label] != CertificateLabel) return ([], "its response has no certificate");
         try
         {
             using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(pem[fields.Base64Data]));
@@ -86,9 +86,9 @@ internal sealed class ExternalOrder
         bool isNamed = _node is not null ? CertificateIdentity.TryRead(certificate) == _node : UserIdentity.TryRead(certificate) == _user;
         if (!isNamed) return $"it issued a certificate for '{certificate.Subject}' and was asked for '{_name}' ({_unit}) of cluster {_cluster.Id}";
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(constraints => constraints.CertificateAuthority))
-            return "it issued the certificate of an authority";
+            return "it issued a CA certificate";
         if (certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault() is { } usage && !MayBeUsed(usage))
-            return "its certificate is not for clients and servers of TLS";
+            return "its certificate is not valid for TLS client and server authentication";
         DateTime end = certificate.NotAfter.ToUniversalTime();
         if (_node is not null && end < (timeProvider.GetUtcNow() + MinLeft).UtcDateTime) return $"its certificate expires at {end:u}";
         using X509Certificate2 root = X509CertificateLoader.LoadCertificate(RootChain.Issuing(_cluster).CertificateDer.AsSpan());

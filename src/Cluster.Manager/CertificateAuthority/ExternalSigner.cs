@@ -90,7 +90,7 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
     }
 
     private static ClusterError Refused(string problem) =>
-        ClusterError.FailedPrecondition($"the external authority has issued no certificate, and it alone issues them: {problem}");
+        ClusterError.FailedPrecondition($"the external CA has issued no certificate, and it alone issues them: {problem}");
 
     private async Task<(ImmutableArray<byte> Issued, string Problem)> AskAsync(ExternalAuthority authority, ExternalOrder order, CancellationToken ct)
     {
@@ -112,7 +112,7 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            return ([], $"it did not answer within {CallTimeout.TotalSeconds:0} s");
+            return ([], $"it did not respond within {CallTimeout.TotalSeconds:0} s");
         }
     }
 
@@ -136,7 +136,7 @@ internal sealed class ExternalSigner(Func<SslStreamCertificateContext?> certific
             // Reported below.
         }
 
-        return ("", $"it answered {(int)status}, and not as CFSSL's signing endpoint does");
+        return ("", $"it responded with {(int)status}, and not like a CFSSL signing endpoint");
     }
 
     /// <summary>

@@ -34,7 +34,7 @@ internal sealed class OwnCertificate(NodeId node, Func<SslStreamCertificateConte
         if (view.GetNode(node) is not { } row || ManagerCommands.RoleOf(row) != NodeRole.Manager
             || !row.Certificate.PublicKeyDigest.AsSpan().SequenceEqual(request.PublicKeyDigest.AsSpan()))
         {
-            return ClusterError.FailedPrecondition($"node {node} is no manager with this key, as far as its own log says");
+            return ClusterError.FailedPrecondition($"node {node} is not a manager with this key, according to its own log");
         }
 
         Result<ImmutableArray<byte>> signed = await signer.SignAsync(

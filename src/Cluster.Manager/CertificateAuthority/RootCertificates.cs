@@ -21,7 +21,7 @@ internal static class RootCertificates
 
     /// <summary>The error for an external CA without a root certificate; no root is created for it.</summary>
     public static ClusterError MustBeGiven =>
-        ClusterError.Invalid("an external authority signs for a root that it has: give that root's certificate (--ca-cert)");
+        ClusterError.Invalid("an external CA signs with its own root: specify that root's certificate (--ca-cert)");
 
     public static RootAuthority Create(ClusterId clusterId, DateTimeOffset now)
     {
@@ -102,7 +102,7 @@ internal static class RootCertificates
                 && PublicKeys.AreSame(cross.PublicKey, newRoot.PublicKey);
             return isOfNew && IsSignedBy(cross, oldRoot, now)
                 ? null
-                : ClusterError.Invalid("the cross-signed certificate is not of the new root's subject and key, signed by the present root");
+                : ClusterError.Invalid("the cross-signed certificate must have the new root's subject and key, and be signed by the current root");
         }
         catch (CryptographicException e)
         {
@@ -116,7 +116,7 @@ internal static class RootCertificates
             return ClusterError.Invalid("the root's certificate is not self-signed, or not valid now");
         if (!IsAuthority(root)) return ClusterError.Invalid("the root's certificate is not a CA certificate (basic constraints, key usage)");
         if (root.Extensions.OfType<X509BasicConstraintsExtension>().First().HasPathLengthConstraint)
-            return ClusterError.Invalid("the root's certificate limits the length of chains: then it could not be exchanged for another one");
+            return ClusterError.Invalid("the root's certificate has a path length constraint, which would prevent CA rotation");
         if (!root.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Any())
             return ClusterError.Invalid("the root's certificate has no subject key identifier");
         if (root.NotAfter.ToUniversalTime() < (now + MinLeft).UtcDateTime)

@@ -90,12 +90,12 @@ internal sealed partial class CsiCallRunner(ManagerEventLoop control, NodeExec n
             string? error = await nodes.ReadAsync(start, (part, _) => Take(part), either.Token);
             if (error is not null) return CsiResult.Failed(error);
             return answer.Length > MaxResultBytes
-                ? CsiResult.Failed("the driver's answer is too long")
+                ? CsiResult.Failed("the driver's response is too long")
                 : V1.CsiResult.Parser.ParseFrom(answer).ToModel();
         }
         catch (Exception e) when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException or InvalidProtocolBufferException)
         {
-            return CsiResult.Failed("the node does not answer");
+            return CsiResult.Failed("the node does not respond");
         }
 
         Task Take(ByteString part)
@@ -124,12 +124,12 @@ internal sealed partial class CsiCallRunner(ManagerEventLoop control, NodeExec n
         return request;
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Call} of volume {Volume} has succeeded on node {NodeId}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Call} of volume {Volume} succeeded on node {NodeId}")]
     private static partial void LogDone(ILogger logger, CsiCallKind call, string volume, NodeId nodeId);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Call} of volume {Volume} has failed on node {NodeId}: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Call} of volume {Volume} failed on node {NodeId}: {Reason}")]
     private static partial void LogFailed(ILogger logger, CsiCallKind call, string volume, NodeId nodeId, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Call} of volume {VolumeId} has no stored result, and is made again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Call} of volume {VolumeId} has no stored result, and will be retried: {Reason}")]
     private static partial void LogNotStored(ILogger logger, CsiCallKind call, CsiVolumeId volumeId, string reason);
 }

@@ -183,7 +183,7 @@ internal sealed class DispatcherService(
                     if (message.News.Departure == NodeDeparture.Left) return;
                     break;
                 default:
-                    throw Refused(ErrorKind.Invalid, $"{message.MessageCase} has no place in a session that has begun");
+                    throw Refused(ErrorKind.Invalid, $"{message.MessageCase} is not allowed in an established session");
             }
         }
     }

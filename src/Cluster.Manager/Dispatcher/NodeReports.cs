@@ -190,7 +190,7 @@ internal static class WallClocks
     public static TimeSpan? Ahead(long ticks, TimeProvider timeProvider)
     {
         if (ticks == 0) return null;
-        if (ticks < 0 || ticks > DateTime.MaxValue.Ticks) throw Replies.Refused(ErrorKind.Invalid, $"wall_clock_ticks: {ticks} is no time");
+        if (ticks < 0 || ticks > DateTime.MaxValue.Ticks) throw Replies.Refused(ErrorKind.Invalid, $"wall_clock_ticks: {ticks} is not a valid time");
         return new TimeSpan(ticks - timeProvider.GetUtcNow().UtcTicks);
     }
 
@@ -198,5 +198,5 @@ internal static class WallClocks
     public static TimeSpan CheckedSkew(long ticks) =>
         ticks >= -DateTime.MaxValue.Ticks && ticks <= DateTime.MaxValue.Ticks
             ? new TimeSpan(ticks)
-            : throw Replies.Refused(ErrorKind.Invalid, $"clock_skew_ticks: {ticks} is no distance of clocks");
+            : throw Replies.Refused(ErrorKind.Invalid, $"clock_skew_ticks: {ticks} is not a valid clock skew");
 }

@@ -193,7 +193,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     public async Task<Result<T>> SubmitAsync<T>(
         string actor, RequestId request, RequestKind<T>? kind, Func<WorkingTransaction, Result<T>> command, CancellationToken ct)
     {
-        if (!request.IsNone && WhyNoRoom("no change is accepted until there is room") is { } full) return full;
+        if (!request.IsNone && WhyNoRoom("no change is accepted until space is freed") is { } full) return full;
         TaskCompletionSource<(SubmitOutcome Outcome, Result<T> Value)> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         void Submit() => Core.Submit(actor, request, kind, command, (outcome, value) => answer.SetResult((outcome, value)));
 
@@ -202,7 +202,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
         while (!request.IsNone && _raft is { } raft && !answer.Task.IsCompleted)
         {
             Task changed = raft.Room.Next, changedElsewhere = _fullDisks.Next;
-            if (WhyNoRoom("this change waits, and is made when there is room") is { } filled) return filled;
+            if (WhyNoRoom("this change is pending until space is freed") is { } filled) return filled;
             await Task.WhenAny(answer.Task, changed, changedElsewhere).WaitAsync(ct);
         }
 
@@ -242,5 +242,5 @@ internal sealed class LeadershipLostException(bool OutcomeIsUnknown) : Exception
 /// </summary>
 internal sealed class NoLeaderException() : Exception(Text)
 {
-    public const string Text = "no manager leads the cluster at the moment: a majority of the managers must be up and see each other";
+    public const string Text = "the cluster has no leader: a majority of the managers must be up and able to reach each other";
 }

@@ -65,7 +65,7 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
                 await responseStream.WriteAsync(new ImagePart { Data = data }, ct);
             }, context.CancellationToken);
             if (error is null) return;
-            if (hasBegun) throw new RpcException(new Status(StatusCode.Unavailable, $"node {holder.Spec.Name} broke off: {error}"));
+            if (hasBegun) throw new RpcException(new Status(StatusCode.Unavailable, $"node {holder.Spec.Name} aborted the transfer: {error}"));
             reason = error;
         }
 

@@ -57,7 +57,7 @@ internal sealed class ImageResolver(
         }
         catch (OperationCanceledException)
         {
-            return ClusterError.NotFound("its registry does not answer");
+            return ClusterError.NotFound("its registry does not respond");
         }
     }
 }

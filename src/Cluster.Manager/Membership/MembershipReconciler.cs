@@ -41,6 +41,6 @@ internal sealed partial class MembershipReconciler(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The Raft group changes: {Step}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Raft membership change: {Step}")]
     private static partial void LogStep(ILogger logger, MembershipStep step);
 }

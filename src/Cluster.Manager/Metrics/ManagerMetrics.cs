@@ -25,19 +25,20 @@ internal sealed class ManagerMetrics(
         RaftMetrics.Write(text, status, control.Core.AppliedIndex, committed);
         StoreMetrics.WriteDisk(text, logDirectory, status.LastIndex + 1 - status.FirstIndex);
         StoreMetrics.Write(text, committed, maxRequests);
-        text.Gauge("cluster_control_unacknowledged_entries", "Changes on the leader that wait for a majority of managers.", now.Unacknowledged);
-        text.Gauge("cluster_control_waiting_changes", "Changes on the leader that wait to be made.", now.Waiting);
+        text.Gauge("cluster_control_unacknowledged_entries", "Changes on the leader waiting for a majority of managers.", now.Unacknowledged);
+        text.Gauge("cluster_control_waiting_changes", "Changes on the leader waiting to be applied.", now.Waiting);
         (long passes, double seconds, long rows) = (loops.Passes, loops.Time.TotalSeconds, loops.Rows);
         text.Counter("cluster_orchestrator_passes_total", "Passes of the leader's control loops.", passes);
-        text.Counter("cluster_orchestrator_seconds_total", "Time that these passes took.", seconds);
-        text.Counter("cluster_orchestrator_rows_written_total", "Rows that these passes wrote.", rows);
-        text.Counter("cluster_kernel_passes_total", "Older name of cluster_orchestrator_passes_total.", passes);
-        text.Counter("cluster_kernel_seconds_total", "Older name of cluster_orchestrator_seconds_total.", seconds);
+        text.Counter("cluster_orchestrator_seconds_total", "Time spent in the leader's control loops.", seconds);
+        text.Counter("cluster_orchestrator_rows_written_total", "Rows written by the leader's control loops.", rows);
+        text.Counter("cluster_kernel_passes_total", "Former name of cluster_orchestrator_passes_total.", passes);
+        text.Counter("cluster_kernel_seconds_total", "Former name of cluster_orchestrator_seconds_total.", seconds);
         text.Counter(
-            "cluster_kernel_rows_written_total", "Older name of cluster_orchestrator_rows_written_total.", rows);
-        text.Gauge("cluster_agent_sessions", "Nodes that this manager serves.", now.Served);
+            "cluster_kernel_rows_written_total", "Former name of cluster_orchestrator_rows_written_total.", rows);
+        text.Gauge("cluster_agent_sessions", "Agent sessions on this manager.", now.Served);
         text.Counter("cluster_assignments_sent_total", "Assignments that this manager has sent to nodes.", assignments.Sent.Items);
-        text.Counter("cluster_assignment_bytes_sent_total", "Bytes of the messages that carried them.", assignments.Sent.Bytes);
+        text.Counter("cluster_assignment_bytes_sent_total",
+            "Bytes of assignment messages that this manager has sent to nodes.", assignments.Sent.Bytes);
         ClusterMetrics.Write(text, committed, counts, failed);
     }
 }

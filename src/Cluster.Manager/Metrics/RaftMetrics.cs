@@ -31,7 +31,7 @@ internal static class RaftMetrics
         IReadOnlyList<(string Name, MemberStatus Status)> peers = [.. status.Members.Where(member => member.Id != status.Self)
             .Select(member => (committed.NameOf(member.Id), member))];
         text.Gauge(
-            "cluster_raft_peer_active", "Reported by the leader: 1 for a manager that answers.",
+            "cluster_raft_peer_active", "Reported by the leader: 1 for a manager that is reachable.",
             peers.Select(peer => new Sample(peer.Status.IsActive ? 1 : 0, ("peer", peer.Name))));
         text.Gauge(
             "cluster_raft_peer_lag_entries", "Reported by the leader: entries of its log that a manager is not known to have.",

@@ -8,7 +8,7 @@ internal static class StoreMetrics
 {
     public static void Write(MetricsText text, StoreSnapshot committed, int maxRequests)
     {
-        text.Gauge("cluster_store_version", "The version of the state: it grows with each change.", committed.Version);
+        text.Gauge("cluster_store_version", "Version of the cluster state, which increases with each change.", committed.Version);
         text.Gauge(
             "cluster_store_rows", "Rows of the state, by table.",
             StoreView.Tables.Select(table => new Sample(committed.CountOf(table), ("table", NameOf(table)))));
@@ -20,7 +20,7 @@ internal static class StoreMetrics
     /// <param name="entries">The number of entries in the log.</param>
     public static void WriteDisk(MetricsText text, string directory, ulong entries)
     {
-        text.Gauge("cluster_raft_log_entries", "Entries of the log that no snapshot has replaced yet.", entries);
+        text.Gauge("cluster_raft_log_entries", "Entries of the log that have not been compacted into a snapshot yet.", entries);
         text.Gauge(
             "cluster_raft_disk_bytes", "Disk space used by the log and snapshots, including preallocated space.",
             new DirectoryInfo(directory).EnumerateFiles().Sum(SizeOf));

@@ -41,7 +41,7 @@ internal sealed class ExecBroker(ManagerEventLoop control, AgentSessions session
         {
             throw Replies.Refused(
                 ErrorKind.FailedPrecondition,
-                    $"node {nodeId} was asked to run the command, and does not answer: does it run this version of clusterd?");
+                    $"node {nodeId} was asked to run the command, and does not respond: does it run this version of clusterd?");
         }
         finally
         {

@@ -28,7 +28,7 @@ internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot
             : throw Replies.Refused(ErrorKind.Invalid, "start: the first message says what to run");
         bool isSignal = start.Signal.Length > 0;
         if (isSignal && SignalName.NumberOf(start.Signal) is null)
-            throw Replies.Refused(ErrorKind.Invalid, $"signal: '{start.Signal}' is not known: write TERM, SIGHUP or 9");
+            throw Replies.Refused(ErrorKind.Invalid, $"signal: unknown signal '{start.Signal}': write TERM, SIGHUP or 9");
         if (start.ForwardPort is < 0 or > ushort.MaxValue)
             throw Replies.Refused(ErrorKind.Invalid, "forward_port: a port is from 1 to 65535");
         if (start.ListProcesses || isSignal || start.ForwardPort > 0) start.Command.Clear();
@@ -73,7 +73,7 @@ internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot
         return Replies.Refused(
             ErrorKind.FailedPrecondition,
             $"task {TaskName.Short(service, task.Slot, task.SlotNode)} is not running, it is {task.Status.State.ToString().ToLowerInvariant()}: "
-                + $"'cluster explain {service}' says why");
+                + $"'cluster explain {service}' shows why");
     }
 
     [LoggerMessage(LogLevel.Information, "{Actor} runs {Program} in the container of task {TaskId}")]

@@ -108,7 +108,7 @@ internal sealed class InsightService(NodeExec exec, Observed<StoreSnapshot> comm
     internal static SeriesQuestion StepsOf(ReadFiguresRequest request, DateTimeOffset now)
     {
         if (request.Seconds is < 0 or > Day)
-            throw Replies.Refused(ErrorKind.Invalid, "seconds: nodes keep the figures of the last 24 hours");
+            throw Replies.Refused(ErrorKind.Invalid, "seconds: nodes keep metrics for the last 24 hours");
         if (request.Points is < 0 or > MaxPoints)
             throw Replies.Refused(ErrorKind.Invalid, $"points: ask for at most {MaxPoints}");
         int seconds = request.Seconds == 0 ? Hour : request.Seconds;

@@ -83,7 +83,7 @@ internal sealed class NodeQuestions(
 
         Task Take(ByteString part, CancellationToken token)
         {
-            if (answer.Length + part.Length > MaxBytes) throw new InvalidDataException("the answer is too long");
+            if (answer.Length + part.Length > MaxBytes) throw new InvalidDataException("the response is too long");
             part.WriteTo(answer);
             return Task.CompletedTask;
         }

@@ -65,7 +65,7 @@ internal sealed class RequestPathTracer(
             {
                 if (target.TunnelTo.Length == 0) target.NodeId = trace.NodeId;
                 else if (byAddress[target.TunnelTo].FirstOrDefault() is not { } node)
-                    target.Problem = $"the tunnel leads to {target.TunnelTo}, which is the address of no node";
+                    target.Problem = $"the tunnel forwards to {target.TunnelTo}, which is not the address of any node";
                 else
                 {
                     (target.NodeId, target.Problem) = (node.Id.ToString(), Silence(node));
@@ -88,7 +88,7 @@ internal sealed class RequestPathTracer(
                 trace.Problems.Add(answer.Problems.Select(problem => $"node {node.Spec.Name}: {problem}"));
             },
             ct);
-        if (coverage.NotAsked > 0) trace.Problems.Add($"{coverage.NotAsked} more nodes with tasks were not asked");
+        if (coverage.NotAsked > 0) trace.Problems.Add($"{coverage.NotAsked} more nodes with tasks were not queried");
     }
 
     private static void Arrive(V1.WayTarget target, V1.PortProtocol protocol, NodeRecord node, V1.NodeAnswer answer)
@@ -120,12 +120,12 @@ internal sealed class RequestPathTracer(
         // With client affinity, there may be more tasks than groups of clients.
         if (missing.Length == 0 || way.KeepsClients) return;
         way.Problems.Add(
-            $"no rule leads to {string.Join(", ", missing.Take(named))}"
+            $"no rule forwards to {string.Join(", ", missing.Take(named))}"
             + (missing.Length > named ? $" and {missing.Length - named} more" : "")
-            + $": if this lasts, run 'cluster network verify' on node {entry.Spec.Name}");
+            + $": if this persists, run 'cluster network verify' on node {entry.Spec.Name}");
     }
 
     private static string Silence(NodeRecord node) => node.Status.State == NodeState.Ready
-        ? $"node {node.Spec.Name} does not tell its rules: it does not answer, or runs an older version"
+        ? $"node {node.Spec.Name} did not report its rules: it does not respond, or runs an older version"
         : $"node {node.Spec.Name} is not ready";
 }

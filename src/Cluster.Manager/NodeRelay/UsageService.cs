@@ -73,11 +73,11 @@ internal sealed class UsageService(
         }
         catch (Exception e) when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
-            answer.Error = "it does not answer";
+            answer.Error = "it does not respond";
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidDataException)
         {
-            answer.Error = "its answer makes no sense";
+            answer.Error = "its response is invalid";
         }
 
         answer.Machine = all.Machine;

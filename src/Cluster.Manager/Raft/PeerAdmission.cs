@@ -21,19 +21,20 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
     public MemberId Admit(PeerHeader? header, RpcPeer caller)
     {
         CertificateIdentity identity = authorizer.IdentityOf(caller)
-            ?? throw Refused(StatusCode.Unauthenticated, "only a manager's certificate proves who calls");
-        if (header is null) throw Refused(StatusCode.InvalidArgument, "the call does not say who calls whom");
+            ?? throw Refused(StatusCode.Unauthenticated, "the caller must present a manager certificate");
+        if (header is null) throw Refused(StatusCode.InvalidArgument, "the call does not identify its sender and recipient");
         (MemberId from, MemberId to) = (new(header.From), new(header.To));
         if (header.ProtocolVersion != PeerHeaders.ProtocolVersion)
             throw Refused(
                 StatusCode.FailedPrecondition,
                 $"manager {from} speaks version {header.ProtocolVersion} of the managers' protocol, this one version {PeerHeaders.ProtocolVersion}");
         if (header.ClusterId != options.ClusterId.ToString())
-            throw Refused(StatusCode.FailedPrecondition, $"manager {from} is of cluster {header.ClusterId}, this is cluster {options.ClusterId}");
+            throw Refused(StatusCode.FailedPrecondition,
+                $"manager {from} belongs to cluster {header.ClusterId}, this is cluster {options.ClusterId}");
         if (header.Incarnation != options.Incarnation)
         {
             throw Refused(StatusCode.FailedPrecondition,
-                $"manager {from} is of incarnation {header.Incarnation} of the cluster, this is incarnation {options.Incarnation}: "
+                $"manager {from} belongs to incarnation {header.Incarnation} of the cluster, this is incarnation {options.Incarnation}: "
                     + "the manager from before the restore steps down automatically");
         }
 
@@ -59,9 +60,9 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
     {
         CheckNotRemoved(from);
         if (book.NodeOf(from) is { } node && node != identity.NodeId)
-            throw Refused(StatusCode.PermissionDenied, $"manager {from} is node {node}, and the certificate is of node {identity.NodeId}");
+            throw Refused(StatusCode.PermissionDenied, $"manager {from} is node {node}, and the certificate belongs to node {identity.NodeId}");
         if (MayKnowMembers(from) && !raft.Membership.Contains(from) && book.NodeOf(from) is null)
-            throw Refused(StatusCode.PermissionDenied, $"manager {from} takes no part in the cluster (yet, or any more)");
+            throw Refused(StatusCode.PermissionDenied, $"manager {from} is not a member of the cluster (yet, or any more)");
     }
 
     /// <summary>

@@ -67,7 +67,7 @@ internal sealed partial class PeerBookFile(string directory, PeerOptions options
     private static KeyValuePair<MemberId, string> Parse(string line)
     {
         int space = line.IndexOf(' ', StringComparison.Ordinal);
-        if (space < 0) throw new FormatException($"'{line}' is no member and its address");
+        if (space < 0) throw new FormatException($"'{line}' is not a member id and address");
         MemberId member = new(ulong.Parse(line.AsSpan(0, space), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
         return new(member, RpcAddress.Parse(line[(space + 1)..]).ToString());
     }

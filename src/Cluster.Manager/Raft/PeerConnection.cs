@@ -51,7 +51,7 @@ internal sealed class PeerConnection : IAsyncDisposable
                 throw new IOException($"it does not speak {PeerStreams.Protocol}");
             await PeerStreams.WriteFrameAsync(stream, PeerHeaders.Of(options, member), either.Token);
             StreamAnswer? answer = await PeerStreams.ReadFrameAsync(stream, StreamAnswer.Parser, either.Token);
-            if (answer?.Accepted != true) throw new IOException(answer?.Refusal ?? "it has ended the connection");
+            if (answer?.Accepted != true) throw new IOException(answer?.Refusal ?? "it has closed the connection");
             return new PeerConnection(stream);
         }
         catch (Exception e)
@@ -60,7 +60,7 @@ internal sealed class PeerConnection : IAsyncDisposable
             ct.ThrowIfCancellationRequested();
             throw e switch
             {
-                OperationCanceledException => new IOException($"it did not answer within {OpenTimeout.TotalSeconds:0} s", e),
+                OperationCanceledException => new IOException($"it did not respond within {OpenTimeout.TotalSeconds:0} s", e),
                 SocketException or AuthenticationException or FormatException or InvalidDataException => new IOException(e.Message, e),
                 _ => e,
             };
@@ -75,7 +75,7 @@ internal sealed class PeerConnection : IAsyncDisposable
     {
         try
         {
-            return (await PeerStreams.ReadFrameAsync(_stream, StreamAnswer.Parser, ct))?.Refusal ?? "it has ended the connection";
+            return (await PeerStreams.ReadFrameAsync(_stream, StreamAnswer.Parser, ct))?.Refusal ?? "it has closed the connection";
         }
         catch (Exception e) when (e is IOException or InvalidDataException or ObjectDisposedException)
         {

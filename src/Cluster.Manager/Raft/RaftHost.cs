@@ -196,7 +196,7 @@ internal sealed class RaftHost
     private async Task UnlessEndedAsync(Task task, CancellationToken ct)
     {
         if (await Task.WhenAny(task, _ended.Task).WaitAsync(ct) != task && !task.IsCompleted)
-            throw new ChannelClosedException("Raft has ended on this manager");
+            throw new ChannelClosedException("Raft has stopped on this manager");
     }
 
     private ValueTask PostAsync(object input, CancellationToken ct)

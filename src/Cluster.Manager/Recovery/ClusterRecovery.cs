@@ -79,7 +79,7 @@ public static class ClusterRecovery
             return ClusterError.FailedPrecondition($"the backup cannot be restored: {e.Message}");
         }
 
-        if (state.Cluster is not { } cluster) return ClusterError.Invalid("the backup holds no cluster");
+        if (state.Cluster is not { } cluster) return ClusterError.Invalid("the backup contains no cluster");
         ulong incarnation = NextIncarnation(state, timeProvider.GetUtcNow());
         Result<NodeRecord> self = await NewManagerAsync(cluster, csrDer, hostname, raftMemberId, address, ids, timeProvider, ct);
         if (self.Error is { } error) return error;
@@ -147,7 +147,7 @@ public static class ClusterRecovery
         StoreSnapshot start = transaction.Seal();
 
         using FileRaftStorage storage = log.Open();
-        if (!storage.Recovered.IsEmpty) throw new InvalidOperationException($"there is a log in {log.Directory} already");
+        if (!storage.Recovered.IsEmpty) throw new InvalidOperationException($"a log already exists in {log.Directory}");
         LogPosition position = new(1, 1);
         SnapshotMetadata metadata = new(position, RaftMembership.OfVoters(new MemberId(log.RaftMemberId)));
         using (IRaftSnapshotWriter writer = storage.CreateSnapshot(metadata))

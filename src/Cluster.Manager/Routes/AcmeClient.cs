@@ -103,7 +103,7 @@ internal sealed class AcmeClient : IDisposable
             JsonNode? error = json["error"] ?? json["challenges"]?.AsArray().Select(static one => one?["error"])
                 .OfType<JsonNode>().FirstOrDefault();
             if (error is not null || status is not ("pending" or "processing"))
-                throw new AcmeException(error?["detail"]?.ToString() ?? $"the server says '{status}'");
+                throw new AcmeException(error?["detail"]?.ToString() ?? $"the server reports '{status}'");
             await Task.Delay(answer.Pause < ShortestPause ? ShortestPause : answer.Pause > LongestPause
                 ? LongestPause : answer.Pause, _time, ct);
         }
@@ -113,7 +113,7 @@ internal sealed class AcmeClient : IDisposable
     private async Task<Answer> PostAsync(string url, JsonObject? payload, CancellationToken ct)
     {
         if (!url.StartsWith("https://", StringComparison.Ordinal))
-            throw new AcmeException($"the server names '{url}', which is no https URL");
+            throw new AcmeException($"the server returned '{url}', which is not an https URL");
         for (int attempt = 1; ; attempt++)
         {
             if (_nonce is null)
@@ -134,7 +134,7 @@ internal sealed class AcmeClient : IDisposable
             JsonNode? problem = answer.Body.StartsWith('{') ? answer.Json : null;
             if (attempt == MaxNonces || $"{problem?["type"]}" != "urn:ietf:params:acme:error:badNonce")
                 throw new AcmeException(
-                    problem?["detail"]?.ToString() ?? $"the server answers with status {(int)response.StatusCode}");
+                    problem?["detail"]?.ToString() ?? $"the server responded with status {(int)response.StatusCode}");
         }
     }
 
@@ -165,7 +165,7 @@ internal sealed class AcmeClient : IDisposable
 
     private static string Text(JsonNode json, string name) =>
         json[name]?.ToString()
-            ?? throw new AcmeException($"the server's answer has no '{name}': is the URL that of an ACME directory?");
+            ?? throw new AcmeException($"the server's response has no '{name}': is the URL that of an ACME directory?");
 
     private sealed record Answer(string Body, string Location, TimeSpan Pause)
     {

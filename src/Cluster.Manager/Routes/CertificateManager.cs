@@ -157,7 +157,7 @@ internal sealed partial class CertificateManager(
         {
             if (ct.IsCancellationRequested) return;
             string reason = e is OperationCanceledException
-                ? "the server does not answer in time"
+                ? "the server does not respond in time"
                 : e.GetBaseException().Message;
             TimeSpan pause = BackOff.After(failures + 1, FirstRetry, LongestRetry);
             _failures[host] = new(
@@ -211,7 +211,7 @@ internal sealed partial class CertificateManager(
     private partial void LogIssued(string host, string server);
 
     [LoggerMessage(
-        LogLevel.Warning, "The order of a certificate for {Host} has failed: {Reason} (next attempt in {Pause})")]
+        LogLevel.Warning, "The certificate order for {Host} failed: {Reason} (next attempt in {Pause})")]
     private partial void LogNotIssued(string host, string reason, TimeSpan pause);
 
     [LoggerMessage(LogLevel.Warning, "The certificates of sites could not be updated: {Reason}")]

@@ -49,12 +49,12 @@ internal sealed class NodeProxies(NodeExec nodes, Observed<StoreSnapshot> commit
             if (await nodes.ReadAsync(
                 new() { NodeId = node.Id.ToString(), ReadProxy = true }, Take, either.Token) is { } error)
                 status.Problems.Add(
-                    $"it says nothing about its proxy; its clusterd may be older than routes ({error})");
+                    $"it did not report its proxy status; its clusterd may be too old to support routes ({error})");
         }
         catch (Exception e) when (!ct.IsCancellationRequested
             && e is OperationCanceledException or Grpc.Core.RpcException or InvalidProtocolBufferException)
         {
-            status.Problems.Add("it does not answer");
+            status.Problems.Add("it does not respond");
         }
 
         return status;

@@ -78,7 +78,7 @@ internal sealed class RouteControlService(
             SiteValidity.Of(view.FindSecretByName(SecretKind.Secret, own ?? SiteFile.NameOf(host)));
         listed.CertificateError = own is null
             ? certifier.ErrorOf(host, RouteCommands.SettingsOf(view))
-            : validity is null ? $"secret {own} has no certificate in PEM" : "";
+            : validity is null ? $"secret {own} contains no PEM certificate" : "";
         if (validity is null) return;
         listed.Issuer = own is not null ? $"secret {own}" : validity.Issuer.Length > 0 ? validity.Issuer : "cluster";
         listed.NotAfterTicks = validity.NotAfter.UtcTicks;

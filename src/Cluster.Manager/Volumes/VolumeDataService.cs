@@ -118,11 +118,11 @@ internal sealed partial class VolumeDataService(
         }
         catch (Exception e) when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
-            error = "it does not answer";
+            error = "it does not respond";
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidDataException)
         {
-            error = "its answer is too long or makes no sense";
+            error = "its response is too long or invalid";
         }
 
         IEnumerable<string> names =
@@ -134,7 +134,7 @@ internal sealed partial class VolumeDataService(
             : received.WriteAsync(part.Memory, token).AsTask();
     }
 
-    [LoggerMessage(LogLevel.Information, "{Actor} asks for {Action} of volume {Volume} on node {NodeId}")]
+    [LoggerMessage(LogLevel.Information, "{Actor} requests {Action} of volume {Volume} on node {NodeId}")]
     private partial void LogRun(string actor, VolumeAction action, string volume, NodeId nodeId);
 }
 

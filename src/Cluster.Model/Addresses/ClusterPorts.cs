@@ -22,7 +22,7 @@ public static class ClusterPorts
     /// <param name="tunnel">The cluster's port for overlay traffic.</param>
     public static string? UseOf(int port, int tunnel)
     {
-        if (port == Managers) return "the managers' calls";
+        if (port == Managers) return "cluster management";
         if (port == tunnel) return "overlay networks";
         return port > tunnel && port <= tunnel + ForEncryption ? "encrypted networks" : null;
     }

@@ -24,7 +24,7 @@ public static class LocalRestartSyntax
         };
         return isNumber && restart is { } known
             ? (known, attempts)
-            : ClusterError.Invalid($"restart policy '{text}' is not known: you can use no, {OnFailure}, {OnFailure}:5, always and unless-stopped");
+            : ClusterError.Invalid($"unknown restart policy '{text}': you can use no, {OnFailure}, {OnFailure}:5, always and unless-stopped");
     }
 
     public static string Name(LocalRestart restart) => restart switch

@@ -24,7 +24,7 @@ public static class LogTag
             string name = close < 0 ? "" : text[(open + 2)..close].Trim();
             if (!Names.Contains(name, StringComparer.Ordinal))
                 return ClusterError.Invalid(
-                    $"log option tag='{text}': a placeholder is not known: you can use {string.Join(", ", Names)}, in {{{{ }}}}");
+                    $"log option tag='{text}': unknown placeholder: you can use {string.Join(", ", Names)}, in {{{{ }}}}");
             expanded.Append(text, from, open - from).Append(valueOf(name));
             from = close + 2;
         }

@@ -66,7 +66,7 @@ public static class MountSyntax
                     "image" => mount with { Type = MountType.Image },
                     "npipe" => ClusterError.Unsupported("type npipe is for Windows containers; you can use bind, volume, tmpfs, image and cluster"),
                     "cluster" => mount with { Type = MountType.Cluster },
-                    _ => ClusterError.Invalid($"type '{value}' is not known; you can use bind, volume, tmpfs, image and cluster"),
+                    _ => ClusterError.Invalid($"unknown type '{value}'; you can use bind, volume, tmpfs, image and cluster"),
                 };
             case "source" or "src":
                 return mount with { Source = value ?? "" };
@@ -107,7 +107,7 @@ public static class MountSyntax
             default:
                 return Refused.TryGetValue(key, out string? reason)
                     ? ClusterError.Unsupported($"{key} is not supported: {reason}")
-                    : ClusterError.Invalid($"'{key}' is not known; you can use {Known}");
+                    : ClusterError.Invalid($"unknown option '{key}'; you can use {Known}");
         }
     }
 

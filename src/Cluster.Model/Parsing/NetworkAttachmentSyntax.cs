@@ -28,7 +28,7 @@ public static class NetworkAttachmentSyntax
                         $"network '{text}': driver-opt is not needed: networks have one driver, whose options apply to the whole network "
                             + "('cluster network create --opt'); you can use name and alias");
                 default:
-                    return ClusterError.Invalid($"network '{text}': '{key}' is not known; you can use name and alias");
+                    return ClusterError.Invalid($"network '{text}': unknown option '{key}'; you can use name and alias");
             }
         }
 

@@ -33,7 +33,7 @@ public static class NetworkOptionSyntax
     public static Result<NetworkSpec> Apply(NetworkSpec spec, string name, string value) =>
         Known.TryGetValue(name.Trim(), out Func<NetworkSpec, string, Result<NetworkSpec>>? apply)
             ? apply(spec, value.Trim())
-            : ClusterError.Invalid($"the option '{name}' is not known; you can use {string.Join(", ", Known.Keys)}");
+            : ClusterError.Invalid($"unknown option '{name}'; you can use {string.Join(", ", Known.Keys)}");
 
     /// <summary>Docker's option has no value, except in Compose files, where every key has one.</summary>
     private static Result<NetworkSpec> WithEncryption(NetworkSpec spec, string value) => value.ToLowerInvariant() switch

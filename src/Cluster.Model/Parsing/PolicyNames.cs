@@ -11,7 +11,7 @@ public static class PolicyNames
         "global" => ServiceMode.Global,
         "replicated-job" => ServiceMode.ReplicatedJob,
         "global-job" => ServiceMode.GlobalJob,
-        _ => ClusterError.Invalid($"mode '{text}' is not known: you can use replicated, global, replicated-job and global-job"),
+        _ => ClusterError.Invalid($"unknown mode '{text}': you can use replicated, global, replicated-job and global-job"),
     };
 
     public static Result<DependencyCondition> ParseDependency(string text) => text switch
@@ -20,28 +20,28 @@ public static class PolicyNames
         "service_healthy" => DependencyCondition.Healthy,
         "service_completed_successfully" => DependencyCondition.Completed,
         _ => ClusterError.Invalid(
-            $"condition '{text}' is not known: you can use service_started, service_healthy and service_completed_successfully"),
+            $"unknown condition '{text}': you can use service_started, service_healthy and service_completed_successfully"),
     };
 
     public static Result<OverlapPolicy> ParseOverlap(string text) => text switch
     {
         "skip" => OverlapPolicy.Skip,
         "replace" => OverlapPolicy.Replace,
-        _ => ClusterError.Invalid($"overlap '{text}' is not known: you can use skip and replace"),
+        _ => ClusterError.Invalid($"unknown overlap '{text}': you can use skip and replace"),
     };
 
     public static Result<MissedRunPolicy> ParseMissedRun(string text) => text switch
     {
         "run" => MissedRunPolicy.Run,
         "skip" => MissedRunPolicy.Skip,
-        _ => ClusterError.Invalid($"missed run '{text}' is not known: you can use run and skip"),
+        _ => ClusterError.Invalid($"unknown missed run '{text}': you can use run and skip"),
     };
 
     public static Result<UpdateOrder> ParseOrder(string text) => text switch
     {
         "stop-first" => UpdateOrder.StopFirst,
         "start-first" => UpdateOrder.StartFirst,
-        _ => ClusterError.Invalid($"order '{text}' is not known: you can use stop-first and start-first"),
+        _ => ClusterError.Invalid($"unknown order '{text}': you can use stop-first and start-first"),
     };
 
     public static Result<UpdateStrategy> ParseStrategy(string text) => text switch
@@ -49,7 +49,7 @@ public static class PolicyNames
         "rolling" => UpdateStrategy.Rolling,
         "canary" => UpdateStrategy.Canary,
         "blue-green" => UpdateStrategy.BlueGreen,
-        _ => ClusterError.Invalid($"strategy '{text}' is not known: you can use rolling, canary and blue-green"),
+        _ => ClusterError.Invalid($"unknown strategy '{text}': you can use rolling, canary and blue-green"),
     };
 
     /// <summary>Reads a canary's steps, such as <c>5%,25%,100%</c>.</summary>
@@ -72,14 +72,14 @@ public static class PolicyNames
         "pause" => UpdateFailureAction.Pause,
         "continue" => UpdateFailureAction.Continue,
         "rollback" => UpdateFailureAction.Rollback,
-        _ => ClusterError.Invalid($"failure action '{text}' is not known: you can use pause, continue and rollback"),
+        _ => ClusterError.Invalid($"unknown failure action '{text}': you can use pause, continue and rollback"),
     };
 
     public static Result<EndpointMode> ParseEndpointMode(string text) => text switch
     {
         "vip" => EndpointMode.Vip,
         "dnsrr" => EndpointMode.Dnsrr,
-        _ => ClusterError.Invalid($"endpoint mode '{text}' is not known: you can use vip and dnsrr"),
+        _ => ClusterError.Invalid($"unknown endpoint mode '{text}': you can use vip and dnsrr"),
     };
 
     public static Result<RestartCondition> ParseRestartCondition(string text) => text switch
@@ -87,7 +87,7 @@ public static class PolicyNames
         "none" => RestartCondition.None,
         "on-failure" => RestartCondition.OnFailure,
         "any" => RestartCondition.Any,
-        _ => ClusterError.Invalid($"restart condition '{text}' is not known: you can use any, on-failure and none"),
+        _ => ClusterError.Invalid($"unknown restart condition '{text}': you can use any, on-failure and none"),
     };
 
     public static string Of(ServiceMode mode) => mode switch

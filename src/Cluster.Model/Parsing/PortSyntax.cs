@@ -139,12 +139,12 @@ public static class PortSyntax
                     break;
                 case "address":
                     if (value != Loopback)
-                        return ClusterError.Invalid($"'{key}={value}' in '{text}': allowed is {Loopback}");
+                        return ClusterError.Invalid($"'{key}={value}' in '{text}': the only allowed value is {Loopback}");
                     port = port with { IsLoopbackOnly = true };
                     break;
                 default:
                     return ClusterError.Invalid(
-                        $"'{key}' in '{text}' is not known: you can use published, target, protocol, mode, "
+                        $"unknown option '{key}' in '{text}': you can use published, target, protocol, mode, "
                             + "address, affinity and policy");
             }
         }
@@ -158,7 +158,7 @@ public static class PortSyntax
         "tcp" => PortProtocol.Tcp,
         "udp" => PortProtocol.Udp,
         "sctp" => PortProtocol.Sctp,
-        _ => ClusterError.Invalid($"protocol '{text}' is not known: you can use tcp, udp and sctp"),
+        _ => ClusterError.Invalid($"unknown protocol '{text}': you can use tcp, udp and sctp"),
     };
 
     private static bool TryParseRange(string text, out int first, out int last)

@@ -59,7 +59,7 @@ public static class SecretReferenceSyntax
                     ? file with { Mode = Convert.ToInt32(value, 8) }
                     : ClusterError.Invalid($"mode '{value}' is not an octal mode such as 0400");
             default:
-                return ClusterError.Invalid($"'{key}' is not known; you can use {Known}");
+                return ClusterError.Invalid($"unknown option '{key}'; you can use {Known}");
         }
     }
 }

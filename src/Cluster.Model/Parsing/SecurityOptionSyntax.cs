@@ -39,7 +39,7 @@ public static class SecurityOptionSyntax
                 return privileges with { AppArmorProfile = value == Unconfined ? "" : value };
             default:
                 return ClusterError.Unsupported(
-                    $"security option '{option}' is not possible: you can use no-new-privileges, seccomp=FILE, seccomp=unconfined, apparmor=PROFILE "
+                    $"security option '{option}' is not supported: you can use no-new-privileges, seccomp=FILE, seccomp=unconfined, apparmor=PROFILE "
                         + "and apparmor=unconfined");
         }
     }

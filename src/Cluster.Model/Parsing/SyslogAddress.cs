@@ -33,7 +33,7 @@ public sealed record SyslogAddress(SyslogTransport Transport, string Place, int 
         return address is not null
             ? address
             : ClusterError.Invalid(
-                $"'{text}' is no address of a syslog server: write udp://HOST:PORT, tcp://HOST:PORT, "
+                $"'{text}' is not a syslog server address: write udp://HOST:PORT, tcp://HOST:PORT, "
                     + "tcp+tls://HOST:PORT, unix:///PATH or unixgram:///PATH");
     }
 

@@ -51,7 +51,7 @@ public static class TmpfsSyntax
 
         // These options are the default, or mean nothing for a file system in memory.
         ["defaults" or "private" or "rprivate" or "sync" or "async" or "dirsync"] => mount,
-        _ => ClusterError.Invalid($"option '{option}' is not possible: you can use {Allowed}"),
+        _ => ClusterError.Invalid($"option '{option}' is not supported: you can use {Allowed}"),
     };
 
     private static int? NumberOf(string text) =>

@@ -171,7 +171,7 @@ public sealed class ConstraintExpression
 
         return TextOf(key) is { } read
             ? (Func<NodeRecord, bool>)(node => string.Equals(read(node), value, StringComparison.OrdinalIgnoreCase))
-            : ClusterError.Invalid($"key '{key}' is not known; keys are {Keys}");
+            : ClusterError.Invalid($"unknown key '{key}'; keys are {Keys}");
     }
 
     private static Result<Func<NodeRecord, bool>> Address(string value)

@@ -119,7 +119,7 @@ public static class RouteSyntax
         ("deny", { } text) => route with { Deny = [.. route.Deny, text] },
         ("cert", { } text) => route with { Certificate = text },
         ("key", { } text) => route with { Key = text },
-        _ => ClusterError.Invalid($"option '{key}' is not known: "
+        _ => ClusterError.Invalid($"unknown option '{key}': "
             + (NearestName.Of(key, Options) is { } near ? $"did you mean {near}?"
             : $"use {string.Join(", ", Options)}")),
     };
@@ -136,7 +136,7 @@ public static class RouteSyntax
         Enum.GetNames<T>().Contains(text, StringComparer.OrdinalIgnoreCase)
             ? Enum.Parse<T>(text, ignoreCase: true)
             : ClusterError.Invalid(
-                $"{key}={text} is not known: use {string.Join(", ", Enum.GetNames<T>()).ToLowerInvariant()}");
+                $"unknown value {key}={text}: use {string.Join(", ", Enum.GetNames<T>()).ToLowerInvariant()}");
 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

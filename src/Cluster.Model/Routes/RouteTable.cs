@@ -63,9 +63,9 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
                     bool mustClose = LosesProtection(route, winner);
                     if (mustClose) routes.Add(route.Closed() with { Port = DefaultPortOf(route) });
                     remarks.Add(mustClose
-                        ? $"route '{RouteSyntax.AddressOf(route)}' is closed and answers 403: service {holder} has it with "
+                        ? $"route '{RouteSyntax.AddressOf(route)}' is closed and returns 403: service {holder} has it with "
                             + $"different protection; give the routers different priorities from 1 to {int.MaxValue}"
-                        : $"route '{RouteSyntax.AddressOf(route)}' is not used: service {holder} has it already");
+                        : $"route '{RouteSyntax.AddressOf(route)}' is not used: service {holder} already uses it");
                     continue;
                 }
 

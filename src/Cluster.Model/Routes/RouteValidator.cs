@@ -74,8 +74,8 @@ public static class RouteValidator
     {
         { Port: < 0 or > ushort.MaxValue } or { TcpPort: < 0 or > ushort.MaxValue } => "a port is from 1 to 65535",
         _ when !Enum.IsDefined(route.Tls) || !Enum.IsDefined(route.Scheme) || !Enum.IsDefined(route.Match) =>
-            "tls, scheme or match has a value that this version does not know",
-        { TcpPort: RouteSpec.HttpPort or RouteSpec.HttpsPort } => "ports 80 and 443 are for routes by name",
+            "tls, scheme or match has a value that this version does not support",
+        { TcpPort: RouteSpec.HttpPort or RouteSpec.HttpsPort } => "ports 80 and 443 are for HTTP routes",
         { TcpPort: > 0 } => route is { Host: "", Tls: RouteTls.Optional } ? null : "a TCP route has no host and no tls",
         _ when !IsHost(route.Host) =>
             "the host must be a name such as shop.example.org, *.example.org or *, without a port; "
@@ -103,7 +103,7 @@ public static class RouteValidator
         { MaxBodyBytes: < 0 } => "max-body cannot be negative",
         _ when !route.StickyCookie.All(IsToken) => $"'{route.StickyCookie}' is not a name for a cookie",
         { Key.Length: > 0, Certificate: "" } => "key needs cert",
-        { Certificate.Length: > 0, Tls: RouteTls.Off } => "cert has no use with tls=off",
+        { Certificate.Length: > 0, Tls: RouteTls.Off } => "cert cannot be used with tls=off",
         _ => Redirect(route),
     };
 

@@ -34,7 +34,7 @@ public static class ScalingSyntax
             };
             if (next is null)
             {
-                return ClusterError.Invalid($"'{field}' is not a target for scaling: give cpu=60%, memory=80% or "
+                return ClusterError.Invalid($"'{field}' is not a scaling target: give cpu=60%, memory=80% or "
                     + "requests=200, each at most once and with a whole number above 0");
             }
 

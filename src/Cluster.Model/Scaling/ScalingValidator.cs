@@ -26,7 +26,7 @@ internal static class ScalingValidator
             return $"replicas {range} are not allowed: the smaller number comes first, and the larger one is 1 to "
                 + $"{SpecLimits.MaxReplicas}";
         return spec.Replicas < policy.Min || spec.Replicas > policy.Max
-            ? $"service {spec.Name} scales by itself within {range} replicas, so it cannot have {spec.Replicas}: "
+            ? $"service {spec.Name} autoscales within {range} replicas, so it cannot have {spec.Replicas}: "
                 + "'cluster service update --replicas' sets another range, or a fixed number"
             : null;
     }
@@ -37,7 +37,7 @@ internal static class ScalingValidator
         bool isRouted = RouteTable.MayHaveRoutes(spec, readsLabels: true);
         return targets switch
         {
-            { CpuPercent: < 0 } or { MemoryPercent: < 0 } or { Requests: < 0 } => "a target for scaling is negative",
+            { CpuPercent: < 0 } or { MemoryPercent: < 0 } or { Requests: < 0 } => "a scaling target is negative",
             { CpuPercent: > 90 } when resources.Limits.NanoCpus > 0 => Unreachable("cpu", targets.CpuPercent),
             { MemoryPercent: > 90 } when resources.Limits.MemoryBytes > 0 =>
                 Unreachable("memory", targets.MemoryPercent),
@@ -65,7 +65,7 @@ internal static class ScalingValidator
                 + GoDuration.Format(Longest);
         if (policy.Schedule.Count > MaxEntries || policy.TimeZone.Length > MaxTimeZone
             || policy.Schedule.Any(static entry => entry.Cron.Length is 0 or > MaxCron))
-            return $"a schedule for scaling has at most {MaxEntries} entries of 1 to {MaxCron} characters, and its "
+            return $"a scaling schedule has at most {MaxEntries} entries of 1 to {MaxCron} characters, and its "
                 + $"time zone at most {MaxTimeZone} characters";
         if (policy.Schedule.IsEmpty && policy.TimeZone.Length > 0) return "a time zone for scaling needs a schedule";
         return policy.Schedule.FirstOrDefault(entry => entry.Replicas < policy.Min || entry.Replicas > policy.Max)

@@ -26,7 +26,7 @@ internal sealed class ProfileObject
     {
         (_path, _problem) = (path, problem);
         if (json is not { ValueKind: not JsonValueKind.Null } present) return;
-        if (present.ValueKind != JsonValueKind.Object) problem.Note(path.Length > 0 ? path : "all of it", "an object is needed");
+        if (present.ValueKind != JsonValueKind.Object) problem.Note(path.Length > 0 ? path : "all of it", "an object is required");
         else
             foreach (JsonProperty field in present.EnumerateObject()) _fields[field.Name] = field.Value;
     }
@@ -37,7 +37,7 @@ internal sealed class ProfileObject
     {
         if (Take(name) is not { } value) return null;
         if (value.ValueKind == JsonValueKind.String) return value.GetString();
-        Wrong(name, "a string is needed");
+        Wrong(name, "a string is required");
         return null;
     }
 
@@ -61,13 +61,13 @@ internal sealed class ProfileObject
     {
         if (Take(name) is not { } value) return null;
         if (value.ValueKind == JsonValueKind.Number && value.TryGetUInt64(out ulong number) && number <= most) return number;
-        Wrong(name, string.Create(CultureInfo.InvariantCulture, $"a whole number from 0 to {most} is needed"));
+        Wrong(name, string.Create(CultureInfo.InvariantCulture, $"a whole number from 0 to {most} is required"));
         return null;
     }
 
     public IReadOnlyList<string> Texts(string name) => [.. List(name).Select(item =>
     {
-        if (item.ValueKind != JsonValueKind.String) Wrong(name, "a list of strings is needed");
+        if (item.ValueKind != JsonValueKind.String) Wrong(name, "a list of strings is required");
         return item.ValueKind == JsonValueKind.String ? item.GetString()! : "";
     })];
 
@@ -80,7 +80,7 @@ internal sealed class ProfileObject
     public void Done()
     {
         foreach (string name in _fields.Keys.Except(_known, StringComparer.Ordinal))
-            Wrong(name, $"this is not known here; you can use {string.Join(", ", _known)}");
+            Wrong(name, $"unknown key; you can use {string.Join(", ", _known)}");
     }
 
     private string PathOf(string name) => _path.Length == 0 ? name : $"{_path}.{name}";
@@ -94,7 +94,7 @@ internal sealed class ProfileObject
     {
         if (Take(name) is not { } value) return [];
         if (value.ValueKind == JsonValueKind.Array) return value.EnumerateArray();
-        Wrong(name, "a list is needed");
+        Wrong(name, "a list is required");
         return [];
     }
 

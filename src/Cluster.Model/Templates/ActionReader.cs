@@ -35,7 +35,7 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
     public void End()
     {
         SkipSpace();
-        if (_at < text.Length) throw new TemplateException("this is not understood here", text[_at..]);
+        if (_at < text.Length) throw new TemplateException("invalid syntax", text[_at..]);
     }
 
     /// <summary>Parses a declaration such as <c>$name :=</c>.</summary>
@@ -114,7 +114,7 @@ internal sealed class ActionReader(string text, IReadOnlySet<string> functions, 
         while (end < text.Length && (IsOfName(text[end]) || text[end] == '.')) end++;
         string word = text[_at..end];
         if (!decimal.TryParse(word, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number))
-            throw new TemplateException("this is not understood; strings need quotes, and fields begin with a dot", word);
+            throw new TemplateException("invalid syntax; strings need quotes, and fields begin with a dot", word);
         _at = end;
         return new(_ => number);
     }

@@ -27,7 +27,7 @@ internal sealed class TemplateScope(TemplateData data)
     {
         Work(text.Length);
         if (_output.Length + (long)text.Length > data.MaxLength)
-            throw new TemplateException($"more than {data.MaxLength} characters once it is filled in");
+            throw new TemplateException($"more than {data.MaxLength} characters after rendering");
         _output.Append(text);
     }
 
@@ -80,7 +80,7 @@ internal sealed class TemplateScope(TemplateData data)
         foreach (JsonNode? argument in arguments) Work(TemplateText.LengthOf(argument));
         JsonNode? result = data.Functions.TryGetValue(function, out var own)
             ? own(arguments) ?? throw new TemplateException(
-                "there is none of this name", $"{function} {string.Join(' ', arguments.Select(TemplateText.Of))}")
+                "not found", $"{function} {string.Join(' ', arguments.Select(TemplateText.Of))}")
             : TemplateFunctions.Call(function, arguments);
         Work(TemplateText.LengthOf(result));
 
@@ -99,7 +99,7 @@ internal sealed class TemplateScope(TemplateData data)
     private void Work(int characters)
     {
         _work += Math.Min(characters, data.MaxWork) + Step;
-        if (_work > data.MaxWork) throw new TemplateException("it takes too long to fill in");
+        if (_work > data.MaxWork) throw new TemplateException("it takes too long to render");
     }
 
     private int IndexOf(string name) => _variables.FindLastIndex(variable => variable.Name == name) is >= 0 and var at

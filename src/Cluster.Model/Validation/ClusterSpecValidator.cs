@@ -28,7 +28,7 @@ public static class ClusterSpecValidator
     public static ClusterError? Validate(ClusterSpec spec) =>
         Between("certificate expiry", spec.CertificateExpiry, MinCertificateExpiry, MaxCertificateExpiry)
         ?? Between("dispatcher heartbeat", spec.HeartbeatPeriod, MinHeartbeat, MaxHeartbeat)
-        ?? Between("time until tasks of a lost node are given up", spec.OrphanAfter, MinOrphanAfter, MaxOrphanAfter)
+        ?? Between("time until the tasks of a lost node are orphaned", spec.OrphanAfter, MinOrphanAfter, MaxOrphanAfter)
         ?? (spec.AutoRebalance is < 0 or > MaxMoves
         ? ClusterError.Invalid($"auto-rebalance {spec.AutoRebalance} is not allowed: 0 to {MaxMoves}") : null)
         ?? spec.VolumeCopies.Validate()
@@ -38,16 +38,16 @@ public static class ClusterSpecValidator
     private static ClusterError? CheckExternal(ValueList<ExternalAuthority> authorities)
     {
         if (authorities.Count > MaxExternalAuthorities)
-            return ClusterError.Invalid($"{authorities.Count} external authorities are too many: up to {MaxExternalAuthorities} are allowed");
+            return ClusterError.Invalid($"{authorities.Count} external CAs are too many: up to {MaxExternalAuthorities} are allowed");
         foreach (ExternalAuthority authority in authorities)
         {
             bool isFit = authority.Url.Length <= MaxUrlLength && Uri.TryCreate(authority.Url, UriKind.Absolute, out Uri? url)
                 && url.Scheme == Uri.UriSchemeHttps && url.UserInfo.Length == 0;
             if (!authority.RootCertificateDer.IsDefault && authority.RootCertificateDer.Length > MaxRootBytes)
                 return ClusterError.Invalid(
-                    $"external authority '{authority.Url}': its root's certificate is too large: up to {MaxRootBytes} bytes are allowed");
+                    $"external CA '{authority.Url}': its root's certificate is too large: up to {MaxRootBytes} bytes are allowed");
             if (!isFit)
-                return ClusterError.Invalid($"external authority '{authority.Url}': its url must be https://host[:port]/path, without a password");
+                return ClusterError.Invalid($"external CA '{authority.Url}': its url must be https://host[:port]/path, without a password");
         }
 
         return null;

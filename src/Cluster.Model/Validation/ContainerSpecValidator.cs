@@ -88,7 +88,7 @@ internal static class ContainerSpecValidator
     private static ClusterError? Stop(ContainerSpec container)
     {
         if (container.StopSignal is { } signal && SignalName.NumberOf(signal) is null)
-            return ClusterError.Invalid($"stop signal '{signal}' is not known: give a Linux signal, such as SIGTERM or 15");
+            return ClusterError.Invalid($"unknown stop signal '{signal}': give a Linux signal, such as SIGTERM or 15");
         return (container.StopGracePeriod is { } grace ? TextRules.Span("stop grace period", grace, LongestGrace) : null)
             ?? (container.DrainPeriod is { } drain ? TextRules.Span("drain period", drain, LongestGrace) : null);
     }
@@ -97,7 +97,7 @@ internal static class ContainerSpecValidator
     {
         foreach (string name in names)
             if (CapabilityName.Normalise(name) is null)
-                return ClusterError.Invalid($"capability '{name}' is not known: give a name of capabilities(7), such as NET_ADMIN, or ALL");
+                return ClusterError.Invalid($"unknown capability '{name}': give a name of capabilities(7), such as NET_ADMIN, or ALL");
         return TextRules.Texts("capabilities", names);
     }
 
@@ -169,7 +169,7 @@ internal static class ContainerSpecValidator
         foreach (Ulimit ulimit in ulimits)
         {
             if (!UlimitNames.Contains(ulimit.Name))
-                return ClusterError.Invalid($"ulimit '{ulimit.Name}' is not known: you can use {string.Join(", ", UlimitNames)}");
+                return ClusterError.Invalid($"unknown ulimit '{ulimit.Name}': you can use {string.Join(", ", UlimitNames)}");
             if (!seen.Add(ulimit.Name)) return ClusterError.Invalid($"ulimit {ulimit.Name} is given twice");
             bool inOrder = ulimit.Soft >= -1 && ulimit.Hard >= -1 && (ulimit.Hard == -1 || (ulimit.Soft != -1 && ulimit.Soft <= ulimit.Hard));
             if (!inOrder)

@@ -6,7 +6,7 @@ internal static class EndpointValidator
     public static ClusterError? Validate(ServiceSpec spec)
     {
         if (!Enum.IsDefined(spec.EndpointMode))
-            return ClusterError.Invalid($"endpoint mode {spec.EndpointMode} is not known: you can use vip and dnsrr");
+            return ClusterError.Invalid($"unknown endpoint mode {spec.EndpointMode}: you can use vip and dnsrr");
         if (spec.EndpointMode == EndpointMode.Dnsrr && spec.Ports.FirstOrDefault(port => port.Mode == PublishMode.Ingress) is { } port)
             return ClusterError.Invalid(
                 $"port {port.TargetPort} cannot be published on every node with endpoint mode dnsrr: publish it with mode=host, "

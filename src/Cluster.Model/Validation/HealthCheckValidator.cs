@@ -27,7 +27,7 @@ internal static class HealthCheckValidator
         ["NONE"] => ClusterError.Invalid("a health check of NONE cannot have intervals, timeouts or retries: leave them out"),
         ["CMD" or "CMD-SHELL", _, ..] => null,
         _ => ClusterError.Invalid(
-            "the health check is not understood: you can use CMD with a program and its arguments, CMD-SHELL with one line, and NONE"),
+            "invalid health check: you can use CMD with a program and its arguments, CMD-SHELL with one line, and NONE"),
     };
 
     private static ClusterError? Span(string what, TimeSpan? span) =>

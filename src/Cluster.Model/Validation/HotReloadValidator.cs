@@ -7,5 +7,5 @@ public static class HotReloadValidator
     public static ClusterError? Validate(HotReload? refresh) =>
         refresh is null || refresh.Signal.Length == 0 || SignalName.NumberOf(refresh.Signal) is not null
             ? null
-            : ClusterError.Invalid($"signal '{refresh.Signal}' is not known: give a name such as SIGHUP, or a number");
+            : ClusterError.Invalid($"unknown signal '{refresh.Signal}': give a name such as SIGHUP, or a number");
 }

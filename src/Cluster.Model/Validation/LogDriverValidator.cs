@@ -10,14 +10,14 @@ internal static class LogDriverValidator
         if (driver is null) return null;
         if (LogDriver.OptionsOf(driver.Name) is not { } known)
             return ClusterError.Unsupported(
-                $"log driver '{driver.Name}' is not known: you can use {string.Join(", ", LogDriver.Names)}");
+                $"unknown log driver '{driver.Name}': you can use {string.Join(", ", LogDriver.Names)}");
         foreach ((string key, string value) in driver.Options.Items)
         {
             if (!known.Contains(key, StringComparer.Ordinal))
             {
                 if (LogDriver.WhyNot(key) is { } reason) return ClusterError.Unsupported($"log option '{key}' is not supported: {reason}");
                 string allowed = known.Count == 0 ? "it has none" : $"you can use {string.Join(", ", known)}";
-                return ClusterError.Unsupported($"log option '{key}' of driver {driver.Name} is not known: {allowed}");
+                return ClusterError.Unsupported($"unknown log option '{key}' of driver {driver.Name}: {allowed}");
             }
 
             if (Value(key, value) is { } error) return error;
@@ -45,7 +45,7 @@ internal static class LogDriverValidator
             ClusterError.Invalid($"log option {key}={value} is neither true nor false"),
         "syslog-facility" => SyslogFacility.Parse(value).Error,
         "syslog-format" when value is not ("rfc3164" or "rfc5424" or "rfc5424micro") =>
-            ClusterError.Invalid($"log option syslog-format={value} is not known: you can use rfc3164, rfc5424 and rfc5424micro"),
+            ClusterError.Invalid($"unknown log option syslog-format={value}: you can use rfc3164, rfc5424 and rfc5424micro"),
         _ => null,
     };
 }

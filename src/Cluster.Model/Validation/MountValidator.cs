@@ -62,7 +62,7 @@ internal static class MountValidator
         {
             if (mount.Type != MountType.Bind) return ClusterError.Invalid($"{where}: bind-propagation is for type bind only");
             if (!Propagations.Contains(propagation))
-                return ClusterError.Invalid($"{where}: bind-propagation '{propagation}' is not known; you can use {string.Join(", ", Propagations)}");
+                return ClusterError.Invalid($"{where}: unknown bind-propagation '{propagation}'; you can use {string.Join(", ", Propagations)}");
         }
 
         if (mount.CreatesSource && mount.Type != MountType.Bind) return ClusterError.Invalid($"{where}: bind-create-src is for type bind only");

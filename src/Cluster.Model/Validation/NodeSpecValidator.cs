@@ -9,9 +9,9 @@ public static class NodeSpecValidator
         spec.Name.Length > 0 && !IsName(spec.Name)
             ? ClusterError.Invalid(
                 $"node name '{spec.Name}' is not allowed: {TextRules.ObjectNameForm}, and not 'self'; give another one with --name")
-        : !Enum.IsDefined(spec.Role) ? ClusterError.Invalid($"role {spec.Role} is not known: you can use worker and manager")
+        : !Enum.IsDefined(spec.Role) ? ClusterError.Invalid($"unknown role {spec.Role}: you can use worker and manager")
         : !Enum.IsDefined(spec.Availability)
-            ? ClusterError.Invalid($"availability {spec.Availability} is not known: you can use active, pause and drain")
+            ? ClusterError.Invalid($"unknown availability {spec.Availability}: you can use active, pause and drain")
         : TextRules.Labels("node labels", spec.Labels);
 
     /// <summary>'self' is reserved for the node that receives the request.</summary>

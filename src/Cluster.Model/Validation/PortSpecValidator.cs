@@ -46,7 +46,7 @@ internal static class PortSpecValidator
         return port.PublishedPort == ClusterPorts.Managers // which other ports the nodes need is a matter of the cluster's settings
             ? ClusterError.Invalid(
                 $"published port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is not allowed: nodes need it themselves, "
-                    + "for the managers' calls; publish another one")
+                    + "for cluster management; publish another one")
             : null;
     }
 }

@@ -118,7 +118,7 @@ public static class ServiceSpecValidator
         foreach (string key in placement.SpreadOver)
         {
             bool known = IsLabelKey(key, ConstraintExpression.NodeLabelPrefix) || IsLabelKey(key, ConstraintExpression.EngineLabelPrefix);
-            if (!known) return ClusterError.Invalid($"spread over '{key}' is not possible: you can use node.labels.NAME and engine.labels.NAME");
+            if (!known) return ClusterError.Invalid($"spread over '{key}' is not supported: you can use node.labels.NAME and engine.labels.NAME");
         }
 
         return TextRules.Texts("spread preferences", placement.SpreadOver)
@@ -139,7 +139,7 @@ public static class ServiceSpecValidator
             + spec.Labels.Items.Concat(spec.Container.Labels.Items).Sum(l => (long)l.Key.Length + l.Value.Length);
         return total > SpecLimits.MaxTotalText
             ? ClusterError.Invalid(
-                $"the service's texts have {total} characters (at most {SpecLimits.MaxTotalText}): keep large data in the image or a volume")
+                $"the service spec has {total} characters (at most {SpecLimits.MaxTotalText}): keep large data in the image or a volume")
             : null;
     }
 }

@@ -105,7 +105,7 @@ public static class StandaloneSpecValidator
         {
             if (!own.Address.IsV4)
                 return ClusterError.Invalid(
-                    $"address {own.Address} on network {own.Network}: only an IPv4 address can be chosen: the IPv6 one follows from it");
+                    $"address {own.Address} on network {own.Network}: only an IPv4 address can be chosen: the IPv6 one is derived from it");
             if (spec.Networks.All(network => network.Name != own.Network))
                 return ClusterError.Invalid($"address {own.Address}: user specified IP address is supported on user defined networks only: "
                     + "give one with --network ('cluster network create --driver bridge')");
@@ -147,7 +147,7 @@ public static class StandaloneSpecValidator
             if (PortSpecValidator.Validate([alone], spec.Network) is { } error) return error;
             if (!port.Address.IsNone && !port.Address.IsV4)
                 return ClusterError.Unsupported(
-                    $"a port on the address {port.Address} alone is not built yet: give an IPv4 address, or none for all");
+                    $"a port on the address {port.Address} alone is not supported: give an IPv4 address, or none for all");
             if (port.Range is var (first, last) && (first < 1 || first > last || last > PortSyntax.LastPort))
                 return ClusterError.Invalid($"{first}-{last} is not a range of ports");
             if (port is { PublishedPort: > 0, Range: null } && !seen.Add(port with { TargetPort = 0 }))

@@ -24,7 +24,7 @@ internal static class UpdatePolicyValidator
         if (spec.Rollback is not { Strategy: UpdateStrategy.Rolling, Steps.IsEmpty: true, Pause: null })
             return ClusterError.Invalid("a rollback has no strategy, steps or pause: set them for updates");
         if (!Enum.IsDefined(policy.Strategy))
-            return ClusterError.Invalid($"update strategy {policy.Strategy} is not known");
+            return ClusterError.Invalid($"unknown update strategy {policy.Strategy}");
         if (!policy.Steps.IsEmpty && policy.Strategy != UpdateStrategy.Canary)
             return ClusterError.Invalid("update steps need the update strategy canary");
         if (policy.Strategy == UpdateStrategy.Rolling)
@@ -68,9 +68,9 @@ internal static class UpdatePolicyValidator
         if (!(policy.MaxFailureRatio is >= 0 and <= 1))
             return ClusterError.Invalid($"{what} max failure ratio {policy.MaxFailureRatio} is not allowed: 0 to 1");
         if (!Enum.IsDefined(policy.Order))
-            return ClusterError.Invalid($"{what} order {policy.Order} is not known: you can use stop-first and start-first");
+            return ClusterError.Invalid($"unknown {what} order {policy.Order}: you can use stop-first and start-first");
         if (!Enum.IsDefined(policy.FailureAction))
-            return ClusterError.Invalid($"{what} failure action {policy.FailureAction} is not known: you can use pause, continue and rollback");
+            return ClusterError.Invalid($"unknown {what} failure action {policy.FailureAction}: you can use pause, continue and rollback");
         if (policy.ProgressDeadline is { } deadline && (deadline <= TimeSpan.Zero || deadline > LongestSpan))
             return ClusterError.Invalid(
                 $"{what} progress deadline {GoDuration.Format(deadline)} is not allowed: more than 0s, and at most {GoDuration.Format(LongestSpan)}");

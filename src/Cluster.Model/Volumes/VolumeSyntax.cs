@@ -43,6 +43,6 @@ public static class VolumeSyntax
         // which containers here do not have.
         "rw" or "consistent" or "cached" or "delegated" or "z" or "Z" => mount,
         _ => ClusterError.Invalid(
-            $"option '{option}' is not known: you can use ro, rw, nocopy and the propagations rprivate, private, rshared, shared, rslave and slave"),
+            $"unknown option '{option}': you can use ro, rw, nocopy and the propagations rprivate, private, rshared, shared, rslave and slave"),
     };
 }

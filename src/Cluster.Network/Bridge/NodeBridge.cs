@@ -49,7 +49,7 @@ internal sealed class NodeBridge(NetworkOptions options)
         IPNetwork subnet = FindSubnet(routes);
         IPAddress gateway = AddressPool.Gateway(subnet);
         routes.AddBridge(options.BridgeName, Ipv4Subnet.HardwareAddress(gateway));
-        Link link = routes.FindLink(options.BridgeName) ?? throw new IOException($"the bridge {options.BridgeName} was made and is not there");
+        Link link = routes.FindLink(options.BridgeName) ?? throw new IOException($"the bridge {options.BridgeName} is missing after it was created");
         Configure(link, subnet, routes);
         routes.AddAddress(link, gateway, subnet.PrefixLength); // the last: it says that all of this is there
         return (link, subnet);

@@ -51,7 +51,7 @@ internal sealed partial class DnsQuota(TimeProvider timeProvider, ILogger logger
 
     [LoggerMessage(
         LogLevel.Warning,
-        "{Count} DNS queries of task {TaskId} wait for other name servers, and further ones fail with SERVFAIL: "
-            + "check that the name servers answer")]
+        "{Count} DNS queries of task {TaskId} are waiting for upstream name servers, and further ones fail with SERVFAIL: "
+            + "check that the name servers respond")]
     private partial void LogFull(TaskId taskId, int count);
 }

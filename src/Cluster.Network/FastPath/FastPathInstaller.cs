@@ -99,7 +99,7 @@ internal sealed class FastPathInstaller : IDisposable
         _maps.Tasks.Replace(plan.Tasks);
         _maps.Choices.Replace(plan.Choices);
         _maps.Ports.Replace(plan.Ports);
-        return [.. obstacles, .. plan.Silent.Select(static node => $"ports with a task on {node} take the usual path: "
+        return [.. obstacles, .. plan.Silent.Select(static node => $"ports with a task on {node} take the normal path: "
             + "that node is down, has no fast path, is on another Ethernet, or the network filters addresses")];
     }
 
@@ -125,7 +125,7 @@ internal sealed class FastPathInstaller : IDisposable
             }
             catch (IOException e)
             {
-                obstacles.Add($"task {device.TaskId} cannot answer: {e.Message}");
+                obstacles.Add($"task {device.TaskId} cannot respond: {e.Message}");
             }
         }
 

@@ -28,7 +28,7 @@ internal sealed record Uplink(Link Device, IPAddress Address, int TunnelPort, IP
 
     private static string? WhyUnsuited(Link device) => device switch
     {
-        { HardwareAddress.Length: not 12 } => "is no Ethernet device",
+        { HardwareAddress.Length: not 12 } => "is not an Ethernet device",
         { Kind: Link.Bridge } => "is a bridge", // the node may track its packets before a program sees them
         { Kind: "bond" } when File.ReadLines($"/proc/thread-self/net/bonding/{device.Name}").Any(ChangesSenders) =>
             "is a bond in mode balance-tlb or balance-alb",

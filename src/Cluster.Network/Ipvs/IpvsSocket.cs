@@ -64,10 +64,10 @@ internal sealed class IpvsSocket : NetlinkSocket
     public void Delete(IpvsService service) => Change("delete a service from IPVS", _messages.RemoveService(NextSequence(), service.Mark));
 
     public void Set(IpvsService service, IpvsDestination destination, bool isNew) =>
-        Change($"give IPVS the destination {destination.Address}", _messages.PutDestination(NextSequence(), service.Mark, destination, isNew));
+        Change($"add the destination {destination.Address} to IPVS", _messages.PutDestination(NextSequence(), service.Mark, destination, isNew));
 
     public void Delete(IpvsService service, IpvsDestination destination) =>
-        Change($"take the destination {destination.Address} from IPVS", _messages.RemoveDestination(NextSequence(), service.Mark, destination));
+        Change($"remove the destination {destination.Address} from IPVS", _messages.RemoveDestination(NextSequence(), service.Mark, destination));
 
     private IReadOnlyList<IpvsDestination> Destinations(uint mark) =>
         List("list the destinations of IPVS", _messages.ListDestinations(NextSequence(), mark), _messages.Type, IpvsMessages.ParseDestination);

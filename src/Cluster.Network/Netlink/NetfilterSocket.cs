@@ -4,7 +4,7 @@ namespace Cluster.Network.Netlink;
 internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilter)
 {
     /// <summary>The ruleset's version, which changes whenever any program changes the rules.</summary>
-    public uint Version => List("ask for the version of the rules", RulesMessages.AskVersion(NextSequence()), RulesMessages.Version,
+    public uint Version => List("read the ruleset generation", RulesMessages.AskVersion(NextSequence()), RulesMessages.Version,
         RulesMessages.ParseVersion).Single();
 
     private bool HasFlows =>
@@ -40,7 +40,7 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
         foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse).Where(flow => flow.IsStuck && isGone(flow)))
         {
             if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow))
-                Change("forget a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
+                Change("delete a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
         }
     }
 

@@ -25,19 +25,19 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
             TunnelMessages.AddVxlan(NextSequence(), name, settings, target is null ? null : (int)target.DangerousGetHandle()));
 
     public void Join(Link link, Link bridge, string alias) =>
-        Change($"join {link.Name} to {bridge.Name}", RouteMessages.Join(NextSequence(), link.Index, bridge.Index, alias));
+        Change($"attach {link.Name} to {bridge.Name}", RouteMessages.Join(NextSequence(), link.Index, bridge.Index, alias));
 
     /// <summary>Lets the bridge send a packet back out of this device if it arrived on it.</summary>
-    public void EnableHairpin(Link link) => Change($"let packets turn back to {link.Name}", RouteMessages.EnableHairpin(NextSequence(), link.Index));
+    public void EnableHairpin(Link link) => Change($"enable hairpin mode on {link.Name}", RouteMessages.EnableHairpin(NextSequence(), link.Index));
 
     public void SetAlias(Link link, string alias) =>
-        Change($"note something on {link.Name}", RouteMessages.SetAlias(NextSequence(), link.Index, alias));
+        Change($"set the alias of {link.Name}", RouteMessages.SetAlias(NextSequence(), link.Index, alias));
 
-    public void SwitchOn(Link link) => Change($"switch on {link.Name}", RouteMessages.SwitchOn(NextSequence(), link.Index));
+    public void SwitchOn(Link link) => Change($"bring up {link.Name}", RouteMessages.SwitchOn(NextSequence(), link.Index));
 
     /// <summary>Succeeds if the device is already gone.</summary>
     public void SwitchOff(Link link) =>
-        Change($"switch off {link.Name}", RouteMessages.SwitchOff(NextSequence(), link.Index), NetlinkException.NoSuchDevice);
+        Change($"bring down {link.Name}", RouteMessages.SwitchOff(NextSequence(), link.Index), NetlinkException.NoSuchDevice);
 
     /// <summary>Succeeds if the device is already gone.</summary>
     public void Delete(Link link) =>
@@ -62,7 +62,7 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     }
 
     public void SetRoute(Link link, RouteSettings route) =>
-        Change($"route {route.Destination} by {route.Gateway}", RouteMessages.SetRoute(NextSequence(), link.Index, route));
+        Change($"route {route.Destination} via {route.Gateway}", RouteMessages.SetRoute(NextSequence(), link.Index, route));
 
     /// <summary>
     /// Adds a local route for packets to this address that arrive on this device. It ranks after all other routes to
@@ -109,11 +109,13 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     }
 
     public void SetNeighbour(Link link, Neighbour neighbour) =>
-        Change($"tell {link.Name} of {neighbour}", NeighbourMessages.Set(NextSequence(), link.Index, neighbour));
+        Change($"add neighbor {neighbour} to {link.Name}", NeighbourMessages.Set(NextSequence(), link.Index, neighbour));
 
     /// <summary>Succeeds if there is nothing to remove.</summary>
     public void DeleteNeighbour(Link link, Neighbour neighbour) =>
-        Change($"make {link.Name} forget {neighbour}", NeighbourMessages.Delete(NextSequence(), link.Index, neighbour), NetlinkException.NoSuchFile);
+        Change(
+            $"delete neighbor {neighbour} from {link.Name}",
+            NeighbourMessages.Delete(NextSequence(), link.Index, neighbour), NetlinkException.NoSuchFile);
 
     /// <summary>Returns a VXLAN device's static forwarding entries, without those that it learned.</summary>
     public IReadOnlyList<Neighbour> TunnelEntries(Link link) =>
@@ -123,7 +125,7 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     public IReadOnlyList<Neighbour> Neighbours(Link link) => [.. Neighbours(link, NetlinkFamily.Any), .. Neighbours(link, NetlinkFamily.Bridge)];
 
     private IReadOnlyList<Neighbour> Neighbours(Link link, byte family) =>
-        List($"list what {link.Name} knows", NeighbourMessages.List(NextSequence(), family), NetlinkType.NewNeighbour, payload =>
+        List($"list the neighbors of {link.Name}", NeighbourMessages.List(NextSequence(), family), NetlinkType.NewNeighbour, payload =>
             NeighbourMessages.Parse(payload, link.Index));
 
     public IReadOnlyList<Link> Links() => List("list devices", RouteMessages.ListLinks(NextSequence()), NetlinkType.NewLink, Link.Parse);
@@ -141,7 +143,7 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     }
 
     /// <summary>Returns a device that was just created, and so must exist.</summary>
-    public Link GetLink(string name) => FindLink(name) ?? throw new IOException($"the device {name} was made and is not there");
+    public Link GetLink(string name) => FindLink(name) ?? throw new IOException($"the device {name} is missing after it was created");
 
     /// <summary>Returns the IPv4 and IPv6 addresses of all devices.</summary>
     public IReadOnlySet<IPAddress> OwnAddresses() =>

@@ -22,15 +22,15 @@ internal sealed class WireGuardSocket() : NetlinkSocket(NetlinkProtocol.Route)
     public void SetMtu(Link link, int mtu) => Change($"set the MTU of {link.Name}", WireGuardMessages.SetMtu(NextSequence(), link.Index, mtu));
 
     public void SetRoute(Link link, IPNetwork destination, IPAddress source) =>
-        Change($"route {destination} by {link.Name}", WireGuardMessages.SetRoute(NextSequence(), link.Index, destination, source));
+        Change($"route {destination} via {link.Name}", WireGuardMessages.SetRoute(NextSequence(), link.Index, destination, source));
 
     /// <summary>
     /// Blocks packets for these addresses while there is no other route. Succeeds if the barrier already exists.
     /// </summary>
     public void AddBarrier(IPNetwork destination) =>
-        Change($"bar the way to {destination}", WireGuardMessages.AddBarrier(NextSequence(), destination), NetlinkException.Exists);
+        Change($"block the route to {destination}", WireGuardMessages.AddBarrier(NextSequence(), destination), NetlinkException.Exists);
 
     /// <summary>Succeeds if there is nothing to remove.</summary>
     public void DeleteBarrier(IPNetwork destination) => Change(
-        $"open the way to {destination}", WireGuardMessages.DeleteBarrier(NextSequence(), destination), NetlinkException.NoSuchProcess);
+        $"unblock the route to {destination}", WireGuardMessages.DeleteBarrier(NextSequence(), destination), NetlinkException.NoSuchProcess);
 }

@@ -143,7 +143,7 @@ internal sealed partial class KernelWays(
 
     private WayTarget EndAt(WayTarget target, string address) => _tasks.Contains(address)
         ? target with { TaskAddress = address, TaskId = _tasks[address].First() }
-        : target with { Problem = $"no task of the node has the address {address}, and no tunnel leads to it" };
+        : target with { Problem = $"no task of the node has the address {address}, and no tunnel forwards to it" };
 
     private Dictionary<string, string> Map(string place)
     {

@@ -60,7 +60,7 @@ internal sealed partial class NetworkSnapshot(IReadOnlySet<string> lines)
         (int code, string output, string errors) = namespacePath is null
             ? await Tool.RunAsync(program, package, arguments, input, ct)
             : await Tool.RunAsync("nsenter", "util-linux", [$"--net={namespacePath}", program, .. arguments], input, ct);
-        return code == 0 ? output : throw new IOException($"{program} cannot tell what the kernel has: {errors.Trim()}");
+        return code == 0 ? output : throw new IOException($"{program} cannot read the kernel state: {errors.Trim()}");
     }
 
     /// <summary>

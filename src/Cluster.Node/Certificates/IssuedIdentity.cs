@@ -34,7 +34,7 @@ internal sealed record IssuedIdentity(
         if (!isWhole || answer.CertificateChainDer.Count == 0 || answer.RootCertificateDer.Count > MaxRoots)
         {
             return ClusterError.FailedPrecondition(
-                "the manager's answer names no cluster, node or certificate: its version is incompatible with this node's");
+                "the manager's response names no cluster, node or certificate: its version is incompatible with this node's");
         }
 
         try
@@ -70,7 +70,7 @@ internal sealed record IssuedIdentity(
         }
         catch (CryptographicException e)
         {
-            return ClusterError.FailedPrecondition($"the manager's answer cannot be read: {e.Message}");
+            return ClusterError.FailedPrecondition($"the manager's response cannot be read: {e.Message}");
         }
     }
 }

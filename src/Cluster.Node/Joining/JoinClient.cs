@@ -48,7 +48,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
         }
 
         return ClusterError.FailedPrecondition(
-            $"no manager answered ({string.Join("; ", failures)}): check the address and that port {ClusterPorts.Managers}/tcp is open");
+            $"no manager responded ({string.Join("; ", failures)}): check the address and that port {ClusterPorts.Managers}/tcp is open");
     }
 
     private async Task<Result<IssuedIdentity>> JoinThroughAsync(
@@ -62,7 +62,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
             bool isFormer = fetched.FormerCertificateDer.Any(former => token.MatchesRoot(former.Span));
             return new ClusterError(ErrorKind.PermissionDenied, isFormer
                 ? JoinToken.OfFormerRoot
-                : $"the cluster at {address} is not the one that the token is for (its root certificate has another digest): "
+                : $"the cluster at {address} does not match the token (its root certificate has a different digest): "
                     + "check token and address");
         }
 

@@ -15,7 +15,7 @@ internal sealed class ChangeGate : IDisposable
     private volatile string _present = "";
 
     /// <summary>The error to return after waiting timed out.</summary>
-    public ClusterError Busy => ClusterError.FailedPrecondition($"{_present} is in progress on this node: wait for it");
+    public ClusterError Busy => ClusterError.FailedPrecondition($"{_present} is in progress on this node: wait until it completes");
 
     /// <param name="change">Names the change, such as <c>a join</c>.</param>
     /// <param name="ct">Cancels the wait.</param>

@@ -92,7 +92,7 @@ internal sealed class ClusterLeaver(
                     + "If most managers are lost, 'cluster node init --force-new-cluster' keeps the cluster instead"),
         { Active.Keys.Role: NodeRole.Manager } =>
             ClusterError.FailedPrecondition(
-                "this node is the cluster's last manager: leaving ends the cluster and deletes its state; to do so, use --force"),
+                "this node is the cluster's last manager: leaving destroys the cluster and deletes its state; to do so, use --force"),
         _ => null,
     };
 

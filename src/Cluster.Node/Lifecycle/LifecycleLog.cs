@@ -23,10 +23,10 @@ internal static partial class LifecycleLog
         Level = LogLevel.Information, Message = "This manager deleted old keys of its log and snapshots: {Count}")]
     public static partial void LogForgotten(this ILogger logger, int count);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "This node could not follow the cluster's autolock setting, and tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node could not apply the cluster's autolock setting and will retry")]
     public static partial void LogSealingFailed(this ILogger logger, Exception error);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "This node's roles could not be started; clusterd tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node's roles could not be started; clusterd will retry")]
     public static partial void LogResumeFailed(this ILogger logger, Exception error);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Cluster {ClusterId} started with node {NodeId} at {Address}")]
@@ -58,7 +58,7 @@ internal static partial class LifecycleLog
     [LoggerMessage(Level = LogLevel.Error, Message = "Some containers or networks of the cluster are left here; 'ctr' lists containers: {Reason}")]
     public static partial void LogLeftBehind(this ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The agent ended with an error")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The agent stopped with an error")]
     public static partial void LogAgentFailed(this ILogger logger, Exception error);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "This node's certificate is renewed: role {Role}, valid until {NotAfter:u}")]
@@ -76,7 +76,7 @@ internal static partial class LifecycleLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "This node's certificate could not be renewed: {Reason}")]
     public static partial void LogNotRenewed(this ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "This node could not take its new certificate or role, and tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node could not apply its new certificate or role and will retry")]
     public static partial void LogIdentityFailed(this ILogger logger, Exception error);
 
     [LoggerMessage(

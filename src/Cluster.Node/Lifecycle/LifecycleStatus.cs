@@ -12,7 +12,7 @@ internal sealed record LifecycleStatus
     public static readonly LifecycleStatus Starting = new() { State = LifecycleState.Starting };
 
     public static readonly LifecycleStatus Locked =
-        new() { State = LifecycleState.Locked, Error = "only the cluster's unlock key opens this manager's keys: run 'cluster node unlock'" };
+        new() { State = LifecycleState.Locked, Error = "only the cluster's unlock key can decrypt this manager's keys: run 'cluster node unlock'" };
 
     public LifecycleState State { get; init; }
 

@@ -103,7 +103,7 @@ internal sealed class NodeLifecycle : IAsyncDisposable
 
         // A role change may be in progress, and can take minutes.
         if (_host.Active is { } changing) await changing.EndAsync();
-        await _gate.EnterAsync("its end", CancellationToken.None);
+        await _gate.EnterAsync("its shutdown", CancellationToken.None);
         await _host.StopAsync();
         await _host.Watching;
         _gate.Dispose();

@@ -143,7 +143,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     public override async Task<VerifyNetworksResponse> VerifyNetworks(VerifyNetworksRequest request, ServerCallContext context)
     {
         if (lifecycle.Agent is not { } agent)
-            throw ClusterError.FailedPrecondition("this node is in no cluster, or is locked: it has no networks").ToRpcException();
+            throw ClusterError.FailedPrecondition("this node is not part of a cluster, or is locked: it has no networks").ToRpcException();
         try
         {
             return new VerifyNetworksResponse { Differences = { await agent.VerifyNetworksAsync(context.CancellationToken) } };

@@ -18,21 +18,21 @@ internal static class ProxyMetrics
         if (status is null) return;
         V1.ProxyCounters[] services = [.. status.Counters.Where(static counters => counters.TaskId.Length == 0)];
         V1.ProxyCounters[] tasks = [.. status.Counters.Where(static counters => counters.TaskId.Length > 0)];
-        text.Counter("cluster_route_requests_total", "Requests for a service, by class of status.",
+        text.Counter("cluster_route_requests_total", "Requests for a service, by status class.",
             services.SelectMany(Requests));
         text.Counter("cluster_route_errors_total", "Requests for a service that got 5xx, and failed connections.",
             services.Select(Errors));
         text.Counter("cluster_route_connections_total", "TCP and passed-through connections to a service.",
             services.Select(Connections));
-        text.Histogram("cluster_route_response_seconds", "Time until the head of a service's response.",
+        text.Histogram("cluster_route_response_seconds", "Time until the headers of a service's response.",
             Counters.Bounds, services.Select(Times));
-        text.Counter("cluster_route_task_requests_total", "Responses of a task, by class of status.",
+        text.Counter("cluster_route_task_requests_total", "Responses of a task, by status class.",
             tasks.SelectMany(Requests));
         text.Counter(
-            "cluster_route_task_errors_total", "Attempts at a task that got 5xx or no answer.", tasks.Select(Errors));
+            "cluster_route_task_errors_total", "Requests to a task that got 5xx or no response.", tasks.Select(Errors));
         text.Counter("cluster_route_task_connections_total", "TCP and passed-through connections to a task.",
             tasks.Select(Connections));
-        text.Histogram("cluster_route_task_response_seconds", "Time until the head of a task's response.",
+        text.Histogram("cluster_route_task_response_seconds", "Time until the headers of a task's response.",
             Counters.Bounds, tasks.Select(Times));
     }
 

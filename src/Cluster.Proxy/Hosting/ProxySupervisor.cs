@@ -121,7 +121,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
             Disconnect();
             return new() { Problems =
                 { e is OperationCanceledException
-                    ? "the proxy does not answer" : $"the proxy does not run: {e.Message}" } };
+                    ? "the proxy does not respond" : $"the proxy is not running: {e.Message}" } };
         }
     }
 
@@ -209,7 +209,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         }
     }
 
-    private IOException Ended() => new($"its process has ended; see {Path.Combine(directory, "log")}");
+    private IOException Ended() => new($"its process has exited; see {Path.Combine(directory, "log")}");
 
     private async Task<bool> TryConnectAsync(CancellationToken ct)
     {

@@ -31,7 +31,7 @@ internal sealed class RequestHandler(
         LiveRoute[] candidates = routes().Of(HostOf(request));
         return RequestTarget.Route(candidates, ref target, request.IsHttps) is { } route
             ? ServeAsync(context, route, target)
-            : AnswerAsync(context, StatusCodes.Status404NotFound, "no route leads to this host and path");
+            : AnswerAsync(context, StatusCodes.Status404NotFound, "no route matches this host and path");
     }
 
     /// <summary>Answers with a short text of the proxy's own.</summary>

@@ -142,7 +142,7 @@ internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks)
 
     private static IPNetwork[] SubnetsOf(IEnumerable<string> texts) =>
         [.. texts.Select(static text =>
-            RouteValidator.ParseSubnet(text) ?? throw new CodecException("allow", $"'{text}' is no subnet"))];
+            RouteValidator.ParseSubnet(text) ?? throw new CodecException("allow", $"'{text}' is not a subnet"))];
 
     private static (string, string)[] HeadersOf(IEnumerable<string> lines) =>
         [.. lines.Select(static line => line.Split(':', 2)).Select(static parts => (parts[0], parts[1].Trim()))];

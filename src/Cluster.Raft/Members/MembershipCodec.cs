@@ -38,7 +38,7 @@ public static class MembershipCodec
     {
         var version = reader.ReadByte();
         if (version != Version)
-            throw new InvalidDataException($"The membership has format version {version}; this program knows version {Version}.");
+            throw new InvalidDataException($"The membership has format version {version}; this program supports version {Version}.");
         return new Membership(ReadIds(ref reader), ReadIds(ref reader), ReadIds(ref reader), ReadIds(ref reader), ReadIds(ref reader));
     }
 

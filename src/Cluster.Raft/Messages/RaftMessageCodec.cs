@@ -78,7 +78,7 @@ public static class RaftMessageCodec
         var reader = new WireReader(bytes.Span);
         var version = reader.ReadByte();
         if (version != Version)
-            throw new InvalidDataException($"The Raft message has format version {version}; this program knows version {Version}.");
+            throw new InvalidDataException($"The Raft message has format version {version}; this program supports version {Version}.");
         var kind = (RaftMessageKind)reader.ReadByte();
         var (from, to, term) = (new MemberId(reader.ReadUInt64()), new MemberId(reader.ReadUInt64()), reader.ReadUInt64());
         RaftMessage message = kind switch

@@ -46,7 +46,7 @@ internal static class FileHeader
         if (version != FormatVersion)
         {
             throw new RaftStorageException(
-                $"{path} has format version {version}; this program knows version {FormatVersion}. Run the program that wrote it, or a later one.",
+                $"{path} has format version {version}; this program supports version {FormatVersion}. Run the program that wrote it, or a later one.",
                 RaftStorageError.UnknownVersion);
         }
 
@@ -60,7 +60,7 @@ internal static class FileHeader
         if (found != identity)
             throw new RaftStorageException($"{path} belongs to {found}; this is {identity}.", RaftStorageError.ForeignIdentity);
         var key = keys.Find(FingerprintIn(header))
-            ?? throw new RaftStorageException($"{path} is sealed under another data key.", RaftStorageError.WrongKey);
+            ?? throw new RaftStorageException($"{path} is encrypted with a different data key.", RaftStorageError.WrongKey);
         return (BinaryPrimitives.ReadUInt64LittleEndian(header[48..]), key);
     }
 }

@@ -74,7 +74,7 @@ public sealed partial class FileRaftStorage
         using var file = File.OpenHandle(path);
         var length = RandomAccess.GetLength(file);
         if (length > Array.MaxLength)
-            throw new RaftStorageException($"{path} is {length} bytes long, which no segment is.", RaftStorageError.Corrupt);
+            throw new RaftStorageException($"{path} is {length} bytes long, which is not a valid segment size.", RaftStorageError.Corrupt);
         var content = new byte[Math.Max(length, Math.Max(_options.SegmentBytes, FileHeader.Length))];
         for (var at = 0; at < length;)
         {

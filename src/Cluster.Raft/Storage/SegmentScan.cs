@@ -47,10 +47,11 @@ internal sealed class SegmentScan
         var behind = content[(int)scan.Tail..];
         var isClean = !behind.ContainsAnyExcept((byte)0);
         if (!isNewest)
-            throw scan.Damaged(scan.Tail, isClean ? "the segment ends without a seal though a later one exists" : "the record does not check");
+            throw scan.Damaged(
+                scan.Tail, isClean ? "the segment ends without a seal though a later one exists" : "the record has an invalid checksum");
         if (isClean) return scan;
-        if (scan.WasSynced(content)) throw scan.Damaged(scan.Tail, "the record does not check, and a later one says that it was synced");
-        if (!Record.LooksTorn(content, (int)scan.Tail)) throw scan.Damaged(scan.Tail, "the last record is complete and does not check");
+        if (scan.WasSynced(content)) throw scan.Damaged(scan.Tail, "the record has an invalid checksum, and a later one says that it was synced");
+        if (!Record.LooksTorn(content, (int)scan.Tail)) throw scan.Damaged(scan.Tail, "the last record is complete and has an invalid checksum");
         scan.IsTorn = true;
         return scan;
     }

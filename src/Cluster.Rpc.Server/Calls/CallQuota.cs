@@ -54,7 +54,7 @@ internal sealed class CallQuota(RpcServerOptions options)
                 return new Status(
                     inFlight.HeldBytes > 0 ? StatusCode.Unavailable : StatusCode.ResourceExhausted,
                     $"{identity} has requests of {inFlight.HeldBytes} bytes in flight at this server, too many for {bytes} more: "
-                        + "wait until some are answered");
+                        + "wait until some have completed");
             }
 
             if (bytes > 0 && _heldBytes + bytes > options.MaxHeldBytes)
@@ -70,12 +70,13 @@ internal sealed class CallQuota(RpcServerOptions options)
     {
         if (bytes < 0) _unauthenticated.GiveBack(network, -bytes);
         else if (!_unauthenticated.TryTake(network, bytes))
-            return new Status(StatusCode.Unavailable, "The server answers too many callers whom it does not know; try again later.");
+            return new Status(StatusCode.Unavailable, "The server has too many unauthenticated calls; try again later.");
         return Status.DefaultSuccess;
     }
 
     private static Status TooMany(string identity, int count, string what) =>
-        new(StatusCode.ResourceExhausted, $"{identity} has {count} {what} open at this server, which is the limit: end some, or wait until they end");
+        new(StatusCode.ResourceExhausted,
+            $"{identity} has {count} {what} open at this server, which is the limit: close some, or wait until they finish");
 
     private struct InFlight
     {

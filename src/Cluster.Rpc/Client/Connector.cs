@@ -29,7 +29,7 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
         {
             await secured.AuthenticateAsClientAsync(CreateTlsOptions(tls), cancellationToken);
             if (secured.NegotiatedApplicationProtocol != SslApplicationProtocol.Http2)
-                throw new AuthenticationException($"The server at {address} does not offer HTTP/2: it is no gRPC server.");
+                throw new AuthenticationException($"The server at {address} does not offer HTTP/2: it is not a gRPC server.");
             return secured;
         }
         catch

@@ -34,11 +34,11 @@ public sealed class StateReader : IDisposable
         }
         catch (EndOfStreamException e)
         {
-            throw new SnapshotFormatException("the snapshot is cut off; take it from another manager", e);
+            throw new SnapshotFormatException("the snapshot is truncated; copy it from another manager", e);
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or CodecException or InvariantException)
         {
-            throw new SnapshotFormatException($"the snapshot is damaged; take it from another manager: {e.Message}", e);
+            throw new SnapshotFormatException($"the snapshot is damaged; copy it from another manager: {e.Message}", e);
         }
     }
 
@@ -99,8 +99,8 @@ public sealed class StateReader : IDisposable
         byte[] found = new byte[SnapshotFormat.ChecksumBytes];
         _source.ReadExactly(found);
         if (!expected.AsSpan().SequenceEqual(found))
-            throw new SnapshotFormatException("the snapshot's checksum is wrong; take it from another manager");
-        if (_source.ReadByte() >= 0) throw new SnapshotFormatException("the snapshot goes on after its end");
+            throw new SnapshotFormatException("the snapshot's checksum is wrong; copy it from another manager");
+        if (_source.ReadByte() >= 0) throw new SnapshotFormatException("the snapshot has trailing data");
     }
 
     private ReadOnlySpan<byte> TakeMessage()

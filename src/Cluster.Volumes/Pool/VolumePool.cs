@@ -77,7 +77,7 @@ internal sealed class VolumePool(string volumes, bool usesImage)
             }
             catch (IOException e)
             {
-                throw new IOException(_failure = $"the pool of volumes {_image} cannot be mounted: {e.Message}", e);
+                throw new IOException(_failure = $"the volume pool {_image} cannot be mounted: {e.Message}", e);
             }
         }
     }
@@ -164,7 +164,7 @@ internal sealed class VolumePool(string volumes, bool usesImage)
     private long Spare() => new DriveInfo(volumes).AvailableFreeSpace - DiskReserve;
 
     private string? WhyNoImage() =>
-        !usesImage || !Environment.IsPrivilegedProcess || IsMounted ? $"the file system of {Root} has no reflinks"
+        !usesImage || !Environment.IsPrivilegedProcess || IsMounted ? $"the file system of {Root} does not support reflinks"
         : !Tool.IsInstalled("mkfs.xfs") ? "mkfs.xfs is missing (Debian: apt-get install xfsprogs)"
         : !File.Exists("/dev/loop-control") ? "the kernel has no loop devices"
         : !IsEmpty() ? $"{Root} has plain snapshots, and gets reflinks when they are removed"

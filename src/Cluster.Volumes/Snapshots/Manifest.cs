@@ -54,7 +54,7 @@ internal sealed record Manifest(ManifestHead Head, Labels Labels, IReadOnlyList<
     public static ManifestHead ReadHead(BinaryReader reader)
     {
         if (reader.ReadUInt32() != Magic || reader.ReadUInt32() != Version)
-            throw new InvalidDataException("the snapshot has a format that this version does not know");
+            throw new InvalidDataException("the snapshot has a format that this version does not support");
         (Guid id, long ticks) = (ReadId(reader), reader.ReadInt64());
         Require(ticks >= 0 && ticks <= DateTime.MaxValue.Ticks, "its time is not valid");
         return new ManifestHead(id, new DateTimeOffset(ticks, TimeSpan.Zero), reader.ReadInt64(), reader.ReadBoolean());

@@ -59,7 +59,7 @@ internal sealed partial class VolumeSnapshots
 
     public Task UseAsync(string volume, string? snapshot, Func<IContainerFiles, Task> work, CancellationToken ct) =>
         GuardAsync(
-            $"reach the files of volume {volume}", () => WithTreeAsync(volume, snapshot, snapshot is null, async tree =>
+            $"access the files of volume {volume}", () => WithTreeAsync(volume, snapshot, snapshot is null, async tree =>
         {
             using ContainerFiles files = new(Interop.OpenDirectoryPath(tree), null, [], "the volume");
             await work(files);
@@ -135,7 +135,7 @@ internal sealed partial class VolumeSnapshots
                 return (await TakeAsync(volume, state, Temporary, ct)).IsConsistent
                     ? state.Shelf.Hold(Temporary) ?? throw NoSnapshot(volume, Temporary)
                     : throw new IOException(
-                        "it changes too much to be copied at one moment without reflinks: stop its containers first");
+                        "it changes too much to be copied consistently without reflinks: stop its containers first");
             }
             finally
             {

@@ -16,7 +16,7 @@ internal sealed partial class VolumeSnapshots
             using WorkDirectory work = await OnThreadAsync(pool.Begin);
             if (shelf.Find(Checked(name)) is { } present) return Describe(volume, name, present);
             ISnapshotSource source = Source
-                ?? throw new RuntimeException("this node is in no cluster", IsTemporary: true);
+                ?? throw new RuntimeException("this node is not part of a cluster", IsTemporary: true);
             (string Name, ManifestHead Head)[] bases = [.. shelf.List().TakeLast(MostBases)];
             HeldSnapshot? common = null;
             using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);

@@ -286,7 +286,7 @@ internal sealed partial class VolumeSnapshots(
         return store.SettingsOf(volume).Storage is null
             ? store.PathOf(volume)
             : throw new RuntimeException(
-                $"volume {volume} stands for a share or another directory, whose files this node does not keep",
+                $"volume {volume} mounts a network share or another directory, so this node does not store its files",
                 IsTemporary: false);
     }
 
@@ -367,7 +367,7 @@ internal sealed partial class VolumeSnapshots(
     private static partial void LogTaken(
         ILogger logger, LogLevel level, string snapshot, string volume, long milliseconds, long paused);
 
-    [LoggerMessage(LogLevel.Warning, "clusterd cannot look after the snapshots of volumes: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "clusterd cannot maintain volume snapshots: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
     private sealed record VolumeState(SnapshotStore Shelf)

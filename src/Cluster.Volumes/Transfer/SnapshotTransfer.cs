@@ -88,7 +88,7 @@ internal static class SnapshotTransfer
             }
         }
 
-        Manifest.Require(done == total && reader.BaseStream.ReadByte() < 0, "it has another length than announced");
+        Manifest.Require(done == total && reader.BaseStream.ReadByte() < 0, "its length differs from the announced length");
         progress(done, total);
         return manifest;
     }
@@ -101,7 +101,7 @@ internal static class SnapshotTransfer
         }
         catch (InvalidOperationException e) // how Brotli refuses a stream
         {
-            throw new InvalidDataException("the other node sends a format that this version does not know", e);
+            throw new InvalidDataException("the other node sends a format that this version does not support", e);
         }
     }
 

@@ -95,7 +95,7 @@ internal sealed class DatabaseTroubles(Lab lab, Random random, Action<string> pr
         await Eventually.HoldsAsync(string.Join(' ', command), Limit, async token =>
         {
             CommandResult result = await lab.ClusterAsync(Manager, command, token);
-            return result.ExitCode != 0 && result.Errors.Contains("does not answer", StringComparison.Ordinal) ? result.Errors : null;
+            return result.ExitCode != 0 && result.Errors.Contains("does not respond", StringComparison.Ordinal) ? result.Errors : null;
         }, ct);
     }
 }

@@ -38,5 +38,5 @@ public sealed class DisorderTests(QuorumLabFixture fixture, ITestOutputHelper ou
     /// <summary>What is the same on every host, and in no other comparison.</summary>
     private static async Task HasNothingToMendAsync(Lab lab, string host, CancellationToken ct) =>
         Assert.StartsWith(
-            "Nothing differs", (await lab.ExecuteAsync(host, ["cluster", "network", "verify"], ct)).OrThrow().Output, StringComparison.Ordinal);
+            "No differences found", (await lab.ExecuteAsync(host, ["cluster", "network", "verify"], ct)).OrThrow().Output, StringComparison.Ordinal);
 }

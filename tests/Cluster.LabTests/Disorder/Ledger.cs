@@ -88,7 +88,7 @@ internal sealed class Ledger(Lab lab)
         foreach (string manager in lab.Managers)
         {
             result = await lab.ClusterAsync(manager, ["task", "exec", $"{Service}.1", "psql", "-U", "postgres", "-tAqc", sql], ct);
-            if (result.ExitCode == 0 || !result.Errors.Contains("does not answer", StringComparison.Ordinal)) break;
+            if (result.ExitCode == 0 || !result.Errors.Contains("does not respond", StringComparison.Ordinal)) break;
         }
 
         return result;

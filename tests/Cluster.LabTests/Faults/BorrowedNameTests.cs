@@ -28,7 +28,7 @@ public sealed class BorrowedNameTests(SmallLabFixture fixture, ITestOutputHelper
         (await lab.ClusterAsync(Attacker, ["node", "leave"], ct)).OrThrow();
         var refused = await lab.ClusterAsync(Attacker, arguments, ct);
         Assert.NotEqual(0, refused.ExitCode);
-        Assert.Contains($"another node is called '{Victim}'", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains($"another node is named '{Victim}'", refused.Errors, StringComparison.Ordinal);
         (await lab.ClusterAsync(Attacker, [.. arguments, "--name", Attacker], ct)).OrThrow();
         await IsNowhereAsync(lab, ct);
 

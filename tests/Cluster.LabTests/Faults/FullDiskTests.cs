@@ -44,7 +44,7 @@ public sealed class FullDiskTests(SmallLabFixture fixture, ITestOutputHelper out
             }
 
             Assert.Contains("is full", error, StringComparison.Ordinal);
-            Assert.Contains("no change is accepted until there is room", await CreateAsync(lab, "more", ct), StringComparison.Ordinal);
+            Assert.Contains("no change is accepted until space is freed", await CreateAsync(lab, "more", ct), StringComparison.Ordinal);
             Assert.Empty(acknowledged.Except(await ConfigsAsync(lab, ct)));
             Assert.Equal(daemon, Assert.Single(lab.Processes(manager), process => process.Program == "clusterd").ProcessId);
 

@@ -82,7 +82,7 @@ public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixtur
         string driver = await DriverProcessAsync("w1");
         await OnHostAsync("w1", "kill", "-STOP", driver);
         await ClusterAsync("volume update --availability drain w1");
-        await StatusAsync("w1", "does not answer");
+        await StatusAsync("w1", "does not respond");
         await OnHostAsync("w1", "kill", "-KILL", driver);
         await StatusAsync("w1", "created");
         Assert.Empty(await MountsOfAsync("w1"));

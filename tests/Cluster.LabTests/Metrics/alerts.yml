@@ -38,11 +38,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: m1}
             exp_annotations:
-              summary: The loss of one more manager stops the cluster
-              description: Bring back those that are down, or replace them ('cluster node join-token manager', 'cluster node promote').
+              summary: The cluster loses its quorum if one more manager fails
+              description: Restore the managers that are down, or replace them ('cluster node join-token manager', 'cluster node promote').
       - eval_time: 18m
         alertname: ClusterManagerUnreachable
-        exp_alerts: [{exp_labels: {severity: warning, peer: m3}, exp_annotations: {summary: The leader does not reach manager m3}}]
+        exp_alerts: [{exp_labels: {severity: warning, peer: m3}, exp_annotations: {summary: The leader cannot reach manager m3}}]
       - eval_time: 18m
         alertname: ClusterNodeDown
         exp_alerts:
@@ -51,31 +51,31 @@ tests:
         alertname: ClusterServiceIncomplete
         exp_alerts:
           - exp_labels: {severity: warning, service: web}
-            exp_annotations: {summary: Service web lacks 2 of its tasks, description: "'cluster service ps web' says why."}
+            exp_annotations: {summary: Service web is missing 2 of its tasks, description: "'cluster service ps web' shows why."}
       - eval_time: 18m
         alertname: ClusterServiceUpdatePaused
         exp_alerts:
           - exp_labels: {severity: warning, service: web}
             exp_annotations:
-              summary: The update of service web has stopped half way
-              description: "'cluster service rollback web' takes it back, another 'cluster service update' goes on."
+              summary: The update of service web is paused
+              description: "'cluster service rollback web' rolls it back, and another 'cluster service update' resumes it."
       - eval_time: 18m
         alertname: ClusterContainersRestarting
         exp_alerts:
           - exp_labels: {severity: warning, service: web}
             exp_annotations:
-              summary: Containers of service web fail again and again
-              description: "'cluster service logs web' may say why."
+              summary: Containers of service web are failing repeatedly
+              description: "'cluster service logs web' may show why."
       - eval_time: 18m
         alertname: ClusterClockSkew
-        exp_alerts: [{exp_labels: {severity: warning, node: w1}, exp_annotations: {summary: The clock of node w1 is wrong by 1m 30s}}]
+        exp_alerts: [{exp_labels: {severity: warning, node: w1}, exp_annotations: {summary: The clock of node w1 is off by 1m 30s}}]
       - eval_time: 18m
         alertname: ClusterCertificateExpiresSoon
         exp_alerts:
           - exp_labels: {severity: critical, instance: m1}
             exp_annotations:
-              summary: The certificate of node m1 ends in 1h 0m 0s, and was not renewed
-              description: A node renews its certificate by itself when it reaches a manager. The log of its clusterd says what is in the way.
+              summary: The certificate of node m1 expires in 1h 0m 0s, and was not renewed
+              description: A node renews its certificate automatically when it can reach a manager. See its clusterd log for the cause.
       - {eval_time: 18m, alertname: ClusterLogDiskFillsUp}
       - {eval_time: 18m, alertname: ClusterNodeLocked}
 
@@ -97,31 +97,31 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: No manager leads, so nothing can be changed and nothing that fails is replaced
+              summary: The cluster has no leader, so it accepts no changes and does not replace failed tasks
               description: >-
-                Containers run on. Bring back managers until a majority sees each other ('cluster node init --force-new-cluster' if they are lost).
+                Containers keep running. Restore a majority of the managers ('cluster node init --force-new-cluster' if they are lost).
       - eval_time: 18m
         alertname: ClusterLogDiskFillsUp
         exp_alerts:
-          - {exp_labels: {severity: warning, instance: m1}, exp_annotations: {summary: The disk of manager m1 is full soon; then it ends}}
+          - {exp_labels: {severity: warning, instance: m1}, exp_annotations: {summary: The disk of manager m1 is running out of space}}
       - eval_time: 18m
         alertname: ClusterLogGrows
         exp_alerts:
           - exp_labels: {severity: warning, instance: m1}
             exp_annotations:
-              summary: The log of manager m1 is not replaced by snapshots any more
-              description: "The log of its clusterd says why: 'The snapshot … could not be saved'."
+              summary: The Raft log of manager m1 is no longer compacted by snapshots
+              description: "Look in its clusterd log for 'The snapshot … could not be saved'."
       - eval_time: 18m
         alertname: ClusterNodeWithoutManager
-        exp_alerts: [{exp_labels: {severity: warning, instance: w1}, exp_annotations: {summary: Node w1 reaches no manager}}]
+        exp_alerts: [{exp_labels: {severity: warning, instance: w1}, exp_annotations: {summary: Node w1 cannot reach any manager}}]
       - eval_time: 18m
         alertname: ClusterNodeLocked
         exp_alerts:
           - exp_labels: {severity: critical, instance: m2, state: locked}
             exp_annotations:
-              summary: Node m2 does nothing for the cluster (locked)
-              description: "'cluster info' there says why."
+              summary: Node m2 is not taking part in the cluster (locked)
+              description: "Run 'cluster info' on the node for details."
       - eval_time: 18m
         alertname: ClusterNodeNotScraped
         exp_alerts:
-          - {exp_labels: {severity: warning, job: cluster, instance: w2}, exp_annotations: {summary: Nobody answers for the metrics of w2}}
+          - {exp_labels: {severity: warning, job: cluster, instance: w2}, exp_annotations: {summary: Prometheus cannot scrape the metrics of w2}}

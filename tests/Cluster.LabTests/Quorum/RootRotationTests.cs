@@ -31,7 +31,7 @@ public sealed class RootRotationTests(QuorumLabFixture fixture, ITestOutputHelpe
             var before = load.Acknowledged;
             var rotated = (await lab.ClusterAsync(["node", "ca", "--rotate"], ct)).OrThrow();
             output.WriteLine(rotated.Errors);
-            Assert.Contains("the cluster has its new root", rotated.Errors, StringComparison.Ordinal);
+            Assert.Contains("the root CA has been rotated", rotated.Errors, StringComparison.Ordinal);
             Assert.NotEqual(oldRoot, await RootAsync(lab, ct));
             Assert.All((await lab.NodesAsync(ct)).Where(node => node.Host != Sleeper), node => Assert.Equal("Ready", node.Status));
             await load.StopAsync();

@@ -74,7 +74,9 @@ public sealed class UpgradeTests(UpgradeLabFixture fixture, ITestOutputHelper ou
 
     /// <summary>It meets the newer state in an entry of the log, which ends it, or in its snapshot, which it cannot start with.</summary>
     private static bool IsWithoutManager(string log) =>
-        log.Contains("clusterd ends", StringComparison.Ordinal) || log.Contains("roles could not be started", StringComparison.Ordinal);
+        log.Contains("clusterd is exiting", StringComparison.Ordinal)
+        || log.Contains("clusterd ends", StringComparison.Ordinal) // the wording of the released versions
+        || log.Contains("roles could not be started", StringComparison.Ordinal);
 
     private static string Programs(string variable) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } directory

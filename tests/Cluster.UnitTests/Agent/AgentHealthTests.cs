@@ -79,9 +79,9 @@ public sealed class AgentHealthTests
     {
         AgentScenario s = Starting(NeverHealthy);
         s.Run(20);
-        Assert.Equal((TaskState.Starting, "the health check ended with exit code 7"), (s.Status(T).State, s.Status(T).Error));
+        Assert.Equal((TaskState.Starting, "the health check failed with exit code 7"), (s.Status(T).State, s.Status(T).Error));
         s.Run(20);
-        Assert.Equal((TaskState.Failed, "unhealthy: the health check ended with exit code 7"), (s.Status(T).State, s.Status(T).Error));
+        Assert.Equal((TaskState.Failed, "unhealthy: the health check failed with exit code 7"), (s.Status(T).State, s.Status(T).Error));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class AgentHealthTests
         AgentScenario s = Starting(EveryTenSeconds with { Retries = 1, Timeout = TimeSpan.FromSeconds(2) });
         Container(s).Condition = new HealthResult(null, "");
         s.Run(15);
-        Assert.Equal("unhealthy: the health check did not end within 2s", s.Status(T).Error);
+        Assert.Equal("unhealthy: the health check timed out after 2s", s.Status(T).Error);
     }
 
     [Fact]

@@ -110,7 +110,7 @@ public sealed class DispatcherClientTests : IAsyncLifetime
                 await Task.Yield();
             }
         });
-        Assert.Equal((3, "the manager did not answer within 3 s"), (answered, lost.Message));
+        Assert.Equal((3, "the manager did not respond within 3 s"), (answered, lost.Message));
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class SecretPlannerTests
     [Theory]
     [InlineData("a {{ .Task.Slot", "config site, line 1: a {{ is not closed")]
     [InlineData("a\n{{ swordfish }}", "config site, line 2: there is no such function; functions are")]
-    [InlineData("""a {{ secret "other" }}""", "config site, line 1: there is none of this name")]
+    [InlineData("""a {{ secret "other" }}""", "config site, line 1: not found")]
     public void Refuses_what_nobody_knows_without_showing_the_content(string template, string message)
     {
         string error = Plan(template, isTemplate: true).Error!.Message;

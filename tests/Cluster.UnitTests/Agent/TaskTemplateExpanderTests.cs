@@ -54,10 +54,10 @@ public sealed class TaskTemplateExpanderTests
     {
         TaskTemplateExpander placeholders = new(Options, new AssignmentBuilder(5).ServiceLabel("long", new string('x', 30_000)).Build());
         ClusterError one = placeholders.Expand("{{.Service.Labels.long}}{{.Service.Labels.long}}", "env[0]").Error!;
-        Assert.Equal("env[0]: more than 32768 characters once it is filled in", one.Message);
+        Assert.Equal("env[0]: more than 32768 characters after rendering", one.Message);
         for (int i = 0; i < 8; i++) Assert.True(placeholders.Expand("{{.Service.Labels.long}}", "env[0]").IsOk);
         ClusterError all = placeholders.Expand("{{.Service.Labels.long}}", "env[8]").Error!;
-        Assert.Equal("env[8] and the texts before it: more than 262144 characters once the placeholders are filled in", all.Message);
+        Assert.Equal("env[8] and the preceding fields: more than 262144 characters once the placeholders are filled in", all.Message);
     }
 
     [Fact]

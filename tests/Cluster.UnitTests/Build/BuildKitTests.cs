@@ -85,7 +85,7 @@ public sealed class BuildKitTests
 
     [Theory]
     [InlineData("oci", "target", "a", "leave --output out")]
-    [InlineData("moby", "shm-size", "5", "cannot take --shm-size")]
+    [InlineData("moby", "shm-size", "5", "do not support --shm-size")]
     [InlineData("moby", "context", "https://example.org/a.git", "'git clone' or download it")]
     [InlineData("moby", "context:base", "oci-layout://a", "the context base must be a directory")]
     public void Says_what_to_type_instead(string exporter, string option, string value, string advice)

@@ -78,7 +78,7 @@ public sealed class BuildRoutesTests : IAsyncLifetime
     [InlineData(501, "set DOCKER_BUILDKIT=0", "/build?version=2&remote=client-session")]
     [InlineData(400, "needs the header X-Docker-Expose-Session-Uuid", "/session")]
     [InlineData(400, "Upgrade: h2c", "/grpc")]
-    [InlineData(400, "memory is not possible in a build here", "/build?memory=5")]
+    [InlineData(400, "memory is not supported in builds", "/build?memory=5")]
     public async Task Says_why_not(int status, string reason, string path)
     {
         (int given, string message) = await _docker.RefusedAsync(HttpMethod.Post, path, "");

@@ -85,9 +85,9 @@ public sealed class CopyStepTests : IDisposable
     [InlineData("COPY none /", "COPY failed: file not found in build context or excluded by .dockerignore: stat none")]
     [InlineData("COPY one two /x", "must be a directory and end with a /")]
     [InlineData("COPY one", "COPY requires at least two arguments")]
-    [InlineData("COPY https://example.org/x /", "COPY takes no addresses")]
+    [InlineData("COPY https://example.org/x /", "COPY does not accept URLs")]
     [InlineData("ADD --keep-git-dir https://example.org/x.git#main /", "write RUN git clone")]
-    [InlineData("ADD --checksum=sha256:00 one /", "is for one address")]
+    [InlineData("ADD --checksum=sha256:00 one /", "is for a single URL")]
     [InlineData("COPY --chmod=rwx one /", "write it as 755")]
     public void Says_what_is_wrong(string line, string reason) =>
         Assert.Contains(reason, Assert.Throws<RuntimeException>(() => Write(line)).Message, StringComparison.Ordinal);

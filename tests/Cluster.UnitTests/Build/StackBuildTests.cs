@@ -84,7 +84,7 @@ public sealed class StackBuildTests : IAsyncLifetime
     {
         CliResult result = await DeployFileAsync(
             "services: {web: {build: {context: web, secrets: [a]}}}\nsecrets: {a: {external: true}}");
-        Assert.Contains("never gives out the external secret a", result.Error, StringComparison.Ordinal);
+        Assert.Contains("never reveals the external secret a", result.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class StackBuildTests : IAsyncLifetime
     [InlineData("build: {context: web, additional_contexts: [a=service:web]}", "does not need this one first")]
     [InlineData("image: a, pull_policy: build, build: {context: web, additional_contexts: [a=service:b]}", "'b' must")]
     [InlineData("build: {context: web, additional_contexts: {a: 'https://example.org'}}", "must be a directory")]
-    [InlineData("build: nowhere", "there is no directory")]
+    [InlineData("build: nowhere", "no such directory")]
     [InlineData("build: .", "Dockerfile (build.dockerfile)")]
     [InlineData("build: 'https://example.org/a.git'", "clone it")]
     public async Task Deploys_nothing_when_a_build_fails(string keys, string expected)

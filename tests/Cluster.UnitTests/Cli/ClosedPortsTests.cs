@@ -47,7 +47,7 @@ public sealed class ClosedPortsTests : IAsyncLifetime
             if (earlier == 3 && !isKept) w1.TcpPorts.Clear();
         };
         CliResult result = await _daemon.RunAsync(["service", .. arguments]);
-        string warning = isKept ? "warning: port 8080 on w1 answers with another program: stop that program, or publish another port\n" : "";
+        string warning = isKept ? "warning: port 8080 on w1 is served by another program: stop that program, or publish another port\n" : "";
         Assert.Equal(0, result.ExitCode);
         Assert.EndsWith("verify: service web converged\n" + warning, result.Error, StringComparison.Ordinal);
     }

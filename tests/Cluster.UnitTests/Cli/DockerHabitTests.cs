@@ -32,13 +32,13 @@ public sealed class DockerHabitTests : IAsyncLifetime
     {
         Assert.Equal(await _daemon.OkAsync("service", "create", "--help"), await _daemon.OkAsync("help", "service", "create"));
         Assert.Equal(await _daemon.OkAsync("--help"), await _daemon.OkAsync("help"));
-        Assert.Contains("'servcie' is not known here", await _daemon.FailAsync("help", "servcie"), StringComparison.Ordinal);
-        Assert.Contains("'servcie' is not known here", await _daemon.FailAsync("servcie", "--help"), StringComparison.Ordinal);
+        Assert.Contains("unknown command 'servcie'", await _daemon.FailAsync("help", "servcie"), StringComparison.Ordinal);
+        Assert.Contains("unknown command 'servcie'", await _daemon.FailAsync("servcie", "--help"), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("backup", "restore", "--identity <", "age-keygen")]
-    [InlineData("context", "create", "--identity <", "wrote")]
+    [InlineData("context", "create", "--identity <", "written by")]
     [InlineData("context", "create", "--host <", "in the file")]
     public async Task Help_lists_a_flag_once_with_the_meaning_that_it_has_there(string noun, string verb, string flag, string meaning)
     {
@@ -155,7 +155,7 @@ public sealed class DockerHabitTests : IAsyncLifetime
     {
         _daemon.Control.Tasks.Clear();
         CliResult result = await _daemon.RunAsync("node", "update", "--name", "old", "--availability", "drain", "--wait", "w1");
-        Assert.Equal((0, "w1\n", "old is empty\n"), (result.ExitCode, result.Output, result.Error));
+        Assert.Equal((0, "w1\n", "old is drained\n"), (result.ExitCode, result.Output, result.Error));
     }
 
     [Fact]
@@ -163,8 +163,8 @@ public sealed class DockerHabitTests : IAsyncLifetime
     {
         _daemon.Control.Tasks.Clear();
         CliResult result = await _daemon.RunAsync("node", "update", "--availability", "drain", "--wait", "w1");
-        Assert.Equal((0, "w1\n", "w1 is empty\n"), (result.ExitCode, result.Output, result.Error));
-        Assert.Contains("give --availability drain with it", await _daemon.FailAsync("node", "update", "--wait", "w1"), StringComparison.Ordinal);
+        Assert.Equal((0, "w1\n", "w1 is drained\n"), (result.ExitCode, result.Output, result.Error));
+        Assert.Contains("requires --availability drain", await _daemon.FailAsync("node", "update", "--wait", "w1"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class EventsCommandTests : IAsyncLifetime
         Assert.Contains("node=w1, state.new=running", lines[1], StringComparison.Ordinal);
         Assert.EndsWith("by=orchestrator)", lines[1], StringComparison.Ordinal);
         Assert.Equal($"2026-01-02T03:04:05.0000000Z stack update {Records.ServiceId} (name=app, removing=true, by=ben)", lines[2]);
-        Assert.Contains("no longer kept", result.Error, StringComparison.Ordinal);
+        Assert.Contains("no longer retained", result.Error, StringComparison.Ordinal);
         Assert.True(_daemon.Watch.Asked!.WithPrevious);
         Assert.True(_daemon.Watch.Asked.UntilTicks > _daemon.Watch.Asked.SinceTicks);
     }

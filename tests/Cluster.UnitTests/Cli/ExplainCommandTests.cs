@@ -31,10 +31,10 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     {
         string text = await _daemon.OkAsync("explain", "--nodes", "web");
         string[] lines = text.Split('\n');
-        Assert.Equal("service web: 1 of 2 tasks run", lines[0]);
+        Assert.Equal("service web: 1 of 2 tasks running", lines[0]);
         Assert.Contains("web.2: pending", lines[1], StringComparison.Ordinal);
         Assert.EndsWith("no suitable node (no disk on 1 node)", lines[1], StringComparison.Ordinal);
-        Assert.Equal("1 of 2 nodes can take one more task: m1", lines[2]);
+        Assert.Equal("1 of 2 nodes can run one more task: m1", lines[2]);
         Assert.Matches("^constraint node.labels.disk==ssd +1 +w1: it has no such label +label it$", lines[4]);
         Assert.Matches("^m1 +1 +fits$", lines[6]);
         Assert.Matches("^w1 +0 +constraint node.labels.disk==ssd: it has no such label$", lines[7]);
@@ -44,7 +44,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     public async Task Counts_a_task_and_its_successor_once()
     {
         _daemon.Control.Tasks.Add(Records.Task(3, 1, TaskState.Starting));
-        Assert.StartsWith("service web: 1 of 2 tasks run\n", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
+        Assert.StartsWith("service web: 1 of 2 tasks running\n", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,12 +56,12 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         foreach (Cluster.Api.V1.Node node in _daemon.Control.Nodes) node.Description.TcpPorts.Add(8080);
         Assert.DoesNotContain("answers", await ExplainAsync(), StringComparison.Ordinal); // the scheduler minds ports of single nodes
         port.Mode = PublishMode.Ingress;
-        const string Advice = "answers with another program: stop that program, or publish another port\n";
+        const string Advice = "is served by another program: stop that program, or publish another port\n";
         Assert.Contains($"\n  port 8080 on m1, w1 {Advice}", await ExplainAsync(), StringComparison.Ordinal);
         _daemon.Control.Nodes.Single(node => node.Id == Records.W1).Status.State = NodeState.Down;
         Assert.Contains($"\n  port 8080 on m1 {Advice}", await ExplainAsync(), StringComparison.Ordinal);
         _daemon.Control.Nodes.Single(node => node.Id == Records.M1).Manager.Address = "192.0.2.1:8080";
-        Assert.Contains("\n  port 8080 on m1 answers with clusterd itself: publish another port\n", await ExplainAsync(), StringComparison.Ordinal);
+        Assert.Contains("\n  port 8080 on m1 is served by clusterd itself: publish another port\n", await ExplainAsync(), StringComparison.Ordinal);
 
         Task<string> ExplainAsync() => _daemon.OkAsync("explain", "web");
     }
@@ -73,8 +73,8 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         moved.FormerNode = "m1";
         _daemon.Control.Claims.AddRange([Records.Claim("web", "data"), moved, Records.Claim("db", "other")]);
         Assert.EndsWith(
-            "\ndata of web.1 in volume data: on w1; web.1 runs only where it is\n"
-                + "data of web.1 in volume log: on w1; web.1 runs only where it is; m1 had it before\n",
+            "\ndata of web.1 in volume data: on w1; web.1 can run only on that node\n"
+                + "data of web.1 in volume log: on w1; web.1 can run only on that node; m1 had it before\n",
             await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
     }
 
@@ -83,10 +83,10 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     public async Task Says_that_other_nodes_are_for_more_replicas_where_a_service_has_data()
     {
         _daemon.Control.Tasks.RemoveAt(1);
-        Assert.Contains("1 of 2 nodes can take one more task: m1\n", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
+        Assert.Contains("1 of 2 nodes can run one more task: m1\n", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
         _daemon.Control.Claims.Add(Records.Claim("web", "data"));
         Assert.Contains(
-            "web.1 runs only where it is\nif you add a replica, 1 of 2 nodes can take it: m1\n",
+            "web.1 can run only on that node\nif you add a replica, 1 of 2 nodes can run it: m1\n",
             await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
     }
 
@@ -110,14 +110,14 @@ public sealed class ExplainCommandTests : IAsyncLifetime
 
     /// <summary>A node that could take no more tasks has nothing to do with a program that fails.</summary>
     [Theory]
-    [InlineData("task: non-zero exit (3)", 3, "failed 4 times in 2 minutes, exit code 3, next try in", "cluster service logs web")]
-    [InlineData("task: non-zero exit (139)", 139, "exit code 139 (signal 11), next try", "cluster service logs web")]
+    [InlineData("task: non-zero exit (3)", 3, "failed 4 times in 2 minutes, exit code 3, next attempt in", "cluster service logs web")]
+    [InlineData("task: non-zero exit (139)", 139, "exit code 139 (signal 11), next attempt", "cluster service logs web")]
     [InlineData(
         "task: non-zero exit (137): out of memory, the kernel killed it at its memory limit", 137,
         "exit code 137: out of memory, the kernel killed it at its memory limit, next", "cluster service update --limit-memory SIZE web")]
     [InlineData("unhealthy: connection refused", 137, "unhealthy: connection refused, next", "cluster service logs web")]
     [InlineData(
-        "No such image: lab/web:9 (docker.io: no DNS answer)", null, "could not start 4 times in 2 minutes, No such image: lab/web:9 (docker.io:",
+        "No such image: lab/web:9 (docker.io: no DNS response)", null, "could not start 4 times in 2 minutes, No such image: lab/web:9 (docker.io:",
         "cluster image load")]
     public async Task Says_why_a_task_fails_and_not_what_is_wrong_with_nodes(string error, int? exitCode, string expected, string command)
     {
@@ -130,7 +130,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         _daemon.Control.Tasks.AddRange([ended, next]);
         _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line(ended.Id, "its last words\n") } });
         string text = await _daemon.OkAsync("explain", "web");
-        Assert.StartsWith("service web: 0 of 1 tasks run\n  web.1: ", text, StringComparison.Ordinal);
+        Assert.StartsWith("service web: 0 of 1 tasks running\n  web.1: ", text, StringComparison.Ordinal);
         Assert.Contains(expected, text, StringComparison.Ordinal);
         Assert.Contains(command, text, StringComparison.Ordinal);
         Assert.Equal(exitCode is not null, text.Contains("\n      its last words\n", StringComparison.Ordinal));
@@ -146,7 +146,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         _daemon.Control.Tasks.Clear();
         _daemon.Control.Tasks.Add(starting);
         Assert.Equal(
-            "service web: 0 of 1 tasks run\n  web.1: started 5 minutes ago, not healthy yet: connection refused\n"
+            "service web: 0 of 1 tasks running\n  web.1: started 5 minutes ago, not healthy yet: connection refused\n"
                 + "    'cluster task exec web.1 COMMAND' runs a command in its container\n",
             await _daemon.OkAsync("explain", "web"));
     }
@@ -179,7 +179,8 @@ public sealed class ExplainCommandTests : IAsyncLifetime
 
     [Fact]
     public async Task Explains_the_service_of_a_task() =>
-        Assert.StartsWith("service web: 1 of 2 tasks run\n", await _daemon.OkAsync("explain", _daemon.Control.Tasks[1].Id), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "service web: 1 of 2 tasks running\n", await _daemon.OkAsync("explain", _daemon.Control.Tasks[1].Id), StringComparison.Ordinal);
 
     [Fact]
     public async Task Advises_a_label_for_the_node_with_the_data()
@@ -217,7 +218,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         _daemon.Control.Tasks.AddRange([older, tried, Records.Task(5, 1, TaskState.Running)]);
         _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line(tried.Id, "its last words\n") } });
         string text = await _daemon.OkAsync("explain", "web");
-        Assert.Equal(isShown, text.Contains("it broke\n  web.1 printed last:\n      its last words\n", StringComparison.Ordinal));
+        Assert.Equal(isShown, text.Contains("it broke\n  last log lines of web.1:\n      its last words\n", StringComparison.Ordinal));
     }
 
     [Fact]

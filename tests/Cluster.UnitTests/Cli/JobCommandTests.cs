@@ -33,7 +33,7 @@ public sealed class JobCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("--timezone is for a job with --schedule", "--mode", "global-job", "--timezone", "UTC")]
+    [InlineData("--timezone requires --schedule", "--mode", "global-job", "--timezone", "UTC")]
     [InlineData("max concurrent is for mode replicated-job, not for replicated", "--max-concurrent", "2")]
     [InlineData("a schedule is only for jobs", "--schedule", "@daily")]
     [InlineData("leave out the update and rollback policies", "--mode", "replicated-job", "--update-parallelism", "2")]

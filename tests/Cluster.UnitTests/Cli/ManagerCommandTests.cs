@@ -98,7 +98,7 @@ public sealed class ManagerCommandTests : IAsyncLifetime
         Assert.Contains("works only on the local machine", (await CliResult.OfAsync(Environment, "image", "ls")).Error, StringComparison.Ordinal);
         Assert.Equal("edge\n", await ContextAsync("rm", "edge"));
         Assert.Equal("default\nlab\n", await ContextAsync("ls", "-q"));
-        Assert.Contains("no context edge", await ContextAsync("use", "edge"), StringComparison.Ordinal);
+        Assert.Contains("no such context: edge", await ContextAsync("use", "edge"), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -74,7 +74,7 @@ public sealed class NetworkCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("--driver 'macvlan' is not known: overlay makes a network of the cluster, bridge one of this machine", "-d", "macvlan", "front")]
+    [InlineData("unknown --driver 'macvlan': overlay creates a cluster network, bridge a local one", "-d", "macvlan", "front")]
     [InlineData("network front: encrypted is for overlay networks", "-d", "bridge", "-o", "encrypted", "front")]
     [InlineData("--subnet '10.5.0.1/16' is not a subnet", "--subnet", "10.5.0.1/16", "front")]
     [InlineData("subnet 10.5.0.0/30 is not allowed: from /8 to /29", "--subnet", "10.5.0.0/30", "front")]
@@ -87,10 +87,10 @@ public sealed class NetworkCommandTests : IAsyncLifetime
     [InlineData("--ip-range '10.5.0.1/16' is not a subnet", "--ip-range", "10.5.0.1/16", "front")]
     [InlineData("--aux-address '10.5.0.1' is not a name and an address", "--aux-address", "10.5.0.1", "front")]
     [InlineData("gateway 10.5.0.1 needs a subnet", "--gateway", "10.5.0.1", "front")]
-    [InlineData("the option 'vxlan' is not known", "--opt", "vxlan=1", "front")]
-    [InlineData("--ingress is not built yet: the cluster creates the ingress network itself", "--ingress", "front")]
+    [InlineData("unknown option 'vxlan'", "--opt", "vxlan=1", "front")]
+    [InlineData("--ingress is not implemented: the cluster creates the ingress network itself", "--ingress", "front")]
     [InlineData("gateway fd00:1::1 is not allowed: only an IPv4 address", "--ipv6", "--subnet", "fd00:1::/64", "--gateway", "fd00:1::1", "front")]
-    [InlineData("--config-only is not built yet", "front", "--config-only")]
+    [InlineData("--config-only is not implemented", "front", "--config-only")]
     public async Task Refuses_what_makes_no_sense_and_what_is_not_built(string reason, params string[] arguments)
     {
         Assert.Contains(reason, await _daemon.FailAsync(["network", "create", .. arguments]), StringComparison.Ordinal);
@@ -100,12 +100,12 @@ public sealed class NetworkCommandTests : IAsyncLifetime
     [Fact]
     public async Task Verifies_the_networks_of_this_node()
     {
-        Assert.Equal("Nothing differs: this node's kernel is configured correctly.\n", await _daemon.OkAsync("network", "verify"));
+        Assert.Equal("No differences found: this node's kernel is configured correctly.\n", await _daemon.OkAsync("network", "verify"));
         _daemon.Node.NetworkDifferences.Add("was missing: node: table ip cluster_mesh");
-        Assert.Equal("was missing: node: table ip cluster_mesh\n1 difference was mended.\n", await _daemon.OkAsync("network", "verify"));
+        Assert.Equal("was missing: node: table ip cluster_mesh\n1 difference was repaired.\n", await _daemon.OkAsync("network", "verify"));
         _daemon.Node.NetworkDifferences[0] = "in the way: table ip filter: chain FORWARD";
         Assert.EndsWith(
-            "FORWARD\nNothing else differs. This node cannot remove these obstacles itself.\n", await _daemon.OkAsync("network", "verify"),
+            "FORWARD\nNo other differences found. This node cannot remove these obstacles itself.\n", await _daemon.OkAsync("network", "verify"),
             StringComparison.Ordinal);
     }
 
@@ -180,7 +180,7 @@ public sealed class NetworkCommandTests : IAsyncLifetime
         AddNetwork("free", 2);
         AddNetwork("zone", 3);
         _daemon.Control.Networks.Add(new Cluster.Api.V1.Network(Records.Network("ingress")) { Id = "00000000000000000000000n4", Ingress = true });
-        Assert.Contains("the prompt got no answer", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
+        Assert.Contains("no confirmation was given", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
         _daemon.Input = "n\n";
         Assert.Contains("Continue? [y/N] cluster: nothing was removed", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
         Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "label=colour"));

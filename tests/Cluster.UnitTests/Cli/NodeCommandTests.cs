@@ -41,7 +41,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         Assert.Equal($"{Records.M1}\n{Records.W1}\n", await _daemon.OkAsync("node", "ls", "-q"));
         Assert.Contains("\"Hostname\":\"w1\"", await _daemon.OkAsync("node", "ls", "--format", "json"), StringComparison.Ordinal);
         Assert.Contains(
-            "there is no field 'Nope'; fields are ID, Self",
+            "unknown field 'Nope'; fields are ID, Self",
             await _daemon.FailAsync("node", "ls", "--format", "{{.Nope}}"),
             StringComparison.Ordinal);
     }
@@ -59,7 +59,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         Assert.Equal(hosts, await _daemon.OkAsync("node", "ls", "--filter", filter, "--format", "{{.Hostname}}"));
 
     [Theory]
-    [InlineData("colour=red", "'colour' is not known; keys are id, name")]
+    [InlineData("colour=red", "unknown key 'colour'; keys are id, name")]
     [InlineData("name", "is not key=value")]
     [InlineData("role=boss", "you can use worker, manager")]
     public async Task Refuses_unknown_filters(string filter, string error) =>
@@ -255,7 +255,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         CliResult result = await _daemon.RunAsync("node", "rm", "w1");
         Assert.Equal((0, "w1\n"), (result.ExitCode, result.Output));
         Assert.Equal(
-            "data of service db (volume data) stays on the disk of w1: its tasks wait until this machine joins again as w1\n"
+            "data of service db (volume data) stays on the disk of w1: its tasks wait until the machine rejoins as w1\n"
                 + "'cluster service update --release-volumes SERVICE' starts them elsewhere without that data\n"
                 + "the labels of w1 are removed with it; if the machine joins again, add them with:\n"
                 + "  cluster node update --label-add disk=ssd w1\n",
@@ -265,7 +265,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
     [Fact]
     public async Task Says_which_labels_a_machine_lacks_that_has_joined_again()
     {
-        Assert.Contains("has lost its labels", (await _daemon.RunAsync("node", "leave", "-f")).Error, StringComparison.Ordinal);
+        Assert.Contains("loses its labels", (await _daemon.RunAsync("node", "leave", "-f")).Error, StringComparison.Ordinal);
         Cluster.Api.V1.Node old = Records.Node("0000000000000000000000w11", "w1-2");
         (old.Status.State, old.Spec.Labels["rack"]) = (NodeState.Down, "Bob's rack");
         _daemon.Control.Nodes.Add(old);

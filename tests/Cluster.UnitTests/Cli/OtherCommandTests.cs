@@ -107,11 +107,11 @@ public sealed class OtherCommandTests : IAsyncLifetime
             TaskId = _daemon.Control.Tasks[0].Id, MemoryBytes = 32_000_000, MemoryLimitBytes = 64_000_000, ReceivedBytes = 1_500, Processes = 3,
         };
         _daemon.Usage.Nodes.Add(new NodeUsage { NodeId = Records.W1, Tasks = { usage } });
-        _daemon.Usage.Nodes.Add(new NodeUsage { NodeId = "w2", Error = "it does not answer" });
+        _daemon.Usage.Nodes.Add(new NodeUsage { NodeId = "w2", Error = "it does not respond" });
         CliResult result = await _daemon.RunAsync(
             "service", "stats", "--no-stream", "--format", "{{.Name}} {{.Node}} {{.CPUPerc}} {{.MemUsage}} {{.MemPerc}} {{.NetIO}} {{.PIDs}}", "web");
         Assert.Equal("web.1 w1 50.0% 32MB / 64MB 50.0% 1.5kB / 0B 3\n", result.Output);
-        Assert.Equal("node w2: it does not answer\n", result.Error);
+        Assert.Equal("node w2: it does not respond\n", result.Error);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class OtherCommandTests : IAsyncLifetime
         await File.WriteAllBytesAsync(file, archive);
         Assert.Equal("Loaded image: lab/web:1\n", await _daemon.OkAsync("image", "load", "-i", file));
         Assert.True(archive.AsSpan().SequenceEqual(_daemon.Images.Loaded));
-        Assert.Contains("there is no file", await _daemon.FailAsync("image", "load", "-i", "/nope"), StringComparison.Ordinal);
+        Assert.Contains("no such file", await _daemon.FailAsync("image", "load", "-i", "/nope"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -171,7 +171,7 @@ public sealed class OtherCommandTests : IAsyncLifetime
         // The kernel refuses to read there, as a broken disk does.
         Assert.NotEmpty(await _daemon.FailAsync("image", "load", "-i", "/proc/self/mem"));
         _daemon.IsInputTerminal = true;
-        Assert.Contains("name its file with -i", await _daemon.FailAsync("image", "load"), StringComparison.Ordinal);
+        Assert.Contains("use -i", await _daemon.FailAsync("image", "load"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -245,7 +245,7 @@ public sealed class OtherCommandTests : IAsyncLifetime
             _daemon.Images.Filter);
         await _daemon.OkAsync("image", "prune", "-f", "--filter", "label=a");
         Assert.Equal(new ImageFilter { Labels = { "a" } }, _daemon.Images.Filter);
-        Assert.Contains("'reference' is not known", await _daemon.FailAsync("image", "prune", "--filter", "reference=a"), StringComparison.Ordinal);
+        Assert.Contains("unknown key 'reference'", await _daemon.FailAsync("image", "prune", "--filter", "reference=a"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -334,29 +334,29 @@ public sealed class OtherCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("service update --replica 2 web", "flag --replica is not known: do you mean --replicas?")]
-    [InlineData("service update --env A=b web", "flag --env is not known: do you mean --env-add?")]
-    [InlineData("service update --wrong 2 web", "flag --wrong is not known;")]
+    [InlineData("service update --replica 2 web", "unknown flag --replica: did you mean --replicas?")]
+    [InlineData("service update --env A=b web", "unknown flag --env: did you mean --env-add?")]
+    [InlineData("service update --wrong 2 web", "unknown flag --wrong;")]
     public async Task Names_the_flag_that_is_unknown_and_not_its_value(string line, string expected) =>
         Assert.Contains(expected, await _daemon.FailAsync(line.Split(' ')), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("service lss", "'lss' is not known here: do you mean ls?; see 'cluster service --help'")]
-    [InlineData("servcie ls", "'servcie' is not known here: do you mean service?; see 'cluster --help'")]
-    [InlineData("service paint", "'paint' is not known here; see 'cluster service --help'")]
-    [InlineData("service create --replcas 2 web", "flag --replcas is not known: do you mean --replicas?; see 'cluster service create --help'")]
+    [InlineData("service lss", "unknown command 'lss': did you mean ls?; see 'cluster service --help'")]
+    [InlineData("servcie ls", "unknown command 'servcie': did you mean service?; see 'cluster --help'")]
+    [InlineData("service paint", "unknown command 'paint'; see 'cluster service --help'")]
+    [InlineData("service create --replcas 2 web", "unknown flag --replcas: did you mean --replicas?; see 'cluster service create --help'")]
     public async Task Names_what_was_meant_by_a_typing_mistake(string line, string answer) =>
         Assert.Equal($"cluster: {answer}\n", await _daemon.FailAsync(line.Split(' ')));
 
     [Theory]
-    [InlineData("swarm init --advertise-addr eth0", "'swarm init' is 'cluster node init' here")]
-    [InlineData("swarm", "'swarm' is 'cluster node' here")]
-    [InlineData("compose up -d", "'compose up' is 'cluster stack deploy' here")]
-    [InlineData("build .", "'build' is 'cluster image build' here")]
-    [InlineData("push nginx", "'push' is 'cluster image push' here")]
-    [InlineData("pull nginx", "'pull' is 'cluster image pull' here")]
-    [InlineData("history nginx", "'history' is 'cluster image history' here")]
-    [InlineData("service exec web", "'exec' is not known here")]
+    [InlineData("swarm init --advertise-addr eth0", "unknown command 'swarm init': use 'cluster node init'")]
+    [InlineData("swarm", "unknown command 'swarm': use 'cluster node'")]
+    [InlineData("compose up -d", "unknown command 'compose up': use 'cluster stack deploy'")]
+    [InlineData("build .", "unknown command 'build': use 'cluster image build'")]
+    [InlineData("push nginx", "unknown command 'push': use 'cluster image push'")]
+    [InlineData("pull nginx", "unknown command 'pull': use 'cluster image pull'")]
+    [InlineData("history nginx", "unknown command 'history': use 'cluster image history'")]
+    [InlineData("service exec web", "unknown command 'exec'")]
     public async Task Says_what_dockers_words_are_here(string line, string answer) =>
         Assert.StartsWith($"cluster: {answer}", await _daemon.FailAsync(line.Split(' ')), StringComparison.Ordinal);
 

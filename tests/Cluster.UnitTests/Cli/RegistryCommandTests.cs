@@ -33,8 +33,8 @@ public sealed class RegistryCommandTests : IAsyncLifetime
     [InlineData("no PEM certificate", "registry", "login", "--ca-cert", "/etc/hostname", "registry.example.org")]
     [InlineData(
         "'/dev/null' is empty", "registry", "login", "--ca-cert", "/dev/null", "-u", "alice", "registry.example.org")]
-    [InlineData("needs no --username", "registry", "login", "--identity-token", "-u", "alice", "registry.example.org")]
-    [InlineData("'login' is 'cluster registry login' here", "login", "registry.example.org")]
+    [InlineData("cannot be combined with --username", "registry", "login", "--identity-token", "-u", "alice", "registry.example.org")]
+    [InlineData("unknown command 'login': use 'cluster registry login'", "login", "registry.example.org")]
     public async Task Refuses_what_is_no_login(string reason, params string[] arguments)
     {
         Assert.Contains(reason, await _daemon.FailAsync(arguments), StringComparison.Ordinal);

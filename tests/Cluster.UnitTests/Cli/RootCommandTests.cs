@@ -28,7 +28,7 @@ public sealed class RootCommandTests
         ];
 
         CliResult waited = await daemon.RunAsync(["node", "ca", .. flags]);
-        Assert.Equal((certificate.ExportCertificatePem() + "\n", "the cluster has its new root\n"), (waited.Output, waited.Error));
+        Assert.Equal((certificate.ExportCertificatePem() + "\n", "the root CA has been rotated\n"), (waited.Output, waited.Error));
         RotateRootRequest request = Assert.IsType<RotateRootRequest>(Assert.Single(daemon.Control.Changes));
         Assert.Equal(certificate.RawData, request.CertificateDer.ToByteArray());
         Assert.Equal(pair.ExportPkcs8PrivateKey(), request.KeyPkcs8.ToByteArray());

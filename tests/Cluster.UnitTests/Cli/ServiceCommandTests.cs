@@ -81,20 +81,20 @@ public sealed class ServiceCommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--update-delay: 'soon' is not a duration", "--update-delay=soon", "lab/web:1")]
-    [InlineData("--rollback-order: order 'x'", "--rollback-order=x", "lab/web:1")]
+    [InlineData("--rollback-order: unknown order 'x'", "--rollback-order=x", "lab/web:1")]
     [InlineData("rollback failure action", "--rollback-failure-action=rollback", "lab/web:1")]
     [InlineData("--health-retries and --no-healthcheck cannot be combined", "--no-healthcheck", "--health-retries", "2", "lab/web:1")]
     [InlineData("--network host and --network none cannot be combined", "--network", "host", "--network", "none", "lab/web:1")]
     [InlineData("network 'my' cannot be combined with network host", "--network", "host", "--network", "my", "lab/web:1")]
     [InlineData("nodes need it themselves", "-p", "published=2377,target=80,mode=host", "lab/web:1")]
-    [InlineData("'size' is not known; you can use source (src), target, uid, gid, mode", "--secret", "source=x,size=1", "lab/web:1")]
+    [InlineData("unknown option 'size'; you can use source (src), target, uid, gid, mode", "--secret", "source=x,size=1", "lab/web:1")]
     [InlineData("a global service runs one task on each node", "--mode", "global", "--replicas", "2", "lab/web:1")]
-    [InlineData("flag --colour is not known", "--colour", "red", "lab/web:1")]
+    [InlineData("unknown flag --colour", "--colour", "red", "lab/web:1")]
     [InlineData("--replicas 'many' is not a number", "--replicas", "many", "lab/web:1")]
     [InlineData("--timeout: 'soon' is not a duration", "--timeout", "soon", "lab/web:1")]
     [InlineData("Required argument", "--name", "web")]
     [InlineData("not a size", "--limit-memory", "x", "lab/web:1")]
-    [InlineData("no file '/nope'", "--env-file", "/nope", "lab/web:1")]
+    [InlineData("no such file '/nope'", "--env-file", "/nope", "lab/web:1")]
     [InlineData("service name 'a.b'", "--name", "a.b", "lab/web:1")]
     [InlineData("spread=node.labels.NAME", "--placement-pref", "x", "lab/web:1")]
     [InlineData("on-failure and none", "--restart-condition", "x", "lab/web:1")]
@@ -263,7 +263,7 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         };
         CliResult result = await _daemon.RunAsync("service", "create", flag, "--name", "web", "lab/web:1");
         Assert.Equal((0, Records.ServiceId + "\n"), (result.ExitCode, result.Output));
-        Assert.Matches("web.1: failed 5 times in 2 minutes, exit code 3, next try in [0-9]+ minutes\n    no such file: app.conf\n", result.Error);
+        Assert.Matches("web.1: failed 5 times in 2 minutes, exit code 3, next attempt in [0-9]+ minutes\n    no such file: app.conf\n", result.Error);
         Assert.Contains("'cluster service logs web' shows its full output\n", result.Error, StringComparison.Ordinal);
         Assert.Contains("Ctrl-C stops waiting", result.Error, StringComparison.Ordinal);
     }
@@ -276,7 +276,8 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         _daemon.Control.Tasks.AddRange(Loop(2));
         CliResult result = await _daemon.RunAsync("service", "ps", "web");
         Assert.DoesNotContain("app.conf", result.Output, StringComparison.Ordinal);
-        Assert.Matches("^web.1: failed 2 times in 2 minutes, exit code 3, next try in [0-9]+ minutes\n    no such file: app.conf\n", result.Error);
+        Assert.Matches(
+            "^web.1: failed 2 times in 2 minutes, exit code 3, next attempt in [0-9]+ minutes\n    no such file: app.conf\n", result.Error);
         Assert.Equal("", (await _daemon.RunAsync("service", "ps", "--format", "{{.Name}}", "web")).Error);
         Assert.Equal("", (await _daemon.RunAsync("service", "ps", "-q", "web")).Error);
     }
@@ -299,7 +300,7 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         _daemon.Control.OnService =
             _ => _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (1)"));
         Assert.EndsWith(
-            "cluster: task web.1 has ended (failed) and is not restarted: task: non-zero exit (1); 'cluster service logs web' may tell more\n",
+            "cluster: task web.1 has ended (failed) and is not restarted: task: non-zero exit (1); 'cluster service logs web' may show why\n",
             await _daemon.FailAsync("service", "create", "--name", "web", "--restart-condition", "none", "lab/web:1", "false"),
             StringComparison.Ordinal);
     }
@@ -313,7 +314,7 @@ public sealed class ServiceCommandTests : IAsyncLifetime
     {
         _daemon.Control.Services.Add(Records.Web());
         Assert.EndsWith(
-            "cluster: not done within 50ms; the cluster goes on with it: 'cluster service ps web' shows how far it is\n",
+            "cluster: timed out after 50ms; the cluster continues the operation: 'cluster service ps web' shows the progress\n",
             await _daemon.FailAsync(["service", command[0], "--timeout", "50ms", .. command[1..]]), StringComparison.Ordinal);
     }
 
@@ -325,7 +326,7 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         _daemon.Watch.OnWatch = interrupt.Cancel;
         CliResult result = await _daemon.RunAsync("service", "create", "--name", "web", "lab/web:1");
         Assert.Equal((130, Records.ServiceId + "\n"), (result.ExitCode, result.Output));
-        Assert.Equal("cluster: no longer waiting; the cluster goes on with it: 'cluster service ps web' shows how far it is\n", result.Error);
+        Assert.Equal("cluster: no longer waiting; the cluster continues the operation: 'cluster service ps web' shows the progress\n", result.Error);
     }
 
     [Fact]
@@ -355,7 +356,7 @@ public sealed class ServiceCommandTests : IAsyncLifetime
         _daemon.Control.Services.Add(Records.Web());
         string error = await _daemon.FailAsync("service", "rm", "--wait", "--timeout", "50ms", "web");
         Assert.Equal(
-            "cluster: not done within 50ms; the cluster goes on with stopping their tasks: 'cluster service ps web' shows what is left\n", error);
+            "cluster: timed out after 50ms; the cluster continues stopping their tasks: 'cluster service ps web' shows what is left\n", error);
         _daemon.Control.ServiceLingers = 2;
         Assert.Equal("web\n", await _daemon.OkAsync("service", "rm", "--wait", "web"));
         Assert.Empty(_daemon.Control.Services);

@@ -151,7 +151,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
     {
         _daemon.Control.FailNext(StatusCode.Aborted);
         _daemon.Control.OnService = service => service.Spec = Records.Web(9).Spec;
-        Assert.Contains("changed by somebody else", await _daemon.FailAsync("service", "rollback", "-d", "web"), StringComparison.Ordinal);
+        Assert.Contains("changed by another user", await _daemon.FailAsync("service", "rollback", "-d", "web"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
             service.Update = Status(UpdateState.Paused, "paused: task web.1 failed before it was ready: task: non-zero exit (3)");
         };
         string error = await _daemon.FailAsync("service", "update", "--force", "web");
-        Assert.Contains("web.1 printed last:\n    cannot open /etc/app.conf\n", error, StringComparison.Ordinal);
+        Assert.Contains("last log lines of web.1:\n    cannot open /etc/app.conf\n", error, StringComparison.Ordinal);
         Assert.Equal(1, error.Split("non-zero").Length - 1);
         Assert.Equal(LastLines.Count, _daemon.Logs.Asked!.Tail);
     }
@@ -302,7 +302,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
 
             await File.WriteAllTextAsync(file, """{"defaultAction": "SCMP_ACT_ALLOW", "syscall": []}""");
             Assert.Contains(
-                "seccomp profile: syscall: this is not known here; you can use ",
+                "seccomp profile: syscall: unknown key; you can use ",
                 await _daemon.FailAsync("service", "update", "--security-opt", "seccomp=" + file, "web"), StringComparison.Ordinal);
         }
         finally
@@ -316,7 +316,8 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
     {
         await _daemon.OkAsync("service", "rollback", "-d", "--to", "3", "web");
         Assert.Equal(3, Assert.IsType<RollbackServiceRequest>(Assert.Single(_daemon.Control.Changes)).Revision);
-        Assert.Contains("--to: revisions count from 1", await _daemon.FailAsync("service", "rollback", "--to", "0", "web"), StringComparison.Ordinal);
+        Assert.Contains(
+            "--to: revision numbers start at 1", await _daemon.FailAsync("service", "rollback", "--to", "0", "web"), StringComparison.Ordinal);
     }
 
     private static UpdateStatus Status(UpdateState state, string message) =>

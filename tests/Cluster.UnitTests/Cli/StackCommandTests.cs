@@ -69,7 +69,7 @@ public sealed class StackCommandTests : IAsyncLifetime
             "services:\n  web:\n    image: lab/web:1\n    user: \"$FROM_SHELL\"\n",
             await _daemon.OkAsync("stack", "config", "--skip-interpolation", "-c", ComposeFile));
         await File.WriteAllTextAsync(other, "services: {web: {imagee: lab/web:2}}");
-        Assert.Contains("do you mean image?", await _daemon.FailAsync("stack", "config", "-c", ComposeFile, "-c", other), StringComparison.Ordinal);
+        Assert.Contains("did you mean image?", await _daemon.FailAsync("stack", "config", "-c", ComposeFile, "-c", other), StringComparison.Ordinal);
     }
 
     /// <summary>So that it means the same where it is read again.</summary>
@@ -140,7 +140,7 @@ public sealed class StackCommandTests : IAsyncLifetime
         _daemon.Control.Nodes.Add(w1);
         CliResult result = await _daemon.RunAsync("stack", "deploy", "-c", ComposeFile, "app");
         Assert.EndsWith(
-            "converged\nwarning: port 8080 on w1 answers with another program: stop that program, or publish another port\n", result.Error,
+            "converged\nwarning: port 8080 on w1 is served by another program: stop that program, or publish another port\n", result.Error,
             StringComparison.Ordinal);
     }
 
@@ -156,7 +156,7 @@ public sealed class StackCommandTests : IAsyncLifetime
         string error = await _daemon.FailAsync(
             ["stack", command, "--timeout", "50ms", .. WithFile(arguments)]);
         Assert.EndsWith(
-            "cluster: not done within 50ms; the cluster goes on with it: 'cluster stack ps app' shows how far it is\n", error,
+            "cluster: timed out after 50ms; the cluster continues the operation: 'cluster stack ps app' shows the progress\n", error,
             StringComparison.Ordinal);
     }
 
@@ -172,15 +172,15 @@ public sealed class StackCommandTests : IAsyncLifetime
         Assert.Equal(1, result.ExitCode);
         Assert.EndsWith(
             "cluster: task app_web.1 has ended (failed) and is not restarted: task: non-zero exit (1); "
-                + "'cluster service logs app_web' may tell more\n",
+                + "'cluster service logs app_web' may show why\n",
             result.Error, StringComparison.Ordinal);
     }
 
     /// <summary>Before the second deployment there is nothing to go back to, and after a rollback nothing to take back.</summary>
     [Theory]
-    [InlineData(1, false, "'cluster service logs app_web' may tell more\n")]
-    [InlineData(2, true, "'cluster service logs app_web' may tell more\n")]
-    [InlineData(2, false, "'cluster service logs app_web' may tell more; 'cluster stack rollback app' rolls back the whole deployment\n")]
+    [InlineData(1, false, "'cluster service logs app_web' may show why\n")]
+    [InlineData(2, true, "'cluster service logs app_web' may show why\n")]
+    [InlineData(2, false, "'cluster service logs app_web' may show why; 'cluster stack rollback app' rolls back the whole deployment\n")]
     public async Task Names_the_way_back_when_a_deployment_fails(int revision, bool isRolledBack, string end)
     {
         await File.WriteAllTextAsync(ComposeFile, "services: {web: {image: lab/web:1}}");
@@ -249,7 +249,7 @@ public sealed class StackCommandTests : IAsyncLifetime
             await _daemon.OkAsync("stack", "history", "--format", "{{.Changes}}", "app"));
         CliResult result = await _daemon.RunAsync("stack", "rollback", "app");
         Assert.Equal(0, result.ExitCode);
-        Assert.StartsWith("nothing to take back", result.Error, StringComparison.Ordinal);
+        Assert.StartsWith("nothing to roll back", result.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("converged", result.Error, StringComparison.Ordinal);
     }
 
@@ -308,8 +308,8 @@ public sealed class StackCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("no Compose file is given", "app")]
-    [InlineData("there is no file 'nope.yml'", "-c", "nope.yml", "app")]
+    [InlineData("no Compose file specified", "app")]
+    [InlineData("no such file 'nope.yml'", "-c", "nope.yml", "app")]
     [InlineData("/dev/zero cannot be read: it is larger than 8 MiB", "-c", "/dev/zero", "app")]
     public async Task Refuses_in_one_line_before_anything_is_asked(string error, params string[] flags)
     {

@@ -100,7 +100,7 @@ public sealed class CommonHabitTests
 
     [Theory]
     [InlineData("user: '${UID:-}:${GID:-}'", "export UID")]
-    [InlineData("security_opt: ['label:user:USER']", "no label of SELinux")]
+    [InlineData("security_opt: ['label:user:USER']", "no SELinux labels")]
     [InlineData("deploy: {placement: {preferences: [{spread: node.id}]}}", "always spread over nodes")]
     [InlineData("healthcheck: {test: [CMD-SHELL, pg_isready, -U, postgres]}", "runs only 'pg_isready'")]
     public void Accepts_with_a_warning(string line, string warning)

@@ -8,9 +8,9 @@ public sealed class ComposeErrorTests
     private readonly ComposeDirectory _directory = new();
 
     [Theory]
-    [InlineData("prots: [80]", "services.web.prots: the key 'prots' is not known here: do you mean ports?; you can use build, cap_add, cap_drop, ")]
+    [InlineData("prots: [80]", "services.web.prots: unknown key 'prots': did you mean ports?; you can use build, cap_add, cap_drop, ")]
     [InlineData("devices: [fuse]", "services.web.devices[0]: device 'fuse' is not allowed: write PATH")]
-    [InlineData("security_opt: ['seccomp:mine.json']", "services.web.security_opt[0]: there is no file /srv/app/mine.json")]
+    [InlineData("security_opt: ['seccomp:mine.json']", "services.web.security_opt[0]: no such file /srv/app/mine.json")]
     [InlineData("security_opt: ['seccomp:{}']", "services.web.security_opt[0]: seccomp profile: defaultAction: it is missing: one of SCMP_ACT_ALLOW")]
     [InlineData(
         "deploy: {resources: {reservations: {devices: [{capabilities: [tpu]}]}}}",
@@ -25,31 +25,31 @@ public sealed class ComposeErrorTests
     [InlineData("gpus: some", "services.web.gpus: 'some' is not allowed: all")]
     [InlineData("deploy: {replicas: many}", "services.web.deploy.replicas: 'many' is not a whole number from 0")]
     [InlineData("deploy: {mode: global, replicas: 2}", "services.web.deploy.replicas: a global service runs one task on each node")]
-    [InlineData("depends_on: [wib]", "services.web.depends_on[0]: there is no service wib, or its profile is not enabled: do you mean web?")]
-    [InlineData("depends_on: {web: {condition: ready}}", "services.web.depends_on.web.condition: condition 'ready' is not known: you can use ")]
+    [InlineData("depends_on: [wib]", "services.web.depends_on[0]: there is no service wib, or its profile is not enabled: did you mean web?")]
+    [InlineData("depends_on: {web: {condition: ready}}", "services.web.depends_on.web.condition: unknown condition 'ready': you can use ")]
     [InlineData("depends_on: [web]", "services.web: service app_web cannot wait for itself")]
     [InlineData("shm_size: 999999999999999999p", "services.web.shm_size: '999999999999999999p' is too large a size")]
     [InlineData("depends_on: [web, web]", "services.web.depends_on[1]: service web is given twice")]
     [InlineData("env_file: \"a\\0b\"", "services.web.env_file: a path cannot have the character \\0 in it")]
-    [InlineData("deploy: {mode: globl}", "services.web.deploy.mode: mode 'globl' is not known: you can use replicated, global, ")]
-    [InlineData("deploy: {mode: replicated-job, x-cluster-schedule: {timezone: UTC}}", "services.web.deploy.x-cluster-schedule: there is no cron")]
+    [InlineData("deploy: {mode: globl}", "services.web.deploy.mode: unknown mode 'globl': you can use replicated, global, ")]
+    [InlineData("deploy: {mode: replicated-job, x-cluster-schedule: {timezone: UTC}}", "services.web.deploy.x-cluster-schedule: cron is required")]
     [InlineData(
         "deploy: {update_config: {order: start_first}}",
-        "services.web.deploy.update_config.order: order 'start_first' is not known: you can use stop-first and start-first")]
+        "services.web.deploy.update_config.order: unknown order 'start_first': you can use stop-first and start-first")]
     [InlineData("deploy: {resources: {limits: {memory: lots}}}", "services.web.deploy.resources.limits.memory: 'lots' is not a size")]
     [InlineData("deploy: {placement: {constraints: [node.rol==x]}}", "services.web: ")]
     [InlineData(
         "networks: [frnt]",
         "services.web.networks[0]: network 'frnt' is not declared under 'networks' at the top of the file: "
-            + "do you mean front? Declared are default, front")]
+            + "did you mean front? Declared: default, front")]
     [InlineData(
         "configs: [x]",
-        "services.web.configs[0]: config 'x' is not declared under 'configs' at the top of the file: there is nothing below 'configs'")]
-    [InlineData("x-cluster-drian: 1s", "services.web.x-cluster-drian: the key 'x-cluster-drian' is not known here: do you mean x-cluster-drain?")]
+        "services.web.configs[0]: config 'x' is not declared under 'configs' at the top of the file: 'configs' is empty")]
+    [InlineData("x-cluster-drian: 1s", "services.web.x-cluster-drian: unknown key 'x-cluster-drian': did you mean x-cluster-drain?")]
     [InlineData("configs: [{target: /x}]", "services.web.configs[0]: source is missing")]
     [InlineData(
-        "volumes: ['dat:/data']", "services.web.volumes[0]: volume 'dat' is not declared under 'volumes' at the top of the file: do you mean data?")]
-    [InlineData("volumes: ['data:/data:sometimes']", "services.web.volumes[0]: option 'sometimes' is not known: you can use ro, rw,")]
+        "volumes: ['dat:/data']", "services.web.volumes[0]: volume 'dat' is not declared under 'volumes' at the top of the file: did you mean data?")]
+    [InlineData("volumes: ['data:/data:sometimes']", "services.web.volumes[0]: unknown option 'sometimes': you can use ro, rw,")]
     [InlineData("volumes: [{type: nfs, target: /x}]", "services.web.volumes[0].type: 'nfs' is not allowed: volume, bind, tmpfs")]
     [InlineData("volumes: [{type: npipe, source: x, target: /x}]", "services.web.volumes[0].type: npipe is for Windows containers: write")]
     [InlineData("volumes: [{type: cluster, source: none, target: /x}]", "services.web.volumes[0].source: volume 'none' is not declared")]
@@ -60,12 +60,12 @@ public sealed class ComposeErrorTests
     [InlineData("ports: ['80x']", "services.web.ports[0]: '80x' is not a port")]
     [InlineData("ports: [{published: 80}]", "services.web.ports[0]: target is missing")]
     [InlineData("environment: [=x]", "services.web.environment[0]: environment variable '=x': the name is empty")]
-    [InlineData("env_file: no.env", "services.web.env_file: there is no file /srv/app/no.env")]
+    [InlineData("env_file: no.env", "services.web.env_file: no such file /srv/app/no.env")]
     [InlineData("command: echo 'x", "services.web.command: 'echo 'x' has a quote that is not closed")]
     [InlineData("healthcheck: {test: [curl, x]}", "services.web.healthcheck.test: a list begins with CMD")]
     [InlineData("healthcheck: {interval: 5}", "services.web.healthcheck.interval: '5' is not a duration")]
-    [InlineData("labels: text", "services.web.labels: this must be a map, and is a single value")]
-    [InlineData("hostname: [a]", "services.web.hostname: this must be a single value, and is a list")]
+    [InlineData("labels: text", "services.web.labels: this must be a map, but is a single value")]
+    [InlineData("hostname: [a]", "services.web.hostname: this must be a single value, but is a list")]
     [InlineData("tty: perhaps", "services.web.tty: 'perhaps' is not allowed: true or false")]
     [InlineData("user: ${WHO:?say who}", "services.web.user: the variable WHO is not set: say who")]
     [InlineData("user: costs ${5}",
@@ -84,15 +84,15 @@ public sealed class ComposeErrorTests
 
     [Theory]
     [InlineData("", "stack.yml:1:1: the file is empty")]
-    [InlineData("a: b: c", "stack.yml:1:5: this is not YAML: ")]
-    [InlineData("services:\n\tweb:", "stack.yml:2:1: this is not YAML: a tab cannot indent a line")]
-    [InlineData("a: [1, 2\nb: 3\n", "stack.yml:1:6: this is not YAML from here on: is a bracket, a brace or a quote not closed?")]
+    [InlineData("a: b: c", "stack.yml:1:5: invalid YAML: ")]
+    [InlineData("services:\n\tweb:", "stack.yml:2:1: invalid YAML: a tab cannot indent a line")]
+    [InlineData("a: [1, 2\nb: 3\n", "stack.yml:1:6: invalid YAML from here on: is a bracket, a brace or a quote not closed?")]
     [InlineData("version: '3'", "stack.yml:1:1: services: there are no services")]
-    [InlineData("include: [x.yml]\nservices: {a: {image: i}}", "stack.yml:1:11: include[0]: there is no file /srv/app/x.yml")]
+    [InlineData("include: [x.yml]\nservices: {a: {image: i}}", "stack.yml:1:11: include[0]: no such file /srv/app/x.yml")]
     [InlineData("services: {a: {}}", "stack.yml:1:12: services.a: image is missing")]
     [InlineData("services: {a: {image: i}}\nnetworks: {n: {driver: macvlan}}", "stack.yml:2:16: networks.n.driver: 'macvlan' is not allowed")]
     [InlineData(
-        "services: {a: {image: i}}\nnetworks: {n: {driver_opts: {x: 1}}}", "stack.yml:2:30: networks.n.driver_opts.x: the option 'x' is not known")]
+        "services: {a: {image: i}}\nnetworks: {n: {driver_opts: {x: 1}}}", "stack.yml:2:30: networks.n.driver_opts.x: unknown option 'x'")]
     [InlineData(
         "services: {a: {image: i}}\nnetworks: {n: {ipam: {config: [{gateway: 10.0.1.1}]}}}",
         "stack.yml:2:12: networks.n: gateway 10.0.1.1 needs a subnet")]
@@ -103,12 +103,12 @@ public sealed class ComposeErrorTests
         "services: {a: {image: i}}\nnetworks: {x: {external: true, name: n}, y: {name: n}}",
         "stack.yml:2:42: networks.y: network n is declared twice: give one of them another name")]
     [InlineData("services: {a: {image: i}}\nsecrets: {s: {}}", "stack.yml:2:11: secrets.s: give its content with file, environment or content")]
-    [InlineData("services: {a: {image: i}}\nsecrets: {s: {file: s.txt}}", "stack.yml:2:15: secrets.s.file: there is no file /srv/app/s.txt")]
+    [InlineData("services: {a: {image: i}}\nsecrets: {s: {file: s.txt}}", "stack.yml:2:15: secrets.s.file: no such file /srv/app/s.txt")]
     [InlineData(
         "services: {a: {image: i}}\nsecrets: {s: {environment: TOKEN}}", "stack.yml:2:15: secrets.s.environment: the variable TOKEN is not set")]
     [InlineData(
         "services: {a: {image: i}}\nsecrets: {s: {external: true, file: x}}",
-        "stack.yml:2:31: secrets.s.file: the key 'file' is not known here; you can use external, name")]
+        "stack.yml:2:31: secrets.s.file: unknown key 'file'; you can use external, name")]
     [InlineData("services: {a: {image: i}, a: {image: j}}", "stack.yml:1:27: the key 'a' is given twice, first in line 1")]
     [InlineData("services: {a: {image: i}, a.b: {image: j}}", "stack.yml:1:27: services.a.b: service name 'app_a.b' is not allowed")]
     public void Names_the_place_in_the_file(string text, string expected) =>

@@ -169,11 +169,11 @@ public sealed class DocumentTests
     }
 
     [Theory]
-    [InlineData("services: {a: {extends: bb}, b: {image: i}}", "stack.yml:1:16: services.a.extends: there is no service 'bb' here: do you mean b?")]
-    [InlineData("services: {a: {extends: {file: x.yml, service: a}}}", "stack.yml:1:26: services.a.extends.file: there is no file /srv/app/x.yml")]
-    [InlineData("include: bad.yml\nservices: {a: {image: i}}", "/srv/app/bad.yml:1:26: services.b.imag: the key 'imag' is not known here")]
+    [InlineData("services: {a: {extends: bb}, b: {image: i}}", "stack.yml:1:16: services.a.extends: there is no service 'bb' here: did you mean b?")]
+    [InlineData("services: {a: {extends: {file: x.yml, service: a}}}", "stack.yml:1:26: services.a.extends.file: no such file /srv/app/x.yml")]
+    [InlineData("include: bad.yml\nservices: {a: {image: i}}", "/srv/app/bad.yml:1:26: services.b.imag: unknown key 'imag'")]
     [InlineData("include: same.yml\nservices: {a: {image: i}}", "stack.yml:1:1: include: services.a is declared in /srv/app/same.yml, and here too")]
-    [InlineData("include: [{path: same.yml, env_file: x}]", "stack.yml:1:28: include[0].env_file: there is no file /srv/app/x")]
+    [InlineData("include: [{path: same.yml, env_file: x}]", "stack.yml:1:28: include[0].env_file: no such file /srv/app/x")]
     [InlineData("include: text.yml\nservices: {a: {image: i}}", "/srv/app/text.yml:1:1: this is not a Compose file")]
     public void Names_the_file_that_is_wrong(string text, string error)
     {

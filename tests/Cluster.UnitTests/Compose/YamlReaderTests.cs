@@ -49,7 +49,7 @@ public sealed class YamlReaderTests
     [InlineData("{[a]: b}", "a key must be a single value")]
     [InlineData("a: 1\n---\nb: 2", "a second document begins here")]
     [InlineData("- :", "a value is missing here")]
-    [InlineData("a: \"\\uD800\"", "this is not YAML: While scanning a quoted scalar")]
+    [InlineData("a: \"\\uD800\"", "invalid YAML: While scanning a quoted scalar")]
     [InlineData("<<: text", "<< takes a map or a list of maps")]
     public void Refuses_what_it_cannot_stand_for(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<YamlFormatException>(() => YamlReader.Read(text)).Message, StringComparison.Ordinal);

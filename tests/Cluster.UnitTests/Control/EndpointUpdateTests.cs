@@ -39,7 +39,7 @@ public sealed class EndpointUpdateTests
         ServiceId web = _scene.AddService("web", 1, s => Publishing(s, 8080));
         ServiceRecord before = Web(web);
         Assert.Contains(
-            "port 9090/tcp is taken by service api",
+            "port 9090/tcp is in use by service api",
             _scene.Refuses(t => ServiceCommands.Update(t, web, before.Meta.Version, Publishing(before.Spec, 9090))).Message,
             StringComparison.Ordinal);
     }
@@ -53,7 +53,7 @@ public sealed class EndpointUpdateTests
         ServiceId api = _scene.AddService("api", 1, s => Publishing(s, 8080));
         Finish(web);
         Assert.Contains(
-            "port 8080/tcp is taken by service api",
+            "port 8080/tcp is in use by service api",
             _scene.Refuses(t => ServiceCommands.Rollback(t, web, Web(web).Meta.Version)).Message,
             StringComparison.Ordinal);
         _scene.Do(t => ServiceCommands.Remove(t, api));
@@ -81,7 +81,7 @@ public sealed class EndpointUpdateTests
         _scene.Settle();
         Assert.Equal(UpdateState.Paused, Web(web).Update!.State);
         Assert.Contains(
-            "it cannot be rolled back: service web: port 8080/tcp is taken by service api", Web(web).Update!.Message, StringComparison.Ordinal);
+            "it cannot be rolled back: service web: port 8080/tcp is in use by service api", Web(web).Update!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

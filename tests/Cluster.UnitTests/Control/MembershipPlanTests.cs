@@ -72,7 +72,7 @@ public sealed class MembershipPlanTests
     [Fact]
     public void Is_logged_in_words()
     {
-        Assert.Equal("manager 0000000000000002 gets a vote", $"{new MembershipStep.Change(MembershipChange.AddVoter(new(2)))}");
+        Assert.Equal("manager 0000000000000002 becomes a voter", $"{new MembershipStep.Change(MembershipChange.AddVoter(new(2)))}");
         Assert.Equal("manager 0000000000000003 becomes the leader", $"{new MembershipStep.TransferLeadership(new(3))}");
         NodeId node = Manager("m2", 2);
         Assert.Equal($"node {node} is no longer manager 0000000000000002", $"{new MembershipStep.Release(node, 2)}");

@@ -108,7 +108,7 @@ public sealed class NetworkCommandsTests
     {
         Create("back");
         Assert.Contains("overlaps 10.0.1.0/24 of network back", Refused("front", "10.0.0.0/16").Message, StringComparison.Ordinal);
-        Assert.Contains("kept for published ports", Refused("front", "10.255.3.0/24").Message, StringComparison.Ordinal);
+        Assert.Contains("reserved for published ports", Refused("front", "10.255.3.0/24").Message, StringComparison.Ordinal);
         Assert.Equal(ErrorKind.AlreadyExists, Refused("back").Kind);
         Assert.Equal(ErrorKind.Invalid, Refused("-").Kind);
     }

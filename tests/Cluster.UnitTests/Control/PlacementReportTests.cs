@@ -28,7 +28,7 @@ public sealed class PlacementReportTests
         _scene.Update(db, spec => spec with { Replicas = 1, Placement = new() { Constraints = ["node.labels.db==true"] } });
         _scene.AgentsObey();
         Assert.StartsWith(
-            "no suitable node (its data in volume data are on a, which does not meet node.labels.db==true); ",
+            "no suitable node (its data in volume data is on a, which does not meet node.labels.db==true); ",
             _scene.CurrentOf(db)[0].Status.Error, StringComparison.Ordinal);
         Assert.Equal(["cluster node update --label-add db=true a"], Advice());
         _scene.SetState(home, NodeState.Down);
@@ -67,7 +67,7 @@ public sealed class PlacementReportTests
         _scene.Settle();
         FilterReason reason = Assert.Single(Assert.Single(Of(second)).Reasons);
         Assert.Equal("host port 8080/tcp", reason.Filter);
-        Assert.Contains("of first has it", reason.Detail, StringComparison.Ordinal);
+        Assert.Contains("of first uses it", reason.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class RegistryCommandsTests
     {
         Registry registry = new() { Name = "a.example.org", IsInsecure = isInsecure, User = user, Password = password };
         ClusterError error = _scene.Refuses(t => RegistryCommands.Set(t, registry));
-        Assert.Contains("before all managers run", error.Message, StringComparison.Ordinal);
+        Assert.Contains("until all managers run", error.Message, StringComparison.Ordinal);
         _scene.RaiseTo(FeatureLevels.Second);
         Assert.Equal(registry, _scene.Do(t => RegistryCommands.Set(t, registry)).Registries.Single());
         Assert.Equal(isInsecure, Set("a.example.org", "later").Registries.Single().IsInsecure);

@@ -123,7 +123,7 @@ public sealed class ScheduleTests
     [InlineData("H-5 * * * *", "", "cannot be read")]
     [InlineData("0 25 * * *", "", "Hours")]
     [InlineData("0 3 30 2 *", "", "never runs")]
-    [InlineData("0 3 * * *", "Europe/Berln", "is not known")]
+    [InlineData("0 3 * * *", "Europe/Berln", "unknown time zone")]
     public void Refuses_what_never_comes(string cron, string zone, string reason)
     {
         ServiceSpec spec = Spec(new JobSchedule { Cron = cron, TimeZone = zone });

@@ -39,7 +39,7 @@ public sealed class SecondLevelSpecTests
     {
         _scene.AddNode();
         ClusterError refusal = _scene.Refuses(t => ServiceCommands.Create(t, Specs[feature], _scene.Ids));
-        Assert.Matches($"{feature}.* before all managers run this version", refusal.Message);
+        Assert.Matches($"{feature}.* until all managers run this version", refusal.Message);
         _scene.RaiseTo(FeatureLevels.Second);
         ServiceId id = _scene.Do(t => ServiceCommands.Create(t, Specs[feature], _scene.Ids)).Id;
         _scene.Settle();

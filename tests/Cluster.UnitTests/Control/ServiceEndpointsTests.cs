@@ -53,7 +53,7 @@ public sealed class ServiceEndpointsTests
         Assert.Equal(driver, spec.LogDriver);
         ClusterError error = new ControlScene(featureLevel: FeatureLevels.First)
             .Refuses(t => ServiceChecks.Accept(t, spec));
-        Assert.Contains("before all managers run this version", error.Message, StringComparison.Ordinal);
+        Assert.Contains("until all managers run this version", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -113,12 +113,12 @@ public sealed class ServiceEndpointsTests
     {
         Create(s => Publishing(s, 8080) with { Name = "api" });
         Create(s => s with { Name = "log", Ports = [new(PortProtocol.Tcp, 80, 9090, PublishMode.Host)] });
-        Assert.Contains("port 8080/tcp is taken by service api:", Refused(s => Publishing(s, 8080)), StringComparison.Ordinal);
+        Assert.Contains("port 8080/tcp is in use by service api:", Refused(s => Publishing(s, 8080)), StringComparison.Ordinal);
         Assert.Contains(
-            "port 8080/tcp is taken by service api:",
+            "port 8080/tcp is in use by service api:",
             Refused(s => s with { Ports = [new(PortProtocol.Tcp, 80, 8080, PublishMode.Host)] }),
             StringComparison.Ordinal);
-        Assert.Contains("port 9090/tcp is taken by service log (mode host):", Refused(s => Publishing(s, 9090)), StringComparison.Ordinal);
+        Assert.Contains("port 9090/tcp is in use by service log (mode host):", Refused(s => Publishing(s, 9090)), StringComparison.Ordinal);
         Create(s => s with { Ports = [new(PortProtocol.Udp, 80, 8080, PublishMode.Ingress), new(PortProtocol.Tcp, 80, 9090, PublishMode.Host)] });
     }
 
@@ -130,7 +130,8 @@ public sealed class ServiceEndpointsTests
         _scene.AgentsObey();
         Assert.Equal(30000, _scene.CurrentOf(host).Single().HostPorts[0].PublishedPort);
         Assert.Contains(
-            "port 30000/tcp is taken by a task of service host on node w1 (mode host)", Refused(s => Publishing(s, 30000)), StringComparison.Ordinal);
+            "port 30000/tcp is in use by a task of service host on node w1 (mode host)", Refused(s => Publishing(s, 30000)),
+            StringComparison.Ordinal);
         Assert.Equal(30001, Create(s => Publishing(s, 0)).PublishedPorts[0].PublishedPort);
         _scene.Scale(host, 2);
         _scene.AgentsObey();
@@ -169,10 +170,10 @@ public sealed class ServiceEndpointsTests
     [Fact]
     public void Gives_nobody_the_port_of_overlay_networks()
     {
-        Assert.Contains("port 4789/tcp is taken by the nodes themselves", Refused(s => Publishing(s, 4789)), StringComparison.Ordinal);
+        Assert.Contains("port 4789/tcp is in use by the nodes themselves", Refused(s => Publishing(s, 4789)), StringComparison.Ordinal);
         _scene.Change(t => t.Put(t.Cluster! with { Spec = new ClusterSpec { Overlays = new OverlaySettings { DataPathPort = 30_000 } } }));
         Assert.Contains(
-            "port 30000/tcp is taken by the nodes themselves, for overlay networks", Refused(s => Publishing(s, 30000)), StringComparison.Ordinal);
+            "port 30000/tcp is in use by the nodes themselves, for overlay networks", Refused(s => Publishing(s, 30000)), StringComparison.Ordinal);
         Assert.Contains("for encrypted networks", Refused(s => Publishing(s, 30004)), StringComparison.Ordinal);
         Assert.Equal(30_005, Create(s => Publishing(s, 0)).PublishedPorts.Single().PublishedPort);
         Assert.Equal(4789, Create(s => Publishing(s, 4789) with { Name = "vxlan" }).PublishedPorts.Single().PublishedPort);

@@ -74,7 +74,7 @@ public sealed class TrialTests : UpdateTests
         Scene.Do(t => UpdateCommands.Abort(t, Web));
         Assert.Equal(old.Order(), Endpoints().Where(task => task.TakesConnections).Select(task => task.Id).Order());
         Assert.Contains(
-            "rolled back already", Scene.Refuses(t => UpdateCommands.Abort(t, Web)).Message, StringComparison.Ordinal);
+            "already being rolled back", Scene.Refuses(t => UpdateCommands.Abort(t, Web)).Message, StringComparison.Ordinal);
         Finish();
         Assert.Equal(old, Scene.CurrentOf(Web).Select(task => task.Id));
         Assert.Equal("rolled back: aborted on request", Service.Update!.Message);
@@ -312,7 +312,7 @@ public sealed class TrialTests : UpdateTests
     {
         ControlScene old = new(featureLevel: Cluster.Model.FeatureLevels.First);
         ServiceSpec spec = new() { Name = "web", Container = new ContainerSpec { Image = "web" }, Update = BlueGreen };
-        Assert.Contains("before all managers", old.Refuses(t => ServiceCommands.Create(t, spec, old.Ids)).Message,
+        Assert.Contains("until all managers", old.Refuses(t => ServiceCommands.Create(t, spec, old.Ids)).Message,
             StringComparison.Ordinal);
     }
 

@@ -78,7 +78,7 @@ public sealed class CsiNodeTests : IAsyncLifetime, IAsyncDisposable
 
         await _driver.DisposeAsync();
         await DriversAsync(0);
-        Assert.Equal("the driver test.csi does not answer", (await CallAsync(CsiCallKind.Create)).Error);
+        Assert.Equal("the driver test.csi does not respond", (await CallAsync(CsiCallKind.Create)).Error);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class CsiNodeTests : IAsyncLifetime, IAsyncDisposable
         await MountAsync();
         await TwiceAsync(CsiCallKind.Unmount);
         _number -= 3;
-        Assert.Equal("a newer call has overtaken this one", (await CallAsync(CsiCallKind.Mount)).Error);
+        Assert.Equal("a newer call has superseded this one", (await CallAsync(CsiCallKind.Mount)).Error);
         Assert.Equal(FakeStorage.Step.Attached, _storage.Disks.Values.Single().Nodes["w1"]);
     }
 

@@ -42,7 +42,8 @@ public sealed class CsiVolumeTests
         _csi.Run();
         Assert.Equal(["w1", "w2"], _csi.Running(driver));
         Assert.Equal(
-            "another node still has it: unmounting on w1 failed: busy", CsiAssignments.Of(Scene.State, Scene.CurrentOf(db).Single())[0].Obstacle);
+            "another node is still using it: unmounting on w1 failed: busy",
+            CsiAssignments.Of(Scene.State, Scene.CurrentOf(db).Single())[0].Obstacle);
 
         _csi.Fault = static _ => null;
         _csi.Run(TimeSpan.FromSeconds(5));
@@ -73,7 +74,7 @@ public sealed class CsiVolumeTests
         Scene.Advance(TimeSpan.FromDays(2));
         Assert.Contains("data: its sharing is none, and a task uses it on w1, which is down", _csi.Waiting(db), StringComparison.Ordinal);
         Assert.Equal(
-            "bring w1 back, or switch it off and run 'cluster node rm w1'",
+            "bring w1 back, or power it off and run 'cluster node rm w1'",
             PlacementReport.Of(Scene.State, Scene.State.GetService(db)!)[1].Reasons.Single().Remedy);
 
         _csi.Storage.Reboot("w1");
@@ -201,8 +202,8 @@ public sealed class CsiVolumeTests
         ControlScene old = new(featureLevel: FeatureLevels.First);
         NodeId node = old.AddNode();
         ServiceSpec db = new() { Name = "db", Container = new() { Image = "a", Mounts = [CsiScene.MountOf("data")] } };
-        Assert.Contains("before all managers run", old.Refuses(t => CsiVolumeCommands.Create(t, Data, old.Ids)).Message, StringComparison.Ordinal);
-        Assert.Contains("before all managers run", old.Refuses(t => ServiceCommands.Create(t, db, old.Ids)).Message, StringComparison.Ordinal);
+        Assert.Contains("until all managers run", old.Refuses(t => CsiVolumeCommands.Create(t, Data, old.Ids)).Message, StringComparison.Ordinal);
+        Assert.Contains("until all managers run", old.Refuses(t => ServiceCommands.Create(t, db, old.Ids)).Message, StringComparison.Ordinal);
         NodeDescription told = Scene.State.GetNode(_w1)!.Description;
         Assert.Empty(old.Do(t => Cluster.Control.Dispatcher.NodeStatusUpdates.MarkReady(t, node, told, "10.0.0.1")).Description.CsiDrivers);
     }

@@ -79,7 +79,7 @@ public sealed class AttachRoutesTests : IAsyncLifetime
 
         await using NetworkStream again = await ConnectAsync($"POST /exec/{id}/start HTTP/1.1", "{}");
         await ReadHeadAsync(again);
-        Assert.Contains("was run already", Encoding.UTF8.GetString(await ReadAllAsync(again)), StringComparison.Ordinal);
+        Assert.Contains("has already run", Encoding.UTF8.GetString(await ReadAllAsync(again)), StringComparison.Ordinal);
     }
 
     [Fact]

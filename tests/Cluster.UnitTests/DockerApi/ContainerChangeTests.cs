@@ -49,7 +49,7 @@ public sealed class ContainerChangeTests : IAsyncLifetime
         Assert.Equal((5, "0", 33554432), ((long?)host["CpuShares"], (string?)host["CpusetCpus"], (long?)host["MemoryReservation"]));
         Assert.Equal(68157440, (long?)host["MemorySwap"]);
         (string Field, string Reason)[] refused =
-            [("KernelMemory", "KernelMemory is not possible here"), ("MemorySwap", "less than the memory alone"),
+            [("KernelMemory", "KernelMemory is not supported"), ("MemorySwap", "less than the memory alone"),
                 ("Ulimits", "not supported")];
         foreach ((string field, string reason) in refused)
             Assert.Contains(

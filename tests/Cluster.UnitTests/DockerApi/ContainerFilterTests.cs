@@ -72,7 +72,7 @@ public sealed class ContainerFilterTests : IAsyncLifetime
     [InlineData("name")]
     [InlineData("publish")]
     public async Task Takes_few_of_what_takes_work(string key) => Assert.Equal(
-        (400, $"invalid filter '{key}': it may have 50 values"),
+        (400, $"invalid filter '{key}': at most 50 values are allowed"),
         await _docker.RefusedAsync(HttpMethod.Get, Path(key, [.. Enumerable.Repeat("80", 51)])));
 
     private static string Path(string key, params string[] values)

@@ -128,7 +128,7 @@ public sealed class ContainerRoutesTests : IAsyncLifetime
 
     [Theory]
     [InlineData(400, "cpu shares 1: you can use 2 to 262144", """{"Image":"lab/web:1","HostConfig":{"CpuShares":1}}""")]
-    [InlineData(400, "MacAddress is not possible here: it follows", """{"Image":"lab/web:1","MacAddress":"x"}""")]
+    [InlineData(400, "MacAddress is not supported: it is derived", """{"Image":"lab/web:1","MacAddress":"x"}""")]
     [InlineData(404, "No such image: lab/none:1", """{"Image":"lab/none:1"}""")]
     [InlineData(409, "is already in use by container", Nothing)]
     public async Task Says_why_not(int status, string reason, string body)

@@ -52,7 +52,7 @@ public sealed class DockerApiTests : IAsyncLifetime
     {
         (int status, string text) = await _docker.RefusedAsync(HttpMethod.Post, "/v1.41/containers/web/checkpoints", "{}");
         Assert.Equal(501, status);
-        Assert.StartsWith("POST /containers/web/checkpoints is not served here: this container operation is not supported; containers can be run",
+        Assert.StartsWith("POST /containers/web/checkpoints is not supported: this container operation is not supported; containers can be run",
             text, StringComparison.Ordinal);
     }
 

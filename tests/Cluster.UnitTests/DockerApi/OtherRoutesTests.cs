@@ -71,7 +71,7 @@ public sealed class OtherRoutesTests : IAsyncLifetime
         NetworkSpec spec = Assert.IsType<CreateNetworkRequest>(Assert.Single(Control.Changes)).Spec;
         Assert.Equal(("back", "10.9.0.0/24", true), (spec.Name, spec.Subnet, spec.Encrypted));
         Assert.Contains(
-            "Driver 'macvlan' is not known",
+            "unknown Driver 'macvlan'",
             (await _docker.RefusedAsync(HttpMethod.Post, "/networks/create", """{"Name":"x","Driver":"macvlan"}""")).Message,
             StringComparison.Ordinal);
         Assert.Equal("host", (string?)(await _docker.GetAsync("/networks/host?scope=swarm"))["Id"]);

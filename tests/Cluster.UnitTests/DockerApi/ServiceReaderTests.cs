@@ -83,7 +83,7 @@ public sealed class ServiceReaderTests
     [InlineData(
         """{"Name":"a","TaskTemplate":{"ContainerSpec":{"Privileges":{"CredentialSpec":{"File":"a"}}}}}""",
         "TaskTemplate.ContainerSpec.Privileges.Cred")]
-    [InlineData("""{"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":5}}}""", "TaskTemplate.ContainerSpec.Image: a string is needed")]
+    [InlineData("""{"Name":"a","TaskTemplate":{"ContainerSpec":{"Image":5}}}""", "TaskTemplate.ContainerSpec.Image: a string is required")]
     [InlineData(
         """{"Name":"a","TaskTemplate":{"ContainerSpec":{"Privileges":{"Seccomp":{"Mode":"custom"}}}}}""",
         "TaskTemplate.ContainerSpec.Privileges.Seccomp.Profile: a profile with Mode custom")]

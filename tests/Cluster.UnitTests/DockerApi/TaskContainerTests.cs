@@ -117,7 +117,7 @@ public sealed class TaskContainerTests : IAsyncLifetime
     {
         (int status, string message) = await _docker.RefusedAsync(HttpMethod.Post, $"/containers/{Name}/{verb}");
         Assert.Equal(409, status);
-        Assert.Contains("change the service", message, StringComparison.Ordinal);
+        Assert.Contains("update the service", message, StringComparison.Ordinal);
     }
 
     [Fact]

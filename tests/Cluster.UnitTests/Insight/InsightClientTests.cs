@@ -53,7 +53,7 @@ public sealed class InsightClientTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("top --since 25h", "nodes keep 24h")]
+    [InlineData("top --since 25h", "nodes keep metrics for 24h")]
     [InlineData("top --since 2999-01-01", "is not in the past")]
     [InlineData("top --node w1", "--node needs --since")]
     [InlineData("service stats --since 1h", "--since needs a SERVICE")]

@@ -53,11 +53,11 @@ public sealed class NodeQuestionTests
         Assert.Equal(
             [
                 "", "node n3 has no rule for 10.0.0.3:80, and drops the packets",
-                "node n4 does not tell its rules: it does not answer, or runs an older version",
-                "the tunnel leads to 192.0.2.5, which is the address of no node",
+                "node n4 did not report its rules: it does not respond, or runs an older version",
+                "the tunnel forwards to 192.0.2.5, which is not the address of any node",
             ],
             trace.Ways[0].Targets.Select(target => target.Problem));
-        Assert.StartsWith("no rule leads to web.1: ", Assert.Single(trace.Ways[0].Problems), StringComparison.Ordinal);
+        Assert.StartsWith("no rule forwards to web.1: ", Assert.Single(trace.Ways[0].Problems), StringComparison.Ordinal);
     }
 
     private static NodeQuestions Questions(Func<int, V1.NodeAnswer?> answer) => new(

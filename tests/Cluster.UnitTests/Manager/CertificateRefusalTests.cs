@@ -24,7 +24,7 @@ public sealed class CertificateRefusalTests
     [Theory]
     [InlineData("ended", Unproved, "the certificate is valid from")]
     [InlineData("not begun", Unproved, "the certificate is valid from")]
-    [InlineData("another key", Denied, "has another key now")]
+    [InlineData("another key", Denied, "has a different key")]
     [InlineData("worker", Denied, "is a worker")]
     [InlineData("no such node", Denied, "not part of this cluster")]
     [InlineData("another cluster", Unproved, "the certificate belongs to cluster")]
@@ -116,7 +116,7 @@ public sealed class CertificateRefusalTests
         using CertificateForge forge = new(manager);
         X509Certificate2 ofOthers = forge.Make("another key");
         await using RpcChannel node = manager.Connect(asleep), stranger = manager.Connect(ofOthers);
-        await RefusesAsync(Denied, "has another key now", () => RunningManager.CallAsNodeAsync(stranger));
+        await RefusesAsync(Denied, "has a different key", () => RunningManager.CallAsNodeAsync(stranger));
         await RunningManager.CallAsNodeAsync(node);
 
         clock.Ahead = TimeSpan.FromDays(100);

@@ -137,7 +137,7 @@ public sealed class ExecTests : IAsyncLifetime
     {
         await _leader.CreateServiceAsync("web", NodeDaemon.NextRequest(), replicas: 1);
         Assert.Contains("no such task: nobody", (await RefusalAsync("nobody", "sh")).Detail, StringComparison.Ordinal);
-        Assert.Matches("^task web.1 is not running, it is [a-z]+: 'cluster explain web' says why$", (await RefusalAsync("web.1", "sh")).Detail);
+        Assert.Matches("^task web.1 is not running, it is [a-z]+: 'cluster explain web' shows why$", (await RefusalAsync("web.1", "sh")).Detail);
         Assert.Contains("command: none is given", (await RefusalAsync("web.1")).Detail, StringComparison.Ordinal);
         await using RpcChannel reader = _leader.Connect(await _leader.IssueUserAsync("bob", UserRole.Reader));
         using AsyncDuplexStreamingCall<ExecInput, ExecOutput> call = new Exec.ExecClient(reader).Run(cancellationToken: Ct);

@@ -112,13 +112,13 @@ public sealed class ImpersonationTests : IAsyncLifetime
             }
         });
         Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
-        Assert.Contains("is no time", error.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("is not a valid time", error.Status.Detail, StringComparison.Ordinal);
 
         // Nor does another manager's report of it end the leader.
         ReportSessionsRequest report =
             new() { Sessions = { new SessionState { NodeId = Id, ClockSkewTicks = ticks == -1 ? long.MaxValue : ticks } } };
         error = await Assert.ThrowsAsync<RpcException>(async () => await new Managers.ManagersClient(_admin).ReportSessionsAsync(report));
-        Assert.Contains("is no distance of clocks", error.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("is not a valid clock skew", error.Status.Detail, StringComparison.Ordinal);
         Assert.All(await _manager.NodesAsync(), node => Assert.Equal(0, node.Status.ClockSkewTicks));
     }
 

@@ -137,7 +137,7 @@ public sealed class LimitTests : IAsyncLifetime
             [.. Enumerable.Range(0, 1_001).Select(i => ProtocolMethods.Begin(i % 2 == 0 ? first : second, "grpc.health.v1.Health", "Check"))];
         RpcException error = await Assert.ThrowsAsync<RpcException>(async () => await await Task.WhenAny(calls.Select(call => call.ResponseAsync)));
         Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
-        Assert.Matches("^node [0-9a-z]{25} has 1000 calls open at this server, which is the limit: end some", error.Status.Detail);
+        Assert.Matches("^node [0-9a-z]{25} has 1000 calls open at this server, which is the limit: close some", error.Status.Detail);
         Assert.NotEmpty((await new ControlClient(_channel).ListNodesAsync(new ListNodesRequest())).Nodes);
         calls.ForEach(call => call.Dispose());
     }

@@ -64,7 +64,7 @@ public sealed class QuorumRefusalTests
         await using RunningManager second = await first.AddAsync();
         await using RpcChannel channel = first.Connect(second.ManagerCertificate);
         string[] before = [.. (await first.NodesAsync()).Select(node => $"{node.Id} {node.Manager}")];
-        await SaysAsync(StatusCode.InvalidArgument, "0 is no member", () => AnnounceAsync(channel, 0, second.Address.ToString()));
+        await SaysAsync(StatusCode.InvalidArgument, "0 is not a valid member", () => AnnounceAsync(channel, 0, second.Address.ToString()));
         await SaysAsync(StatusCode.InvalidArgument, "'nowhere' is not host:port", () => AnnounceAsync(channel, second.RaftMemberId, "nowhere"));
         await SaysAsync(StatusCode.InvalidArgument, "'a b:c' is not host:port", () => AnnounceAsync(channel, second.RaftMemberId, "a b:c"));
         await SaysAsync(

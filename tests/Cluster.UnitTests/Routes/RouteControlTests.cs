@@ -53,9 +53,9 @@ public sealed class RouteControlTests
     }
 
     [Theory]
-    [InlineData("a.org/api", "a.org/api,port=81", "is taken by service first")]
-    [InlineData("a.org/api", "a.org,tls=passthrough", "is taken by service first")]
-    [InlineData("tcp:5432", "tcp:5432", "is taken by service first")]
+    [InlineData("a.org/api", "a.org/api,port=81", "is already used by service first")]
+    [InlineData("a.org/api", "a.org,tls=passthrough", "is already used by service first")]
+    [InlineData("tcp:5432", "tcp:5432", "is already used by service first")]
     [InlineData("a.org", "tcp:2377", "the nodes use")]
     [InlineData("a.org", "b.org,cert=missing", "needs secret missing")]
     public void Refuses_a_route_that_cannot_work(string first, string second, string reason)
@@ -106,10 +106,10 @@ public sealed class RouteControlTests
     public void Needs_the_second_feature_level()
     {
         ControlScene old = new(featureLevel: FeatureLevels.First);
-        Assert.Contains("before all managers", Refusal(old, spec => Routed(spec, "a.org")), StringComparison.Ordinal);
+        Assert.Contains("until all managers", Refusal(old, spec => Routed(spec, "a.org")), StringComparison.Ordinal);
         ClusterError error =
             old.Refuses(t => RouteCommands.Configure(t, settings => settings with { AcmeEmail = "a@a.org" }));
-        Assert.Contains("before all managers", error.Message, StringComparison.Ordinal);
+        Assert.Contains("until all managers", error.Message, StringComparison.Ordinal);
     }
 
     private static string Refusal(ControlScene scene, Func<ServiceSpec, ServiceSpec> change) => scene.Refuses(

@@ -33,7 +33,7 @@ public sealed class RouteSyntaxTests
     [InlineData("a.org,response-header=Content-Length:0", "none of")]
     [InlineData("a.org,redirect=/new", "not a URL")]
     [InlineData("a.org/x,tls=passthrough", "no path")]
-    [InlineData("tcp:443", "routes by name")]
+    [InlineData("tcp:443", "HTTP routes")]
     [InlineData("tcp:5432,sticky", "only port, allow")]
     public void Refuses_with_the_reason(string text, string reason) =>
         Assert.Contains(reason, RouteSyntax.Parse(text).Error?.Message, StringComparison.Ordinal);

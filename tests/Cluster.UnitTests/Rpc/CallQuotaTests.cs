@@ -98,7 +98,7 @@ public sealed class CallQuotaTests
         using AsyncUnaryCall<EchoMessage> held = stranger.UnaryAsync(new EchoMessage(request) { Text = "hold" });
         Assert.True(await server.Service.Waiting.WaitAsync(RpcTestServer.Timeout));
         RpcException error = await RpcAssert.FailsAsync(StatusCode.Unavailable, async () => await stranger.UnaryAsync(request));
-        Assert.Equal("The server answers too many callers whom it does not know; try again later.", error.Status.Detail);
+        Assert.Equal("The server has too many unauthenticated calls; try again later.", error.Status.Detail);
         await server.Connect(Transport.MutualTls).UnaryAsync(request);
         server.Service.Hold.Release();
         await held;

@@ -62,7 +62,7 @@ public sealed class ScalingCommandTests : IAsyncLifetime
     [InlineData("--scale-on needs a range of replicas", "--scale-on", "cpu=60%")]
     [InlineData("need a target or a schedule", "--replicas", "2..20")]
     [InlineData("the smaller number comes first", "--replicas", "5..2", "--scale-on", "cpu=60%")]
-    [InlineData("'cpu=60' is not a target", "--replicas", "1..2", "--scale-on", "cpu=60")]
+    [InlineData("'cpu=60' is not a scaling target", "--replicas", "1..2", "--scale-on", "cpu=60")]
     [InlineData("memory limit or reservation", "--replicas", "1..2", "--scale-on", "memory=80%")]
     [InlineData("give at most 90%", "--replicas", "1..2", "--scale-on", "cpu=100%", "--limit-cpu", "1")]
     [InlineData("scaling on requests needs a route", "--replicas", "1..2", "--scale-on", "requests=5")]

@@ -72,7 +72,7 @@ public sealed class ScalingLoopTests
         Create(ByRequests);
         Run(30, rate: 1000);
         Assert.All(Run(290, rate: 900), static count => Assert.Equal(10, count));
-        Assert.Equal("fewer tasks would do, if the load stays this low for 5m0s", Explained.Reason);
+        Assert.Equal("scaling down if the load stays this low for 5m0s", Explained.Reason);
         Assert.Equal(9, Run(20, rate: 900)[^1]);
     }
 
@@ -158,7 +158,7 @@ public sealed class ScalingLoopTests
         _waiting = 1;
         Report(rate: 0);
         Assert.Single(_scene.CurrentOf(_web));
-        Assert.Equal(["no request for 1m0s", "a request waits"], Web.Scaling.Steps.Select(static step => step.Reason));
+        Assert.Equal(["no request for 1m0s", "a request is waiting"], Web.Scaling.Steps.Select(static step => step.Reason));
     }
 
     [Fact]

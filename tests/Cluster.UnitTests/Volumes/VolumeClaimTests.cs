@@ -92,7 +92,7 @@ public sealed class VolumeClaimTests
         _scene.Scale(db, 1);
         _scene.AgentsObey();
         Assert.StartsWith(
-            "no suitable node (its data in volume data are on a, which cannot take it: insufficient resources on 1 node)",
+            "no suitable node (its data in volume data is on a, which cannot run it: insufficient resources on 1 node)",
             _scene.CurrentOf(db)[0].Status.Error, StringComparison.Ordinal);
 
         _scene.Scale(other, 0);
@@ -143,9 +143,9 @@ public sealed class VolumeClaimTests
         RemoveHome(db);
         Assert.StartsWith(
             "no suitable node (a was removed from the cluster, and has its data in volume data); "
-                + "it resumes there when this machine has joined again as a, ",
+                + "it resumes there when the machine rejoins as a, ",
             _scene.CurrentOf(db)[0].Status.Error, StringComparison.Ordinal);
-        Assert.Equal("the data are on a", Assert.Single(Report(db)[0].Reasons).Detail);
+        Assert.Equal("the data is on a", Assert.Single(Report(db)[0].Reasons).Detail);
 
         Join("c");
         _scene.AgentsObey();
@@ -316,7 +316,7 @@ public sealed class VolumeClaimTests
         IReadOnlyList<NodeFit> nodes = Report(db);
         Assert.Equal(["active nodes"], nodes[0].Reasons.Select(reason => reason.Filter));
         FilterReason elsewhere = Assert.Single(nodes[1].Reasons);
-        Assert.Equal(("data of volume data", "the data are on a"), (elsewhere.Filter, elsewhere.Detail));
+        Assert.Equal(("data of volume data", "the data is on a"), (elsewhere.Filter, elsewhere.Detail));
         Assert.Contains("cluster service update --release-volumes db", elsewhere.Remedy, StringComparison.Ordinal);
     }
 

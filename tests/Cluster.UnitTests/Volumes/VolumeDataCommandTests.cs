@@ -70,13 +70,13 @@ public sealed class VolumeDataCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("No such volume on this node: nope", "snapshot", "create", "nope")]
     [InlineData("is not a valid name", "snapshot", "create", "db", "../up")]
-    [InlineData("belong to copies and moves", "snapshot", "create", "db", "copy-1")]
+    [InlineData("are reserved for copies and moves", "snapshot", "create", "db", "copy-1")]
     [InlineData("volume db has no snapshot nope", "restore", "db", "nope")]
     [InlineData("volume db is not empty", "load", "db")]
     [InlineData("the archive is empty", "load", "new")]
-    [InlineData("there is no db:/../db", "cp", "db:/../db", "-")]
+    [InlineData("no such file: db:/../db", "cp", "db:/../db", "-")]
     [InlineData("--all-nodes needs a manager", "prune", "--force", "--all-nodes")]
-    [InlineData("--keep-last 0: give a number from 1", "backup", "create", "--keep-last", "0", "db")]
+    [InlineData("--keep-last 0: must be at least 1", "backup", "create", "--keep-last", "0", "db")]
     public async Task Says_why_not(string reason, params string[] arguments)
     {
         CliResult result = await CliResult.OfAsync(["--socket", Socket, "volume", .. arguments]);

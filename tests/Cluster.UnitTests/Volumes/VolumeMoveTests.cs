@@ -76,7 +76,7 @@ public sealed class VolumeMoveTests
             && !_scene.State.Volumes.Any(static one => one is { Failures: 1, IsClosed: false }); i++) Run(1);
         Assert.Equal((_a, TaskState.Running), Place(db));
         Assert.Equal(
-            "has not moved to b: b: disk full; the move is tried again", VolumeTexts.Progress(_scene.State, Volume));
+            "has not moved to b: b: disk full; the move will be retried", VolumeTexts.Progress(_scene.State, Volume));
     }
 
     [Fact]
@@ -100,12 +100,12 @@ public sealed class VolumeMoveTests
         _scene.SetNode(_b, static node => node with { Description = node.Description with { Volumes = ["data"] } });
         _scene.SetNode(_c, static node => node with { Description = node.Description with { CopiesVolumes = false } });
         Assert.Equal(
-            "volume data cannot move: b has another volume called data",
+            "volume data cannot move: b has another volume named data",
             _scene.Refuses(tx => VolumeCommands.Move(tx, "data", default, _b)).Message);
         _scene.Drain(_a);
         Run(15);
         Assert.EndsWith(
-            "volume data cannot leave a: b has another volume called data; the agent of c is too old to copy volumes",
+            "volume data cannot leave a: b has another volume named data; the agent of c is too old to copy volumes",
             Assert.Single(_scene.CurrentOf(db)).Status.Error, StringComparison.Ordinal);
     }
 
@@ -154,7 +154,7 @@ public sealed class VolumeMoveTests
             (new(new(1, 7), _scene.Now + (-9 * Second)), new(new(1, 8), _scene.Now + (-4 * Second)));
         (_reports[_b], _reports[_c]) = (status => status with { Copy = older }, status => status with { Copy = newer });
         Run(40);
-        Assert.Contains("fails over when a has certainly stopped", Assert.Single(_scene.CurrentOf(db)).Status.Error,
+        Assert.Contains("fails over once a is guaranteed to have stopped", Assert.Single(_scene.CurrentOf(db)).Status.Error,
             StringComparison.Ordinal);
         _leader = new();
         Run(41);

@@ -87,6 +87,6 @@ internal sealed class AgeArmor(Stream file) : Stream
         int next;
         do next = _text.Read();
         while (next >= 0 && char.IsWhiteSpace((char)next));
-        return next >= 0 ? (char)next : throw new AgeException("it is cut off");
+        return next >= 0 ? (char)next : throw new AgeException("it is truncated");
     }
 }

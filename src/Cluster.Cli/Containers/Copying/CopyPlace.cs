@@ -37,7 +37,7 @@ internal readonly record struct CopyPlace(string Container, string Path)
     {
         if (isThere == true) return (Path, source.IsContent ? "." : source.Name);
         if (isThere == false && (isDirectory || Path.EndsWith('/'))) throw new CliException($"{this} is a file: cannot copy a directory to it");
-        if (isThere is null && !isDirectory && Path.EndsWith('/')) throw new CliException($"there is no directory {this}");
+        if (isThere is null && !isDirectory && Path.EndsWith('/')) throw new CliException($"no such directory: {this}");
         string whole = Path.TrimEnd('/');
         int slash = whole.LastIndexOf('/');
         return (slash < 0 ? IsLocal ? "." : "/" : whole[..(slash + 1)], whole[(slash + 1)..]);

@@ -18,7 +18,7 @@ internal sealed class EndpointFlags : SpecFlags
         _ports = List(
             "--publish",
             "Publish a port on every node: 8080:80, or published=8080,target=80. The long form also takes policy=local (only nodes that run a task "
-                + "answer), affinity=client (a client's connections go to one task) and mode=host (only the node of each task)",
+                + "accept connections), affinity=client (a client's connections go to one task) and mode=host (only the node of each task)",
             "published port",
             "its port in the container",
             "-p");

@@ -18,12 +18,12 @@ internal sealed class HealthFlags : SpecFlags
     public HealthFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _command = Text("--health-cmd", "Shell command that succeeds while the container is healthy");
-        _interval = Text("--health-interval", "Time between checks (default: the image's, else 30s)");
-        _timeout = Text("--health-timeout", "Maximum time for one check (default: the image's, else 30s)");
-        _retries = Number("--health-retries", "Consecutive failures needed to report unhealthy (default: the image's, else 3)");
-        _startPeriod = Text("--health-start-period", "Time after the start in which failed checks do not count");
-        _startInterval = Text("--health-start-interval", "Time between checks in the start period (default: the image's, else 5s)");
+        _command = Text("--health-cmd", "Shell command that checks the container's health");
+        _interval = Text("--health-interval", "Time between checks (default: from the image, or 30s)");
+        _timeout = Text("--health-timeout", "Maximum time for one check (default: from the image, or 30s)");
+        _retries = Number("--health-retries", "Consecutive failures needed to report unhealthy (default: from the image, or 3)");
+        _startPeriod = Text("--health-start-period", "Start period, during which failed checks do not count");
+        _startInterval = Text("--health-start-interval", "Time between checks in the start period (default: from the image, or 5s)");
         _no = Switch("--no-healthcheck", "Disable the image's health check");
     }
 

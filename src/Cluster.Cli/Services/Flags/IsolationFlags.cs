@@ -16,7 +16,7 @@ internal sealed class IsolationFlags : SpecFlags
     {
         _capAdd = Texts("--cap-add", "Linux capability to add");
         _capDrop = Texts("--cap-drop", "Linux capability to drop");
-        _sysctls = List("--sysctl", "Kernel setting of the container, key=value", "sysctl", "its key");
+        _sysctls = List("--sysctl", "Kernel parameter (sysctl), key=value", "sysctl", "its key");
         _ulimits = List("--ulimit", "Resource limit, name=soft[:hard]", "ulimit", "its name");
         _oomScore = Number("--oom-score-adj", "OOM score adjustment: how likely the kernel is to kill the container, from -1000 (never) to 1000");
     }

@@ -13,7 +13,7 @@ internal sealed class ModeFlags : SpecFlags
     public ModeFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _labels = List("--label", "Label of the service, key=value", "label", "its key", "-l");
+        _labels = List("--label", "Service label, key=value", "label", "its key", "-l");
         if (!isUpdate)
         {
             _mode = Text(
@@ -23,7 +23,7 @@ internal sealed class ModeFlags : SpecFlags
                     + "but each task runs until it has succeeded once");
         }
 
-        _concurrent = Number("--max-concurrent", "How many tasks of a replicated job run at the same time (default: 0, all)");
+        _concurrent = Number("--max-concurrent", "Number of tasks of a replicated job to run concurrently (default: 0, all)");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)

@@ -17,7 +17,7 @@ internal sealed class NameFlags : SpecFlags
         _hostname = Text("--hostname", "Host name; {{.Task.Slot}} and similar placeholders are filled in for each task");
         _hosts = List("--host", "Add an entry to /etc/hosts, name:address", "host entry", "its name");
         _dns = List("--dns", "DNS server", "DNS server", "its address");
-        _dnsOptions = List("--dns-option", "Option of resolv.conf", "DNS option", "as it was given");
+        _dnsOptions = List("--dns-option", "DNS option for resolv.conf", "DNS option", "as it was given");
         _dnsSearch = List(
             "--dns-search", "DNS search domain; Alpine images also need --dns-option ndots:1", "DNS search domain",
             "as it was given");

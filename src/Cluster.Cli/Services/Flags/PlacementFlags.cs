@@ -35,6 +35,6 @@ internal sealed class PlacementFlags : SpecFlags
         const string Prefix = "spread=";
         return preference.StartsWith(Prefix, StringComparison.Ordinal)
             ? preference[Prefix.Length..]
-            : throw new CliException($"--placement-pref '{preference}' is not understood: write spread=node.labels.NAME");
+            : throw new CliException($"invalid --placement-pref '{preference}': expected spread=node.labels.NAME");
     }
 }

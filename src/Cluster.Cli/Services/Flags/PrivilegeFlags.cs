@@ -59,7 +59,7 @@ internal sealed class PrivilegeFlags : SpecFlags
 
     private static string ReadProfile(string path) => File.Exists(path)
         ? InputFile.ReadText(path)
-        : throw new CliException($"there is no file '{path}' (--security-opt seccomp=FILE)");
+        : throw new CliException($"no such file '{path}' (--security-opt seccomp=FILE)");
 
     private static bool IsHost(string flag, string text) => text switch
     {

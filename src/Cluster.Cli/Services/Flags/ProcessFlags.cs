@@ -28,17 +28,17 @@ internal sealed class ProcessFlags : SpecFlags
         if (!isUpdate) _envFile = Texts("--env-file", "Read environment variables from a file, one per line");
         _entrypoint = Text("--entrypoint", "Override the image's entrypoint");
         if (isUpdate) _args = Text("--args", "Override the image's command, given as one string");
-        _user = Text("--user", "user[:group], names or numbers", "-u");
-        _groups = List("--group", "Additional group of the container's user", "group", "its name or number");
+        _user = Text("--user", "User, as user[:group] with names or ids", "-u");
+        _groups = List("--group", "Additional group for the container's user", "group", "its name or number");
         _workdir = Text("--workdir", "Working directory", "-w");
-        _tty = Switch("--tty", "Give the container a terminal", "-t");
+        _tty = Switch("--tty", "Allocate a pseudo-TTY", "-t");
         _init = Switch("--init", "Run an init in the container that forwards signals and reaps processes");
-        _stopSignal = Text("--stop-signal", "Signal that asks the container to stop (default: the image's, else SIGTERM)");
+        _stopSignal = Text("--stop-signal", "Signal to stop the container (default: from the image, or SIGTERM)");
         _stopGrace = Text("--stop-grace-period", "Time between the stop signal and SIGKILL, also for running tasks (default: 10s)");
         _drain = Text(
             "--drain",
-            "How long a task may finish its open connections before it is stopped; 0s: not at all (default: 2s)");
-        _labels = List("--container-label", "Label of the container, key=value", "container label", "its key");
+            "Time to drain a task's open connections before it is stopped; 0s disables draining (default: 2s)");
+        _labels = List("--container-label", "Container label, key=value", "container label", "its key");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
@@ -73,7 +73,7 @@ internal sealed class ProcessFlags : SpecFlags
 
     public static IEnumerable<string> ReadEntries(string flag, string path) => File.Exists(path)
         ? EnvironmentSyntax.EntriesOfFile(TextFileDecoder.Lines(InputFile.ReadText(path)))
-        : throw new CliException($"there is no file '{path}' ({flag})");
+        : throw new CliException($"no such file '{path}' ({flag})");
 
     private ValueList<string> ReadEnvironment(ParseResult flags)
     {

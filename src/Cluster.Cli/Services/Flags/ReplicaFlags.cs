@@ -19,7 +19,7 @@ internal sealed class ReplicaFlags : SpecFlags
     {
         _replicas = Text(
             "--replicas",
-            "Number of tasks to keep running, or a range such as 2..20 in which the service scales by itself; for a "
+            "Number of tasks to keep running, or a range such as 2..20 for autoscaling; for a "
                 + "job, the number that must succeed" + (isUpdate ? "" : " (default: 1)"));
         _replicas.Validators.Add(static result =>
         {
@@ -29,17 +29,17 @@ internal sealed class ReplicaFlags : SpecFlags
         });
         _targets = Text(
             "--scale-on",
-            "Load that each task should have: cpu=60%,memory=80% of its limit (or else its reservation, or one CPU), "
+            "Autoscaling target per task: cpu=60%,memory=80% of its limit (or its reservation, or one CPU), "
                 + "requests=200 per second through routes" + (isUpdate ? "; none: no target" : ""));
         _schedule = List(
-            "--scale-at", "At least so many tasks from these times until the next entry's, such as '0 8 * * 1-5=10'",
+            "--scale-at", "Scheduled minimum number of tasks, which applies until the next entry, such as '0 8 * * 1-5=10'",
             "schedule entry", "its cron expression");
         _timeZone =
-            Text("--scale-timezone", "Time zone of the schedule for scaling, such as Europe/Berlin (default: UTC)");
+            Text("--scale-timezone", "Time zone of the scaling schedule, such as Europe/Berlin (default: UTC)");
         _downDelay =
-            Text("--scale-down-delay", "How long the load must stay lower before tasks are removed (default: 15s)");
+            Text("--scale-down-delay", "Time that the load must stay low before scaling down (default: 15s)");
         _idle = Text(
-            "--scale-idle", "Time without a request after which a range from 0 removes the last task (default: 15m)");
+            "--scale-idle", "Time without requests before scaling to zero, if the range starts at 0 (default: 15m)");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)

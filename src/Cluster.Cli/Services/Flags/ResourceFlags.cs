@@ -18,19 +18,19 @@ internal sealed class ResourceFlags : SpecFlags
     public ResourceFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _limitCpu = Text("--limit-cpu", "Maximum CPUs for each task, such as 0.5 (default: 0, unlimited)");
-        _limitMemory = Text("--limit-memory", "Maximum memory for each task, such as 64m (default: 0, unlimited)");
+        _limitCpu = Text("--limit-cpu", "CPU limit for each task, such as 0.5 (default: 0, unlimited)");
+        _limitMemory = Text("--limit-memory", "Memory limit for each task, such as 64m (default: 0, unlimited)");
         _swap = Text("--memory-swap", "Swap for each task beyond --limit-memory, such as 64m; -1: unlimited (default: none)");
         _limitPids = LongNumber("--limit-pids", "Maximum number of processes in each task (default: 0, unlimited)");
-        _reserveCpu = Text("--reserve-cpu", "CPUs that a node must have free for each task");
-        _reserveMemory = Text("--reserve-memory", "Memory that a node must have free for each task");
+        _reserveCpu = Text("--reserve-cpu", "CPUs to reserve for each task");
+        _reserveMemory = Text("--reserve-memory", "Memory to reserve for each task");
         _generic = List(
-            "--generic-resource", "Resources that a node must have free for each task, such as gpu=2; 'clusterd --generic-resource' declares them",
+            "--generic-resource", "Generic resources to reserve for each task, such as gpu=2; 'clusterd --generic-resource' declares them",
             "generic resource",
             "its kind");
         _logDriver = Text("--log-driver", "json-file (default), local, journald, syslog or none");
         _logOptions = Texts(
-            "--log-opt", "Option of the log driver, such as max-size=10m, tag={{.Name}} or syslog-address=udp://192.0.2.5:514; labels=NAME,NAME and "
+            "--log-opt", "Log driver option, such as max-size=10m, tag={{.Name}} or syslog-address=udp://192.0.2.5:514; labels=NAME,NAME and "
                 + "env=NAME,NAME for 'service logs --details'");
     }
 

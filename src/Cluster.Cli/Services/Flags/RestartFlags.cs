@@ -13,9 +13,9 @@ internal sealed class RestartFlags : SpecFlags
     public RestartFlags(bool isUpdate)
         : base(isUpdate)
     {
-        _condition = Text("--restart-condition", "When to replace a task that has exited: any (default), on-failure or none");
-        _delay = Text("--restart-delay", "Time before a replacement starts (default: 5s); doubled each time that one fails within 10s, up to 5m");
-        _attempts = Number("--restart-max-attempts", "Maximum number of replacements within the window (default: unlimited)");
+        _condition = Text("--restart-condition", "When to restart a task that has exited: any (default), on-failure or none");
+        _delay = Text("--restart-delay", "Delay between restart attempts (default: 5s); doubled each time a task fails within 10s, up to 5m");
+        _attempts = Number("--restart-max-attempts", "Maximum number of restarts within the window (default: unlimited)");
         _window = Text("--restart-window", "Time window in which restart attempts are counted (default: unlimited)");
     }
 

@@ -15,7 +15,7 @@ internal sealed class ScheduleFlags : SpecFlags
     {
         _schedule = Text(
             "--schedule",
-            "When the job runs: minute, hour, day of the month, month, day of the week, such as '0 3 * * *', or a word such as @daily"
+            "Cron schedule of the job: minute, hour, day of the month, month, day of the week, such as '0 3 * * *', or a macro such as @daily"
                 + (isUpdate ? "; '': only on request" : ""));
         _timeZone = Text("--timezone", "Time zone of the schedule, such as Europe/Berlin (default: UTC)");
         _overlap = Text("--overlap", "If the previous run is still active: skip the new one (default), or replace the old one");
@@ -28,7 +28,7 @@ internal sealed class ScheduleFlags : SpecFlags
         {
             if (!IsUpdate && IsGiven(flags, _schedule)) throw new CliException("--schedule is empty: give an expression such as '0 3 * * *'");
             Option? idle = new[] { _timeZone, _overlap, _missed }.FirstOrDefault(option => IsGiven(flags, option));
-            return idle is null ? spec with { Schedule = null } : throw new CliException($"{idle.Name} is for a job with --schedule");
+            return idle is null ? spec with { Schedule = null } : throw new CliException($"{idle.Name} requires --schedule");
         }
 
         JobSchedule present = spec.Schedule ?? new() { Cron = cron };

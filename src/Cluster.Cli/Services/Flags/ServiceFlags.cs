@@ -38,8 +38,8 @@ internal sealed class ServiceFlags(bool isUpdate, Func<string, string?> environm
 
     private IEnumerable<Option> Refused()
     {
-        yield return UnsupportedFlag.OfWindows("--credential-spec", "only Windows containers have one");
-        yield return UnsupportedFlag.OfWindows("--isolation", "only Windows containers have a choice");
+        yield return UnsupportedFlag.OfWindows("--credential-spec", "credential specs apply only to Windows containers");
+        yield return UnsupportedFlag.OfWindows("--isolation", "it applies only to Windows containers");
         yield return UnsupportedFlag.Needless<string>(
             "--memory-swappiness", "--memory-swap sets a task's swap limit; cgroups v2 has no swappiness setting");
     }
@@ -87,7 +87,7 @@ internal abstract class SpecFlags(bool isUpdate)
     protected ListFlag List(string name, string description, string noun, string key, string? alias = null)
     {
         Option<string[]> add =
-            IsUpdate ? Texts(name + "-add", $"Add or change: {description}") : Texts(name, description, alias is null ? [] : [alias]);
+            IsUpdate ? Texts(name + "-add", $"Add or update: {description}") : Texts(name, description, alias is null ? [] : [alias]);
         return new ListFlag(add, IsUpdate ? Texts(name + "-rm", $"Remove the {noun}: {key}") : null, noun);
     }
 

@@ -25,8 +25,8 @@ internal sealed class UpdatePolicyFlags : SpecFlags
         : base(isUpdate)
     {
         (_get, _set) = (get, set);
-        _parallelism = Number(prefix + "parallelism", "How many tasks to replace at the same time (default: 1; 0: all)");
-        _delay = Text(prefix + "delay", "Pause between two replaced tasks (default: 0s)");
+        _parallelism = Number(prefix + "parallelism", "Maximum number of tasks to replace simultaneously (default: 1; 0: all)");
+        _delay = Text(prefix + "delay", "Delay between task replacements (default: 0s)");
         _order = Text(prefix + "order", "stop-first (default), or start-first: the old task stays until the new one runs");
         _monitor = Text(prefix + "monitor", "A new task counts as failed if it exits within this time after starting (default: 5s)");
         _failureAction = Text(prefix + "failure-action", $"Action when too many tasks fail: {actions}");
@@ -78,8 +78,8 @@ internal sealed class UpdateStrategyFlags : SpecFlags
     {
         _strategy = Text(
             "--update-strategy",
-            "rolling (default); canary: new tasks get a growing share of requests; blue-green: one switch");
-        _steps = Text("--update-steps", "A canary's shares of the requests (default: 5%,25%,100%)");
+            "Deployment strategy: rolling (default); canary: new tasks get a growing share of requests; blue-green: all traffic switches at once");
+        _steps = Text("--update-steps", "Percentage of requests at each canary step (default: 5%,25%,100%)");
         _pause = Text(
             "--update-pause",
             "Time at each step of a canary, or how long blue-green keeps the old tasks (default: 5m)");

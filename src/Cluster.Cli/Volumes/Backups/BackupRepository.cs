@@ -109,7 +109,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         if (IsDirectory) return new Mount { Type = MountType.Bind, Source = Address.TrimEnd('/'), Target = Mounted };
         if (!Address.StartsWith(Nfs, StringComparison.Ordinal)
             || !Uri.TryCreate(Address, UriKind.Absolute, out Uri? share))
-            throw new CliException($"'{Address}' is not a place for backups: give /DIRECTORY, nfs://SERVER/EXPORT or "
+            throw new CliException($"'{Address}' is not a valid backup repository: give /DIRECTORY, nfs://SERVER/EXPORT or "
                 + "s3:https://SERVER/BUCKET");
         string options = string.Join(',',
             [$"addr={share.IdnHost}", .. share.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries)]);

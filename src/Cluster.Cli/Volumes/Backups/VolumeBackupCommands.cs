@@ -26,11 +26,11 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     {
         _address = Text(
             addressFlag,
-            "The repository: /DIRECTORY of the node, nfs://SERVER/EXPORT, or s3:https://SERVER/BUCKET (default: that "
+            "Repository: /DIRECTORY on the node, nfs://SERVER/EXPORT, or s3:https://SERVER/BUCKET (default: that "
                 + "of the volume's backup job)");
-        _secret = Text("--secret", "The secret with the password that encrypts the repository");
-        _s3Secret = Text("--s3-secret", "The secret with ACCESS_KEY:SECRET_KEY for S3");
-        _image = Text("--image", "An image with restic and a shell, such as restic/restic (default: the restic that "
+        _secret = Text("--secret", "Secret that contains the password that encrypts the repository");
+        _s3Secret = Text("--s3-secret", "Secret that contains ACCESS_KEY:SECRET_KEY for S3");
+        _image = Text("--image", "Image that contains restic and a shell, such as restic/restic (default: the restic that "
             + "the node has installed)");
     }
 
@@ -67,7 +67,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         return On(job, (nodes is [var only]
             ? only
             : VolumeNode.Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null))
-            ?? throw new CliException($"say with --node which node has the directory {repository.Address}"));
+            ?? throw new CliException($"use --node to specify which node has the directory {repository.Address}"));
     }
 
     protected static ServiceSpec On(ServiceSpec job, VolumeNode node) =>
@@ -154,15 +154,15 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
             + "cluster volume backup create --to /backups --secret backup-password --schedule @daily --keep-daily 7 db",
             "--to")
     {
-        _volume = One("VOLUME", "A volume's name");
-        _name = Text("--name", "The name of the scheduled job (default: backup-VOLUME)");
+        _volume = One("VOLUME", "Volume name");
+        _name = Text("--name", "Name of the scheduled job (default: backup-VOLUME)");
         foreach (Option option in _schedule.Options) Add(option);
         _keep =
         [
             .. Periods.Select(period => Text($"--keep-{period}", period == "last"
-                ? "Keep this many of the newest backups. With any --keep flag, the backups that none of them keeps are "
+                ? "Number of most recent backups to keep. With any --keep flag, backups that match none of them are "
                     + "deleted"
-                : $"Keep this many {period} backups")),
+                : $"Number of {period} backups to keep")),
         ];
     }
 
@@ -176,11 +176,11 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
             _schedule.Apply(repository.Backup(flags.GetValue(_name) ?? NameOf(volume), volume, keep), flags);
         VolumeNode node = await VolumeNode.FindAsync(daemon, volume, null, flags.GetValue(NodeFlag), ct);
         if (node.Find(volume)!.Storage is not null)
-            throw new CliException($"volume {volume} stands for a share or another directory, which has no snapshots");
+            throw new CliException($"volume {volume} mounts a network share or another directory, and does not support snapshots");
         if (flags.GetValue(NodeFlag) is not null) job = On(job, node);
         if (job.Schedule is null)
         {
-            if (flags.GetValue(_name) is not null) throw new CliException("--name is for a job with --schedule");
+            if (flags.GetValue(_name) is not null) throw new CliException("--name requires --schedule");
             string output = await RunOnceAsync(daemon, job with { Name = TemporaryName(daemon, "backup") }, ct);
             await Output.WriteLineAsync(output.Trim());
             return;
@@ -199,7 +199,7 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
         int.TryParse(flags.GetValue(option), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
             && count > 0
             ? $"{option.Name}={flags.GetValue(option)}"
-            : throw new CliException($"{option.Name} {flags.GetValue(option)}: give a number from 1");
+            : throw new CliException($"{option.Name} {flags.GetValue(option)}: must be at least 1");
 }
 
 /// <summary><c>volume backup ls</c>: lists the backups of a volume, oldest first.</summary>
@@ -216,7 +216,7 @@ internal sealed class VolumeBackupListCommand : VolumeBackupCommand
     public VolumeBackupListCommand(CliContext context)
         : base(context, "ls", "List the backups in a repository", "--from", "list")
     {
-        _volume = Optional("VOLUME", "Only the backups of this volume");
+        _volume = Optional("VOLUME", "Show only the backups of this volume");
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.ID}} {{.TakenAt}}'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
     }
@@ -237,7 +237,7 @@ internal sealed class VolumeBackupListCommand : VolumeBackupCommand
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
         {
-            throw new CliException($"the list of restic is not understood: {e.Message}");
+            throw new CliException($"cannot parse the output of restic: {e.Message}");
         }
 
         await Format.WriteAsync(Output, flags.GetValue(_format), flags.GetValue(_quiet), rows);
@@ -267,9 +267,9 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
         : base(context, "restore", "Create a new volume from a backup: cluster volume backup restore db db-again",
             "--from")
     {
-        _volume = One("VOLUME", "The volume that was backed up; it need not exist any more");
-        _newVolume = One("NEW_VOLUME", "A name that no volume has");
-        _backup = Text("--backup", "An id from 'cluster volume backup ls' (default: the newest backup)");
+        _volume = One("VOLUME", "Volume that was backed up; it does not have to exist");
+        _newVolume = One("NEW_VOLUME", "Name of the new volume");
+        _backup = Text("--backup", "Backup id from 'cluster volume backup ls' (default: the newest backup)");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

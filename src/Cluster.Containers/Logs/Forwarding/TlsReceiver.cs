@@ -113,7 +113,7 @@ internal sealed class TlsReceiver(SyslogAddress address, LogTarget target, strin
     {
         X509Certificate2Collection all = [];
         all.ImportFromPem(pem);
-        return all.Count > 0 ? all : throw new CryptographicException("a file has no certificate in PEM");
+        return all.Count > 0 ? all : throw new CryptographicException("a file contains no PEM certificate");
     }
 
     private async Task<SslStream> ConnectAsync(CancellationToken ct)
@@ -131,7 +131,7 @@ internal sealed class TlsReceiver(SyslogAddress address, LogTarget target, strin
         catch (Exception e) when (e is AuthenticationException or OperationCanceledException
             && !ct.IsCancellationRequested)
         {
-            throw new IOException(e is AuthenticationException ? e.Message : "the server does not answer", e);
+            throw new IOException(e is AuthenticationException ? e.Message : "the server does not respond", e);
         }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class BuildJob(NodeConnection node, ClientSessions sessions)
     /// </summary>
     public async Task<SolveResponse> SolveAsync(SolveRequest solve, CancellationToken ct)
     {
-        if (!_solve.TrySetResult(solve)) throw BuildOptions.Refusal($"the build {solve.Ref} exists already");
+        if (!_solve.TrySetResult(solve)) throw BuildOptions.Refusal($"the build {solve.Ref} already exists");
         try
         {
             if (solve.Frontend.Length > 0)

@@ -54,7 +54,7 @@ internal sealed class BuildKitControlService(NodeConnection node, BuildJobs jobs
         if (request.Filters.Any(static filter => filter.Length > 0)
             || request.ReservedBytes != 0 || request.MostUsedBytes != 0 || request.LeastFreeBytes != 0)
             throw BuildOptions.Refusal(
-                "steps of builds are forgotten by their age: write --filter until=24h, or nothing");
+                "the build cache is pruned by age: write --filter until=24h, or nothing");
         PruneStepsRequest prune = new();
         if (request.KeepNanoseconds > 0)
         {

@@ -33,13 +33,13 @@ internal static class BuildOptions
         if (frontend.Frontend != "dockerfile.v0")
             throw Refusal("only Dockerfiles are built here, by the node's own frontend: leave BUILDKIT_SYNTAX out");
         if (options.Keys.FirstOrDefault(Impossible.ContainsKey) is { } impossible)
-            throw Refusal($"builds here cannot take {Impossible[impossible]}: leave that out");
+            throw Refusal($"builds do not support {Impossible[impossible]}: leave that out");
         if (frontend.Inputs.ContainsKey("context") || (Get(options, "context").Length > 0 && UploadOf(options) is null))
-            throw Refusal("the context must be on your side: 'git clone' or download it, and build the directory");
+            throw Refusal("the context must be a local directory: 'git clone' or download it, and build the directory");
 
         // For a context on standard input buildx always names a policy session, although it has no policy file.
         if (solve.SourcePolicy.Length > 0 || (solve.SourcePolicySession.Length > 0 && UploadOf(options) is null))
-            throw Refusal("source policies are not applied here: build with --policy disabled=true");
+            throw Refusal("source policies are not supported: build with --policy disabled=true");
         bool hasOwnDirectory = UploadOf(options) is null || options.ContainsKey("dockerfilekey");
         Exporter? exporter = ExporterOf(solve);
         string[] names = Items(exporter is { Type: ToImage } ? Get(exporter.Attributes, "name") : "");
@@ -103,20 +103,20 @@ internal static class BuildOptions
         Exporter? exporter = solve.Exporters.FirstOrDefault()
             ?? (solve.Exporter.Length > 0
                 ? new Exporter { Type = solve.Exporter, Attributes = { solve.ExporterAttributes } } : null);
-        if (solve.Exporters.Count > 1) throw Refusal("a build has one output here: build again for each further one");
+        if (solve.Exporters.Count > 1) throw Refusal("only one output per build is supported: run a separate build for each");
         if (exporter is { Type: not (ToImage or ToDirectory or ToArchive) })
         {
             throw Refusal(
-                $"builds here make an image of the node or files, not an output of type {exporter.Type}: "
+                $"builds produce an image on the node or local files, not an output of type {exporter.Type}: "
                     + "leave --output out, and take the result with 'docker save'");
         }
 
         if (exporter is not null && Get(exporter.Attributes, "platform-split") == "true")
-            throw Refusal("builds here have one platform: leave platform-split out, and name its directory in dest");
+            throw Refusal("multi-platform builds are not supported: leave platform-split out, and name its directory in dest");
         return exporter?.Attributes.Keys.Any(static key =>
             key.StartsWith("annotation", StringComparison.Ordinal)) != true
             ? exporter
-            : throw Refusal("images that are built here have no annotations: write --label");
+            : throw Refusal("image annotations are not supported: use --label");
     }
 
     private static BuildNamedContext ContextOf(string name, string source, FrontendRequest frontend)

@@ -68,7 +68,7 @@ internal sealed class FileSender(IAsyncStreamReader<Packet> requests, IClientStr
                     throw BuildOptions.Refusal("the client has requested a file that was not offered");
             }
 
-            throw BuildOptions.Refusal("the client has stopped taking the files");
+            throw BuildOptions.Refusal("the client has stopped receiving the files");
         }
         finally
         {

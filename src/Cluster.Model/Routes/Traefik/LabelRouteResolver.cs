@@ -28,7 +28,7 @@ internal sealed class LabelRouteResolver(LabelRoute[] fromLabels, RouteSpec[] fr
         if (route.IsTlsAssumed && spec.ReachesTasks() && _secureGuards.Any(guard => Outranks(spec, guard)))
         {
             notes.Add(
-                $"route '{RouteSyntax.AddressOf(spec)}' is not served over HTTPS, where another router guards it: "
+                $"route '{RouteSyntax.AddressOf(spec)}' is not served over HTTPS, where another router protects it: "
                     + "give its router tls=true to serve it"
             );
             return spec.Tls == RouteTls.Optional ? [spec with { Tls = RouteTls.Off }] : [];

@@ -89,6 +89,6 @@ internal sealed record TraefikEntryPoint(string Name)
     private static TraefikEntryPoint NotUnderstood(TraefikEntryPoint entry, TraefikSetting setting) =>
         entry with
         {
-            Problem = $"{setting.Key} of entry point {entry.Name} is not understood",
+            Problem = $"{setting.Key} of entry point {entry.Name} is not supported",
         };
 }

@@ -42,7 +42,7 @@ internal sealed class TraefikInstance
         if (hidden is not null && service.Labels.Get(TraefikService.IgnoreLabel) != "files")
         {
             Problem =
-                $"service {Name} takes configuration from {hidden}, which the cluster cannot read; move its guards and "
+                $"service {Name} takes configuration from {hidden}, which the cluster cannot read; move its access rules and "
                 + $"redirects into arguments or labels, then give {Name} the service label "
                 + $"{TraefikService.IgnoreLabel}=files";
         }

@@ -64,7 +64,7 @@ internal sealed class TraefikMiddlewares
                 RouteSpec? next = Apply(route, middleware, key, value);
                 if (next is not null) route = next;
                 else if (IsHarmless(key.ToLowerInvariant())) notes.Add($"{key} of middleware {name} has no effect");
-                else return ClusterError.Invalid($"{key} of middleware {name} is not understood");
+                else return ClusterError.Invalid($"{key} of middleware {name} is not supported");
             }
 
             // Traefik answers here, so the middlewares that follow never see a request.

@@ -79,7 +79,7 @@ internal sealed class TraefikRouter
         }
         else if (routes.Count == 0 && _source.Unserved is null)
         {
-            _notes.Add($"router {_router.Name} is left out: {reason}");
+            _notes.Add($"router {_router.Name} is ignored: {reason}");
         }
 
         return routes;
@@ -117,7 +117,7 @@ internal sealed class TraefikRouter
             return $"{_router["service"]} is a part of Traefik itself";
         }
 
-        return _rule.Unknown is { } part ? $"{part} is not understood" : null;
+        return _rule.Unknown is { } part ? $"{part} is not supported" : null;
     }
 
     /// <summary>Returns the route for one port, without host and path.</summary>
@@ -142,7 +142,7 @@ internal sealed class TraefikRouter
         Result<RouteSpec> route = Complete(basis, entry);
         if (route.Error is { } error)
         {
-            _notes.Add($"router {_router.Name} is closed and answers 403: {error.Message}");
+            _notes.Add($"router {_router.Name} is closed and returns 403: {error.Message}");
             return basis.Closed();
         }
 
@@ -158,7 +158,7 @@ internal sealed class TraefikRouter
 
         if (IsRedirectedBy(entry))
         {
-            return ClusterError.Invalid($"the redirect of entry point {entry.Name} away from HTTPS is not understood");
+            return ClusterError.Invalid($"the redirect of entry point {entry.Name} away from HTTPS is not supported");
         }
 
         Result<RouteSpec> route = WithGuards(
@@ -185,13 +185,13 @@ internal sealed class TraefikRouter
             { } unknown
         )
         {
-            return ClusterError.Invalid($"{unknown} is not understood");
+            return ClusterError.Invalid($"{unknown} is not supported");
         }
 
         Result<RouteSpec> route = _middlewares.Apply(basis, middlewares, notes);
         if (IsNoop && route.IsOk && route.Value.ReachesTasks())
         {
-            return ClusterError.Invalid("noop@internal is understood only with a redirect from HTTP to HTTPS");
+            return ClusterError.Invalid("noop@internal is supported only with a redirect from HTTP to HTTPS");
         }
 
         return route;

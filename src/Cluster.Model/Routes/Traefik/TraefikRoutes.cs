@@ -91,7 +91,7 @@ internal sealed class TraefikRoutes
         }
         else if (services.Count > 1)
         {
-            return ClusterError.Invalid("it does not say which of the Traefik services it leads to");
+            return ClusterError.Invalid("it does not specify which Traefik service it routes to");
         }
 
         foreach ((string key, string value) in service?.Values ?? [])
@@ -112,7 +112,7 @@ internal sealed class TraefikRoutes
                 var other when other.StartsWith("loadbalancer.", StringComparison.Ordinal)
                     && other != "loadbalancer.server.url" =>
                     Ignore(key),
-                _ => ClusterError.Invalid($"{key} of Traefik service {service!.Name} is not understood"),
+                _ => ClusterError.Invalid($"{key} of Traefik service {service!.Name} is not supported"),
             };
             if (!next.IsOk) return next;
             route = next.Value;
@@ -142,19 +142,19 @@ internal sealed class TraefikRoutes
 
         string? problem = source.Unserved ?? source.Problem;
         if (!isByName || !isPassedThrough || mayBeGuarded || !route.IsOk)
-            problem ??= "only HostSNI with tls.passthrough on websecure is understood for TCP; use a route tcp:PORT";
+            problem ??= "only HostSNI with tls.passthrough on websecure is supported for TCP; use a route tcp:PORT";
         IEnumerable<RouteSpec> hosts =
             rule.Alternatives.Select(static one => new RouteSpec { Host = one.Host, Tls = RouteTls.Passthrough });
         if (problem is null) return hosts.Select(host => new LabelRoute(host with { Port = route.Value.Port }));
 
-        notes.Add($"router {router.Name} is left out: {problem}");
+        notes.Add($"router {router.Name} is ignored: {problem}");
         if (!mayBeGuarded) return [];
 
         // Without TLS, a TCP router takes the plain connections of its entry points before any HTTP router.
         if (!TraefikRouter.HasTls(router, entryPoints.AreExact))
         {
             if (entryPoints.PortsOf(entries, hasTls: false, serviceHasTls: true).Plain is null) return [];
-            notes.Add($"router {router.Name} guards all of port 80, so HTTP answers 403: give it an entry point of its own");
+            notes.Add($"router {router.Name} protects all of port 80, so HTTP requests get 403: give it an entry point of its own");
             RouteSpec all = new() { Host = RouteSpec.AnyHost, Tls = RouteTls.Off, Priority = int.MaxValue };
             return [new LabelRoute(all.Closed()) { IsBlocker = true }];
         }

@@ -52,7 +52,7 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
             {
                 Unserved = source.FindWhyUnserved(traefik),
                 Problem = isAdmitted is null
-                    ? $"the constraints of service {traefik.Name} are not understood"
+                    ? $"the constraints of service {traefik.Name} are not supported"
                     : traefik.Problem ?? labels.Problem,
             };
             notes.AddRange(source.Describe());
@@ -92,6 +92,6 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
 
         return Labels
             .Unknown.Where(label => !Provider.Constraints.Contains(label, StringComparison.Ordinal))
-            .Select(static label => $"label {label} is not understood");
+            .Select(static label => $"label {label} is not supported");
     }
 }

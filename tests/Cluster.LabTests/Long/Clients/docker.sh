@@ -69,7 +69,7 @@ says 'Only the tag latest' docker pull -a 127.0.0.1:5000/small
 # What is not there is refused with a way out.
 fails 'connect both containers to one' docker run --rm --link web small true
 fails 'IpcMode host, or one volume' docker run --rm --ipc container:web small true
-fails 'which --ip chooses' docker run --rm --mac-address 02:42:ac:11:00:02 small true
+fails 'which --ip sets' docker run --rm --mac-address 02:42:ac:11:00:02 small true
 fails 'leave it out' docker run --rm --cgroup-parent /own small true
 fails 'you can use .*syslog' docker run --rm --log-driver fluentd small true
-fails "registry's own pages" docker search 127.0.0.1:5000/small
+fails "registry's website" docker search 127.0.0.1:5000/small

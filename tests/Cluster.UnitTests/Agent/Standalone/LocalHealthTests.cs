@@ -31,6 +31,6 @@ public sealed class LocalHealthTests
             ],
             states);
         Assert.Equal([0, 1, -1, 0, 1], health.Checks.Select(static check => check.ExitCode));
-        Assert.Equal("the health check ended with exit code 1", health.Checks[^1].Output);
+        Assert.Equal("the health check failed with exit code 1", health.Checks[^1].Output);
     }
 }

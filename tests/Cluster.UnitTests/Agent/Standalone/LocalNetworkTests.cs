@@ -113,7 +113,7 @@ public sealed class LocalNetworkTests
 
         Assert.Null(LocalLinks.Check(Linked(5, new LocalLink("c1", "data_1")), containers));
         Assert.Null(LocalLinks.Check(Linked(5, new LocalLink("c1", "both"), new LocalLink("c2", "both")), containers));
-        (string, string)[] refused = [("c2", "c1 is found as data_1"), ("c9", "no container c9")];
+        (string, string)[] refused = [("c2", "c1 already has the alias data_1"), ("c9", "no container c9")];
         foreach ((string target, string reason) in refused)
             Assert.Contains(reason, LocalLinks.Check(Linked(5, new LocalLink(target, "data_1")), containers)!.Message, StringComparison.Ordinal);
     }

@@ -280,7 +280,7 @@ public sealed class StandaloneContainersTests : LocalMachineTest
         ContainerController client = await StartAsync(Spec("app") with { NetworkOf = "vpn" });
         await StopAsync(owner);
         ClusterError refused = Machine.Containers.Disconnect(owner, "shop").Error!;
-        Assert.Equal("container app runs on the network of vpn: stop it first", refused.Message);
+        Assert.Equal("container app shares the network of vpn: stop it first", refused.Message);
         await StopAsync(client);
         Assert.True(Machine.Containers.Disconnect(owner, "shop").IsOk);
     }

@@ -82,7 +82,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
         string right = await WriteAsync("right", "correct horse\n"), wrong = await WriteAsync("wrong", "correct hose\n");
         byte[] file = Encrypted("correct horse");
         await File.WriteAllBytesAsync(BackupPath, file);
-        await RefusesAsync("this is not the passphrase of", "--passphrase-file", wrong);
+        await RefusesAsync("incorrect passphrase for", "--passphrase-file", wrong);
         await RefusesAsync("no terminal to prompt on: give --passphrase-file");
         await RefusesAsync("encrypted with a passphrase: leave out --identity", "--identity", await WriteAsync("key", Identity));
 

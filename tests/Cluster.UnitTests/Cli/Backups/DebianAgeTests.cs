@@ -68,7 +68,7 @@ public sealed class DebianAgeTests : IDisposable
         Assert.True(backup.Unlock([X25519Identity.Parse(AgeKeys.Identity)!]));
         Assert.Equal(content, ReadAll());
         await File.WriteAllTextAsync(At("b"), text[..^1000]);
-        Assert.Equal("it is cut off", Assert.Throws<AgeException>(ReadAll).Message);
+        Assert.Equal("it is truncated", Assert.Throws<AgeException>(ReadAll).Message);
 
         byte[] ReadAll()
         {

@@ -121,7 +121,7 @@ public sealed class StackEditorTests : IAsyncLifetime
     [Theory]
     [InlineData(Web + "    volumes: ['./data:/data']\n", "mounts a relative path at /data")]
     [InlineData(Web + "    volumes: ['../data:/data']\n", "mounts a relative path at /data")]
-    [InlineData(Web + "    env_file: web.env\n", "there is no file ./web.env")]
+    [InlineData(Web + "    env_file: web.env\n", "no such file ./web.env")]
     [InlineData("services: {web: {build: .}}", "the editor cannot build one")]
     public async Task Refuses_what_needs_the_directory_of_the_file(string text, string reason)
     {

@@ -75,7 +75,7 @@ public sealed partial class SwarmFlagTests
     {
         await using FakeDaemon daemon = await FakeDaemon.StartAsync();
         string error = await daemon.FailAsync("image", "pull", "--disable-content-trust=false", "lab/web:1");
-        Assert.Contains("is not built yet", error, StringComparison.Ordinal);
+        Assert.Contains("is not implemented", error, StringComparison.Ordinal);
     }
 
     [Fact]

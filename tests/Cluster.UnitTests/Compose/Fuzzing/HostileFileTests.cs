@@ -21,13 +21,13 @@ public sealed class HostileFileTests
         ["100 MB"] = (() => FuzzInput.Of(new string('x', 100 << 20)), "the file has 104857600 characters (at most 4194304)"),
         ["a million keys"] = (() => Service(Repeat(Million, i => $"{i}: ,")), "characters (at most 4194304)"),
         ["half a million keys"] = (() => Service(Repeat(Million / 2, i => $"{i}:,")), "more than 500000 values"),
-        ["a third of a million keys"] = (() => Service(Repeat(Million / 3, i => $"{i}: ,")), "the key '0' is not known here"),
+        ["a third of a million keys"] = (() => Service(Repeat(Million / 3, i => $"{i}: ,")), "unknown key '0'"),
         ["a long value, often"] = (
             () => Service($"command: [{Repeat(100_000, _ => "$A,")}]").With(FuzzInput.Variables, "A=" + new string('x', Million)),
             "the values of variables exceed 16777216 characters"),
         ["variables of variables"] = (
             () => Service("").With(FuzzInput.Variables, $"A={new string('x', Million)}\n{Repeat(100_000, i => $"B{i}=$A\n")}"),
-            "the values have more than 16777216 characters together"),
+            "the values exceed 16777216 characters in total"),
         ["a large file, often"] = (
             () => Service($"env_file: [{Repeat(100_000, _ => "sub/other.yml,")}]").With(FuzzInput.Other, "A=" + new string('x', Million)),
             "exceed 33554432 bytes"),

@@ -38,7 +38,7 @@ internal static class Places
     {
         ComposeResult result = FuzzInput.Of(place.With($"{open}{Unknown}: {close}")).Read(DocumentForm.None);
         string? message = result.Errors.Select(error => error.Message)
-            .FirstOrDefault(text => text.StartsWith($"the key '{Unknown}'", StringComparison.Ordinal));
+            .FirstOrDefault(text => text.StartsWith($"unknown key '{Unknown}'", StringComparison.Ordinal));
         return message is null ? [] : message[(message.IndexOf(Allowed, StringComparison.Ordinal) + Allowed.Length)..].Split(", ");
     }
 }

@@ -51,6 +51,6 @@ public sealed partial class ComposeKeyTests
             && key.Path.StartsWith(place, StringComparison.Ordinal) && (key.Path.Length == place.Length || key.Path[place.Length] is '.' or '[');
     }
 
-    [GeneratedRegex("is not known here.*; you can use (?<keys>.*)$")]
+    [GeneratedRegex("unknown key .*; you can use (?<keys>.*)$")]
     private static partial Regex Allowed();
 }

@@ -14,7 +14,7 @@ namespace Cluster.UnitTests.Containers.Archives;
 /// <summary>Archives that would fill the memory or the disk of whoever reads them.</summary>
 public sealed class ArchiveReaderTests : IDisposable
 {
-    private const string TooLarge = "the archive has a header of more than 1 MiB about one of its entries";
+    private const string TooLarge = "the archive has an entry header of more than 1 MiB";
 
     private readonly TemporaryDirectory _directory = new();
 

@@ -79,7 +79,7 @@ public sealed class OciArchiveTests
     [InlineData("28b52ffd00", "compressed with zstd")]
     [InlineData("fd377a585a00", "compressed with xz")]
     [InlineData("425a6839", "compressed with bzip2")]
-    [InlineData("1f", "not a readable tar archive: it ends too early")]
+    [InlineData("1f", "not a readable tar archive: it is truncated")]
     [InlineData("", "not a readable tar archive: it is empty")]
     public async Task Says_why_it_is_no_archive(string hex, string message)
     {
@@ -119,7 +119,7 @@ public sealed class OciArchiveTests
             await WriteAsync(tar, "a/layer.tar", new string('x', 9000));
         ImageFormatException error = await Assert.ThrowsAsync<ImageFormatException>(() => OciArchive.ReadAsync(
             new MemoryStream(archive.ToArray()[..5000]), (_, _, content) => content.CopyToAsync(Stream.Null), default));
-        Assert.Contains("it ends too early", error.Message, StringComparison.Ordinal);
+        Assert.Contains("it is truncated", error.Message, StringComparison.Ordinal);
     }
 
     /// <summary>The other formats differ only in the program.</summary>
@@ -148,7 +148,7 @@ public sealed class OciArchiveTests
         header[156] = (byte)type;
         ImageFormatException error = await Assert.ThrowsAsync<ImageFormatException>(
             () => OciArchive.ReadAsync(new MemoryStream(header), (_, _, _) => Task.CompletedTask, default));
-        Assert.Equal("the archive has a header of more than 1 MiB about one of its entries", error.Message);
+        Assert.Equal("the archive has an entry header of more than 1 MiB", error.Message);
     }
 
     private static Task<ImageIndexDocument> ReadAsync(MemoryStream archive, List<string> blobs)

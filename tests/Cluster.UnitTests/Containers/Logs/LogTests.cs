@@ -152,7 +152,7 @@ public sealed class LogTests : IDisposable
         Write("one\n" + new string('x', 5000) + "\nlast but one\n" + new string('y', 2000) + "\n");
         while (tail.Pump(Start, isLast: true)) { }
         Assert.Equal(
-            ["[5005 bytes of output were dropped here: more came at once than this log may keep]", "last but one", new string('y', 2000)],
+            ["[5005 bytes of output were dropped here: the output exceeded the size limit of this log]", "last but one", new string('y', 2000)],
             await LinesAsync(LogQuery.All));
     }
 

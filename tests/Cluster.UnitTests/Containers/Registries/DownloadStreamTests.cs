@@ -12,7 +12,7 @@ public sealed class DownloadStreamTests
         using HttpResponseMessage answer = new();
         await using DownloadStream download = new(answer, new SilentStream(), new FastTime());
         IOException error = await Assert.ThrowsAsync<IOException>(() => download.ReadAsync(new byte[16]).AsTask());
-        Assert.Equal("nothing came for 300 s", error.Message);
+        Assert.Equal("no data received for 300 s", error.Message);
     }
 
     /// <summary>Sends nothing, and does not end either.</summary>

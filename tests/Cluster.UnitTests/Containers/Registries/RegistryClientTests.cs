@@ -138,11 +138,11 @@ public sealed class RegistryClientTests
     }
 
     [Theory]
-    [InlineData(HttpRequestError.NameResolutionError, "Name or service not known", "registry.example.org: no DNS answer")]
+    [InlineData(HttpRequestError.NameResolutionError, "Name or service not known", "registry.example.org: no DNS response")]
     [InlineData(
         HttpRequestError.SecureConnectionError, "Cannot determine the frame size or a corrupted frame was received.",
-        "registry.example.org cannot be reached: it answers HTTP, not HTTPS; "
-            + "'cluster registry login --insecure registry.example.org' has nodes use it without TLS")]
+        "registry.example.org cannot be reached: it serves HTTP, not HTTPS; "
+            + "'cluster registry login --insecure registry.example.org' makes nodes use it without TLS")]
     [InlineData(HttpRequestError.ConnectionError, "Connection refused", "registry.example.org cannot be reached: Connection refused")]
     public async Task Says_in_a_few_words_why_a_registry_cannot_be_reached(HttpRequestError kind, string cause, string expected)
     {

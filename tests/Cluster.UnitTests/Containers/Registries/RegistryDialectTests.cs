@@ -77,8 +77,8 @@ public sealed class RegistryDialectTests
 
     [Theory]
     [InlineData(0, 2, 3, null)]
-    [InlineData(0, 9, 4, "registry.example.org answers 429, and asks to try again in 0 s")]
-    [InlineData(3600, 1, 1, "registry.example.org answers 429, and asks to try again in 3600 s")]
+    [InlineData(0, 9, 4, "registry.example.org responded with 429, and asks to retry in 0 s")]
+    [InlineData(3600, 1, 1, "registry.example.org responded with 429, and asks to retry in 3600 s")]
     public async Task Obeys_retry_after(int seconds, int refusals, int requests, string? message)
     {
         Exception? error = await Record.ExceptionAsync(() => GetAsync(null, _ => _asked.Count > refusals

@@ -10,8 +10,8 @@ public sealed class ContainerTimeoutTests
     private static readonly OciMount Proc = new("/proc", "proc", "proc", []), Data = new("/data", "nfs", ":/export", ["addr=192.0.2.1"]);
 
     [Theory]
-    [InlineData(true, "the server of /data (nfs :/export) does not answer")]
-    [InlineData(false, "something that it mounts does not answer")]
+    [InlineData(true, "the server of /data (nfs :/export) does not respond")]
+    [InlineData(false, "something that it mounts does not respond")]
     public async Task Rejects_a_container_whose_mounts_hang(bool hasRemote, string reason)
     {
         OciMount[] mounts = hasRemote ? [Proc, Data] : [Proc];

@@ -49,7 +49,7 @@ public sealed class ContainerdRuntimeTests : IDisposable
             await Assert.ThrowsAsync<RuntimeException>(() => runtime.StartAsync(new TaskId(1), CancellationToken.None));
             await runtime.StartAsync(new TaskId(2), CancellationToken.None);
         });
-        Assert.Equal(("the container was not started within 5 minutes: its runtime does not answer", false), (error.Message, error.IsTemporary));
+        Assert.Equal(("the container was not started within 5 minutes: its runtime does not respond", false), (error.Message, error.IsTemporary));
     }
 
     /// <summary>It would not answer when it is told to end its container either.</summary>

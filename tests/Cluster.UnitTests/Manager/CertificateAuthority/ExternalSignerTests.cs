@@ -75,19 +75,19 @@ public sealed class ExternalSignerTests : IDisposable
 
     [Fact]
     public Task Refuses_an_authoritys_certificate() => RefusesAsync(
-        "of an authority",
+        "a CA certificate",
         server => server.Spoil = request => request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true)));
 
     [Fact]
     public Task Refuses_a_certificate_that_is_not_for_servers() => RefusesAsync(
-        "not for clients and servers", server =>
+        "not valid for TLS client and server", server =>
             server.Spoil = request => request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], false)));
 
     [Theory]
     [InlineData(200, """{"success":false,"errors":[{"code":7,"message":"no more"}]}""", "no more")]
-    [InlineData(500, "<html>", "answered 500")]
-    [InlineData(200, """{"success":true,"result":{"certificate":"nothing"}}""", "holds no certificate")]
-    [InlineData(200, """{"success":"yes","result":[]}""", "answered 200")]
+    [InlineData(500, "<html>", "responded with 500")]
+    [InlineData(200, """{"success":true,"result":{"certificate":"nothing"}}""", "has no certificate")]
+    [InlineData(200, """{"success":"yes","result":[]}""", "responded with 200")]
     public Task Refuses_what_is_no_certificate(int status, string body, string problem) =>
         RefusesAsync(problem, server => server.Answer = (status, body));
 
@@ -97,7 +97,7 @@ public sealed class ExternalSignerTests : IDisposable
         using SigningServer stranger = new();
         Result<ImmutableArray<byte>> issued = await SignAsync(
             Cluster() with { Spec = new ClusterSpec { ExternalAuthorities = [new ExternalAuthority(stranger.Url, [])] } });
-        Assert.Contains("external authority", issued.Error!.Message, StringComparison.Ordinal);
+        Assert.Contains("external CA", issued.Error!.Message, StringComparison.Ordinal);
         Assert.Equal(0, stranger.Asked);
     }
 
@@ -113,7 +113,7 @@ public sealed class ExternalSignerTests : IDisposable
 
         _server.Answer = null;
         Assert.Contains(
-            "answered 503",
+            "responded with 503",
             (await signer.SignAsync(cluster, Request(), _identity, CancellationToken.None)).Error!.Message,
             StringComparison.Ordinal);
         Assert.Equal(0, _server.Asked);

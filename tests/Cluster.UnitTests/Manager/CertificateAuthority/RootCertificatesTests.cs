@@ -115,7 +115,7 @@ public sealed class RootCertificatesTests
         Assert.Contains("cannot be read", Refusal(good, [1, 2, 3]), StringComparison.Ordinal);
         Assert.Contains("a year", Refusal(Make(days: 300).Certificate, []), StringComparison.Ordinal);
         Assert.Contains("not a CA certificate", Refusal(Make(isAuthority: false).Certificate, []), StringComparison.Ordinal);
-        Assert.Contains("length of chains", Refusal(Make(pathLength: 0).Certificate, []), StringComparison.Ordinal);
+        Assert.Contains("path length constraint", Refusal(Make(pathLength: 0).Certificate, []), StringComparison.Ordinal);
         Assert.Contains("not self-signed", Refusal(Leaf(_roots[0]).RawData, []), StringComparison.Ordinal);
     }
 

@@ -74,9 +74,9 @@ public sealed class ManagerEventLoopTests
 
         ClusterError waits = (await change.WaitAsync(Timeout)).Error!;
         Assert.Equal(ErrorKind.FailedPrecondition, waits.Kind);
-        Assert.Contains("is full, and this change waits", waits.Message, StringComparison.Ordinal);
+        Assert.Contains("is full, and this change is pending", waits.Message, StringComparison.Ordinal);
         ClusterError refused = (await SubmitAsync(new(2)).WaitAsync(Timeout)).Error!;
-        Assert.Contains("is full, and no change is accepted until there is room", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("is full, and no change is accepted until space is freed", refused.Message, StringComparison.Ordinal);
         Assert.Contains("(Cannot allocate log-2: No space left on device)", refused.Message, StringComparison.Ordinal);
         Assert.False(own.IsCompleted);
 
@@ -109,9 +109,9 @@ public sealed class ManagerEventLoopTests
 
         fixture.Control.TakeDisk(new MemberId(3), "No space left on device");
         Assert.Contains(
-            $"the disks of managers {new MemberId(2)}, {new MemberId(3)} are full, and this change waits", await RefusalAsync(waiting),
+            $"the disks of managers {new MemberId(2)}, {new MemberId(3)} are full, and this change is pending", await RefusalAsync(waiting),
             StringComparison.Ordinal);
-        Assert.Contains("no change is accepted until there is room", await RefusalAsync(SubmitAsync(2)), StringComparison.Ordinal);
+        Assert.Contains("no change is accepted until space is freed", await RefusalAsync(SubmitAsync(2)), StringComparison.Ordinal);
 
         fixture.Control.TakeDisk(new MemberId(3), "");
         Task<Result<int>> later = SubmitAsync(3);

@@ -47,11 +47,11 @@ public sealed class PeerAdmissionTests
     public Task Refuses_a_worker() => CheckAsync("is a worker", role: NodeRole.Worker);
 
     [Fact]
-    public Task Refuses_another_cluster() => CheckAsync("is of cluster", header => header.ClusterId = new ClusterId(5).ToString());
+    public Task Refuses_another_cluster() => CheckAsync("belongs to cluster", header => header.ClusterId = new ClusterId(5).ToString());
 
     [Fact]
     public Task Refuses_another_incarnation() =>
-        CheckAsync("is of incarnation 9 of the cluster, this is incarnation 1", header => header.Incarnation = 9);
+        CheckAsync("belongs to incarnation 9 of the cluster, this is incarnation 1", header => header.Incarnation = 9);
 
     [Fact]
     public Task Refuses_another_version() => CheckAsync("speaks version 2", header => header.ProtocolVersion = 2);
@@ -67,10 +67,11 @@ public sealed class PeerAdmissionTests
 
     [Fact]
     public Task Refuses_a_member_whose_row_names_another_node() =>
-        CheckAsync("and the certificate is of node", prepare: member => member.Book.Follow([new Change(Table.Nodes, null, Row(2, new NodeId(5)))]));
+        CheckAsync("and the certificate belongs to node",
+            prepare: member => member.Book.Follow([new Change(Table.Nodes, null, Row(2, new NodeId(5)))]));
 
     [Fact]
-    public Task Refuses_a_member_that_nothing_knows_while_there_is_a_leader() => CheckAsync("takes no part in the cluster", isLeading: true);
+    public Task Refuses_a_member_that_nothing_knows_while_there_is_a_leader() => CheckAsync("is not a member of the cluster", isLeading: true);
 
     [Fact]
     public Task Lets_a_member_in_that_a_row_knows_while_there_is_a_leader() =>

@@ -132,6 +132,7 @@ public sealed class PeerGroupTests
         await other.StartAsync(incarnation: 2);
 
         await group.WhenAsync(
-            () => leader.ProblemWith(other)?.Contains("is of incarnation 1 of the cluster, this is incarnation 2", StringComparison.Ordinal) == true);
+            () => leader.ProblemWith(other)?.Contains(
+                "belongs to incarnation 1 of the cluster, this is incarnation 2", StringComparison.Ordinal) == true);
     }
 }

@@ -27,15 +27,15 @@ public sealed class SeccompProfileReaderTests
     }
 
     [Theory]
-    [InlineData("[]", "all of it: an object is needed")]
+    [InlineData("[]", "all of it: an object is required")]
     [InlineData("{", "this is not JSON: ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "defaultAction": "SCMP_ACT_ALLOW"}""", "this is not JSON: ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_NOTIFY"}""", "defaultAction: 'SCMP_ACT_NOTIFY' is not allowed: SCMP_ACT_ALLOW, ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "defaultErrnoRet": 1}""", "defaultErrnoRet: this has no effect with SCMP_ACT_ALLOW")]
-    [InlineData("""{"defaultAction": "SCMP_ACT_ERRNO", "defaultErrnoRet": -1}""", "defaultErrnoRet: a whole number from 0 to 4095 is needed")]
-    [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "listenerPath": "/a"}""", "listenerPath: this is not known here; you can use defaultAction, ")]
+    [InlineData("""{"defaultAction": "SCMP_ACT_ERRNO", "defaultErrnoRet": -1}""", "defaultErrnoRet: a whole number from 0 to 4095 is required")]
+    [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "listenerPath": "/a"}""", "listenerPath: unknown key; you can use defaultAction, ")]
     [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "architectures": ["x86"]}""", "architectures: 'x86' is not allowed: SCMP_ARCH_X86_64, ")]
-    [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": {}}""", "syscalls: a list is needed")]
+    [InlineData("""{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": {}}""", "syscalls: a list is required")]
     public void Names_what_is_wrong_with_the_whole(string text, string message) => AssertRefused(text, message);
 
     [Theory]

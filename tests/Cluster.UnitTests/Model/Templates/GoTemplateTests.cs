@@ -70,7 +70,7 @@ public sealed class GoTemplateTests
         JsonObject data = new() { ["Many"] = new JsonArray([.. Enumerable.Range(0, 1000).Select(i => (JsonNode?)i)]) };
         Assert.Contains("takes too long", GoTemplate.Parse(loops).Value.Render(data).Error!.Message, StringComparison.Ordinal);
         Assert.Equal(
-            "more than 3 characters once it is filled in",
+            "more than 3 characters after rendering",
             GoTemplate.Parse("{{.Name}}!").Value.Render(new TemplateData(Data) { MaxLength = 3 }).Error!.Message);
     }
 

@@ -37,7 +37,7 @@ public sealed class NetworkSpecValidatorTests
     [InlineData("mtu=100", 0, "mtu 100 is not allowed: 576 to 65485 bytes")]
     [InlineData("mtu=-1", 0, "mtu '-1' is not a number of bytes")]
     [InlineData("mtu", 0, "mtu '' is not a number of bytes")]
-    [InlineData("colour=red", 0, "the option 'colour' is not known; you can use com.docker.network.driver.mtu, ")]
+    [InlineData("colour=red", 0, "unknown option 'colour'; you can use com.docker.network.driver.mtu, ")]
     public void Reads_options(string option, int mtu, string? reason)
     {
         Result<NetworkSpec> spec = NetworkOptionSyntax.Apply(new NetworkSpec { Name = "back" }, [option]);

@@ -38,7 +38,7 @@ public sealed class JoinClientTests
 
         Assert.False(joined.IsOk);
         Assert.Equal(ErrorKind.PermissionDenied, joined.Error!.Kind);
-        Assert.Contains("another digest", joined.Error.Message, StringComparison.Ordinal);
+        Assert.Contains("a different digest", joined.Error.Message, StringComparison.Ordinal);
         Assert.Equal(0, impostor.TokensSeen);
     }
 

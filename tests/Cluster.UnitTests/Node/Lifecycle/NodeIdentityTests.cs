@@ -244,7 +244,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
     {
         using ChangeGate gate = new();
         using IDisposable turn = await gate.EnterAsync("a join", CancellationToken.None);
-        Assert.Equal("a join is in progress on this node: wait for it", gate.Busy.Message);
+        Assert.Equal("a join is in progress on this node: wait until it completes", gate.Busy.Message);
     }
 
     private NodeOptions Options => new() { StateDirectory = _directory, RunDirectory = _directory, Version = "1", ContainerNamespace = "test" };

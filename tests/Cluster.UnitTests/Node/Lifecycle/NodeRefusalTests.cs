@@ -28,13 +28,14 @@ public sealed class NodeRefusalTests
         await using NodeDaemon node = await NodeDaemon.StartAsync();
         string address = manager.Address.ToString(), token = manager.WorkerToken.Reveal();
         await RefusesAsync(node, StatusCode.InvalidArgument, "this is not a join token", () => node.JoinAsync("SWMTKN-1-x", address));
-        await RefusesAsync(node, StatusCode.PermissionDenied, "its root certificate has another digest", () => node.JoinAsync(Elsewhere, address));
+        await RefusesAsync(
+            node, StatusCode.PermissionDenied, "its root certificate has a different digest", () => node.JoinAsync(Elsewhere, address));
         await RefusesAsync(node, StatusCode.PermissionDenied, "the join token is invalid or was rotated", () => node.JoinAsync(
             JoinToken.Create(manager.Root.RawData, 7).Reveal(), address));
         await RefusesAsync(
             node, StatusCode.InvalidArgument, "manager address: 'a b' is neither an address nor a host name", () => node.JoinAsync(token, "a b"));
         await RefusesAsync(node, StatusCode.InvalidArgument, "has no valid port", () => node.JoinAsync(token, "127.0.0.1:99999"));
-        await RefusesAsync(node, StatusCode.FailedPrecondition, "no manager answered", () => node.JoinAsync(token, "127.0.0.1:1"), mayKeepKey: true);
+        await RefusesAsync(node, StatusCode.FailedPrecondition, "no manager responded", () => node.JoinAsync(token, "127.0.0.1:1"), mayKeepKey: true);
         Assert.Single(await manager.NodesAsync());
 
         // None of that is in the way of the right one.
@@ -82,8 +83,8 @@ public sealed class NodeRefusalTests
         await first.InitAsync();
         byte[] backup = await BackUpAsync(first);
         await using NodeDaemon node = await NodeDaemon.StartAsync();
-        await RefusesAsync(node, StatusCode.InvalidArgument, "cut off", () => RestoreAsync(node, []));
-        await RefusesAsync(node, StatusCode.InvalidArgument, "cut off", () => RestoreAsync(node, backup[..^1]));
+        await RefusesAsync(node, StatusCode.InvalidArgument, "truncated", () => RestoreAsync(node, []));
+        await RefusesAsync(node, StatusCode.InvalidArgument, "truncated", () => RestoreAsync(node, backup[..^1]));
         await RefusesAsync(node, StatusCode.InvalidArgument, "not a snapshot of Cluster's store", () => RestoreAsync(node, new byte[1_000]));
         await RefusesAsync(
             node, StatusCode.InvalidArgument, "the backup cannot be restored", () => RestoreAsync(node, Flipped(backup, backup.Length / 2)));

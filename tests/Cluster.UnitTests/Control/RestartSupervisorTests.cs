@@ -112,7 +112,7 @@ public sealed class RestartSupervisorTests
         }
 
         Assert.Empty(scene.CurrentOf(web));
-        Assert.Contains(scene.LastDecision.Reports, r => r.Message.Contains("2 attempts", StringComparison.Ordinal));
+        Assert.Contains(scene.LastDecision.Reports, r => r.Message.Contains("2 restart attempts", StringComparison.Ordinal));
     }
 
     [Fact]

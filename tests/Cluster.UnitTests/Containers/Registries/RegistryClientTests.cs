@@ -203,8 +203,9 @@ public sealed class RegistryClientTests
         "registry.example.org does not have it (manifest unknown)")]
     [InlineData(HttpStatusCode.Forbidden, "<html>", false,
         "registry.example.org does not have it, or not for everybody: see 'cluster registry login'")]
-    [InlineData(HttpStatusCode.TooManyRequests, """{"errors":[{"message":"slow down"}]}""", true, "registry.example.org answers 429 (slow down)")]
-    [InlineData(HttpStatusCode.BadGateway, "", true, "registry.example.org answers 502")]
+    [InlineData(
+        HttpStatusCode.TooManyRequests, """{"errors":[{"message":"slow down"}]}""", true, "registry.example.org responded with 429 (slow down)")]
+    [InlineData(HttpStatusCode.BadGateway, "", true, "registry.example.org responded with 502")]
     public async Task Says_why_there_is_no_image(HttpStatusCode status, string body, bool isTemporary, string message)
     {
         using RegistryClient client = Client(_ => Answer(body, status));

@@ -18,7 +18,7 @@ public sealed class ExternalAuthorityTests
     [InlineData("another subject", "was asked for")]
     [InlineData("another key", "a different key")]
     [InlineData("another root", "not issued by this cluster's root")]
-    [InlineData("no certificate", "answered 500")]
+    [InlineData("no certificate", "responded with 500")]
     [InlineData("a refusal", "it refused: no more")]
     public async Task Refuses_joins_renewals_and_persons_when_it_answers_wrongly_and_leaves_nothing(string flaw, string problem)
     {

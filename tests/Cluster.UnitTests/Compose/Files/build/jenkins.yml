@@ -21,4 +21,4 @@ volumes: {jenkins: {}}
 # gives app_jenkins: image jenkins/jenkins:lts; user root; mounts volume:app_jenkins:/var/jenkins_home; privileges.hasAll; resources.limits.nanoCpus
 #    1500000000; resources.limits.memoryBytes 2147483648; resources.swapBytes 1073741824; ports *:8080->8080/tcp *:50000->50000/tcp
 # warns 11: services.jenkins.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
-# warns 13: services.jenkins.cpuset: this has no effect: containers run on all processors; deploy.resources.limits.cpus limits a container's CPU use
+# warns 13: services.jenkins.cpuset: this has no effect: containers run on all CPUs; deploy.resources.limits.cpus limits a container's CPU use

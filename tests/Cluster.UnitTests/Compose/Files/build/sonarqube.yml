@@ -44,4 +44,4 @@ networks:
 # gives network app_dual: subnet 192.168.2.0/24; isDualStack; ipv6Subnet 2001:db8:2::/64; gateway 192.168.2.1
 # warns 26: networks.ipv4.driver: this has no effect: networks span all nodes
 # warns 29: networks.dual.driver: this has no effect: networks span all nodes
-# warns 37: networks.dual.ipam.config[1].gateway: this has no effect: IPv6 addresses follow from those of IPv4
+# warns 37: networks.dual.ipam.config[1].gateway: this has no effect: IPv6 addresses are derived from the IPv4 addresses

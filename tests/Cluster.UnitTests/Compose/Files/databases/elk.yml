@@ -47,5 +47,5 @@ configs:
 #    restart.condition onfailure; ports *:5044->5044/tcp *:50000->50000/tcp *:50000->50000/udp; logDriver json-file max-size=50m; networks app_elk
 # gives network app_elk
 # gives config app_pipeline: content 'input { beats { port => 5044 } }\noutput { elasticsearch { hosts => "elasticsearch:9200" } }\n'
-# warns 29: services.filebeat.volumes[0]: containers here keep nothing there: the logging drivers syslog and journald send logs on, and cluster volume
-#    ls shows volumes
+# warns 29: services.filebeat.volumes[0]: containers store nothing there: the logging drivers syslog and journald forward logs, and cluster volume ls
+#    shows volumes

@@ -27,4 +27,4 @@ services:
 #    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT KAFKA_NODE_ID=1
 #    KAFKA_PROCESS_ROLES=broker,controller; hostname kafka; stopGracePeriod 1m0s; ports *:9092->9092/tcp *:9093->9093/tcp(mode host)
 # gives app_ui: image provectuslabs/kafka-ui; dependsOn app_kafka:started; env KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS=kafka:9092; ports *:8080->8080/tcp
-# warns 23: services.ui.depends_on.kafka.restart: this has no effect: an update restarts no others
+# warns 23: services.ui.depends_on.kafka.restart: this has no effect: an update restarts no other services

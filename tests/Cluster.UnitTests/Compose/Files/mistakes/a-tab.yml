@@ -1,4 +1,4 @@
 services:
 	web:
 	  image: nginx
-# refuses 2: this is not YAML: a tab cannot indent a line, only spaces can
+# refuses 2: invalid YAML: a tab cannot indent a line, only spaces can

@@ -3,4 +3,4 @@ services:
     image: nginx
    ports:
       - "80:80"
-# refuses 4: this is not YAML: While parsing a block mapping, did not find expected key.
+# refuses 4: invalid YAML: While parsing a block mapping, did not find expected key.

@@ -9,4 +9,4 @@ networks:
 # refuses 2: services.a.networks.lan.interface_name: interface_name is not supported: interfaces are named eth0, eth1 and so on; let the program use
 #    its host name
 # refuses 5: networks.lan.driver: 'macvlan' is not allowed: overlay; network_mode: host gives a service the networks of its node
-# refuses 6: networks.lan.driver_opts.parent: the option 'parent' is not known; you can use com.docker.network.driver.mtu, encrypted, mtu
+# refuses 6: networks.lan.driver_opts.parent: unknown option 'parent'; you can use com.docker.network.driver.mtu, encrypted, mtu

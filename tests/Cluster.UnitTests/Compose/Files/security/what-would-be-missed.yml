@@ -27,7 +27,7 @@ services:
 volumes: {data: {x-cluster-spec: {group: a}}}
 networks: {default: {driver_opts: {com.docker.network.bridge.enable_icc: "false"}, enable_ipv4: false}}
 secrets: {a: {driver: vault, driver_opts: {path: x}, name: a}}
-# refuses 5: services.a.security_opt[0]: security option 'systempaths=unconfined' is not possible: you can use no-new-privileges, seccomp=FILE,
+# refuses 5: services.a.security_opt[0]: security option 'systempaths=unconfined' is not supported: you can use no-new-privileges, seccomp=FILE,
 #    seccomp=unconfined, apparmor=PROFILE and apparmor=unconfined
 # refuses 6: services.a.runtime: 'runsc' is not allowed: containers run with runc
 # refuses 7: services.a.userns_mode: 'keep-id' is not allowed: host
@@ -35,11 +35,11 @@ secrets: {a: {driver: vault, driver_opts: {path: x}, name: a}}
 # refuses 9: services.a.device_cgroup_rules: device_cgroup_rules is not supported: name the devices themselves, under devices
 # refuses 10: services.a.cpu_rt_period: cpu_rt_period is not supported: real-time CPU scheduling is not supported
 # refuses 11: services.a.cpu_rt_runtime: cpu_rt_runtime is not supported: real-time CPU scheduling is not supported
-# refuses 12: services.a.credential_spec: credential_spec is not supported: only Windows containers have one
+# refuses 12: services.a.credential_spec: credential_spec is not supported: credential specs apply only to Windows containers
 # refuses 15: services.a.volumes[0].bind.recursive: submounts stay as writable as on the node: bind them separately with read_only: true, and leave
 #    this out
-# refuses 18: services.a.volumes[3]: option 'U' is not known: you can use ro, rw, nocopy and the propagations rprivate, private, rshared, shared,
-#    rslave and slave
+# refuses 18: services.a.volumes[3]: unknown option 'U': you can use ro, rw, nocopy and the propagations rprivate, private, rshared, shared, rslave
+#    and slave
 # refuses 21: services.b.runtime: 'nvidia' is not allowed: containers run with runc; gpus: all gives them the GPUs
 # refuses 22: services.b.cpu_rt_period: cpu_rt_period is not supported: real-time CPU scheduling is not supported
 # refuses 23: services.b.cpu_rt_runtime: cpu_rt_runtime is not supported: real-time CPU scheduling is not supported
@@ -50,8 +50,8 @@ secrets: {a: {driver: vault, driver_opts: {path: x}, name: a}}
 # refuses 26: services.b.use_api_socket: use_api_socket is not supported: mount the socket that clusterd --docker-socket PATH makes on a node, such as
 #    /run/cluster/docker.sock:/var/run/docker.sock
 # refuses 27: volumes.data: driver is missing: a volume with x-cluster-spec needs the name of a CSI driver
-# refuses 28: networks.default.driver_opts.com.docker.network.bridge.enable_icc: the option 'com.docker.network.bridge.enable_icc' is not known; you
-#    can use com.docker.network.driver.mtu, encrypted, mtu
+# refuses 28: networks.default.driver_opts.com.docker.network.bridge.enable_icc: unknown option 'com.docker.network.bridge.enable_icc'; you can use
+#    com.docker.network.driver.mtu, encrypted, mtu
 # refuses 28: networks.default.enable_ipv4: a network always has IPv4: leave it out
 # refuses 29: secrets.a: give its content with file, environment or content, or set external: true if it already exists
 # refuses 29: secrets.a.driver: driver is not supported: the cluster keeps the content itself; give it with file, environment or content

@@ -78,10 +78,10 @@ services:
 # warns 18: services.a.cpu_percent: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 19: services.a.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 20: services.a.cpu_period: this has no effect without cpu_quota
-# warns 21: services.a.cpuset: this has no effect: containers run on all processors; deploy.resources.limits.cpus limits a container's CPU use
+# warns 21: services.a.cpuset: this has no effect: containers run on all CPUs; deploy.resources.limits.cpus limits a container's CPU use
 # warns 22: services.a.external_links: this has no effect: use the full name of the other stack's service, on a shared network
 # warns 23: services.a.mac_address: this has no effect: the cluster assigns addresses
-# warns 24: services.a.mem_swappiness: this has no effect: memswap_limit says how much swap a container has
+# warns 24: services.a.mem_swappiness: this has no effect: memswap_limit sets a container's swap limit
 # warns 25: services.a.oom_kill_disable: this has no effect: a container that exceeds its memory limit is killed; oom_score_adj sets which is killed
 #    first when a node runs out
 # warns 26: services.a.pull_policy: this has no effect: nodes pull missing images
@@ -102,10 +102,10 @@ services:
 # warns 54: services.b.cpu_count: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 55: services.b.cpu_percent: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 56: services.b.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
-# warns 57: services.b.mem_swappiness: this has no effect: memswap_limit says how much swap a container has
+# warns 57: services.b.mem_swappiness: this has no effect: memswap_limit sets a container's swap limit
 # warns 58: services.b.oom_kill_disable: this has no effect: a container that exceeds its memory limit is killed; oom_score_adj sets which is killed
 #    first when a node runs out
-# warns 61: services.b.gpus[0].options: this has no effect: a device is given as its node has it
-# warns 62: services.b.deploy.resources.reservations.devices[0].options: this has no effect: a device is given as its node has it
-# warns 66: services.c.gpus[0].options: this has no effect: a device is given as its node has it
-# warns 67: services.c.deploy.resources.reservations.devices[0].options: this has no effect: a device is given as its node has it
+# warns 61: services.b.gpus[0].options: this has no effect: devices are passed through unchanged
+# warns 62: services.b.deploy.resources.reservations.devices[0].options: this has no effect: devices are passed through unchanged
+# warns 66: services.c.gpus[0].options: this has no effect: devices are passed through unchanged
+# warns 67: services.c.deploy.resources.reservations.devices[0].options: this has no effect: devices are passed through unchanged

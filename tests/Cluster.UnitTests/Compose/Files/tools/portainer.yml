@@ -39,5 +39,5 @@ volumes:
 # gives network app_agent_network: isAttachable
 # warns 6: services.agent.volumes[0]: only nodes with a Docker engine, or with clusterd --docker-socket /var/run/docker.sock, have this socket: tasks
 #    fail on others
-# warns 7: services.agent.volumes[1]: containers here keep nothing there: the logging drivers syslog and journald send logs on, and cluster volume ls
+# warns 7: services.agent.volumes[1]: containers store nothing there: the logging drivers syslog and journald forward logs, and cluster volume ls
 #    shows volumes

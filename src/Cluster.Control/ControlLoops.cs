@@ -55,7 +55,7 @@ public sealed class ControlLoops
             new(new ConstraintEnforcementLoop(), 0.75),
             new(new DrainLoop(), 0.8),
             new(new CsiUserLoop(), 0.82),
-            new(new NetworkAllocator(), 0.85),
+            new(new TaskAddressLoop(), 0.85),
             new(new RouteAddressLoop(), 0.9),
             new(new SchedulerLoop(_caches), 0.95),
             new(new CsiVolumeLoop(), 0.97),

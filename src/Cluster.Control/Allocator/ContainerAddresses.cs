@@ -100,7 +100,7 @@ internal static class ContainerAddresses
         {
             if (!held.TryGetValue((container.Id, network.Id), out AttachedAddress address))
             {
-                AddressSource source = new(transaction, transaction.GetNetwork(network.Id)!);
+                AddressAllocator source = new(transaction, transaction.GetNetwork(network.Id)!);
                 if (source.IsUsedUp)
                 {
                     container = container with { Obstacle = source.Explain() };

@@ -17,7 +17,7 @@ internal static class ServiceEndpoints
     {
         Result<ValueList<PortSpec>> ports = PublishedPortPool.Choose(view, service);
         if (ports.Error is { } taken) return taken;
-        List<AddressSource> sources = [];
+        List<AddressAllocator> sources = [];
         List<AttachedAddress> addresses = [];
         foreach (NetworkAttachment attachment in service.Spec.EndpointMode == EndpointMode.Vip ? service.Spec.Networks : [])
         {
@@ -30,13 +30,13 @@ internal static class ServiceEndpoints
 
             if (view.GetNetwork(attachment.Id) is not { } network)
                 return ClusterError.NotFound($"service {service.Spec.Name}: network {attachment.Name} no longer exists");
-            AddressSource source = new(view, network);
+            AddressAllocator source = new(view, network);
             if (source.IsUsedUp) return ClusterError.FailedPrecondition($"service {service.Spec.Name}: {source.Explain()}");
             addresses.Add(source.Take());
             sources.Add(source);
         }
 
-        foreach (AddressSource source in sources) source.Save(writer);
+        foreach (AddressAllocator source in sources) source.Save(writer);
         return Write(view, service, addresses.ToValueList(), ports.Value, writer);
     }
 

@@ -94,7 +94,7 @@ internal static class SlotChanges
         DesiredState = waits ? TaskState.Ready : TaskState.Running,
         WaitsForOthers = waits,
         StartAfter = isFurther && service.Update is { IsGoingOn: true } ? context.Now : default,
-        Status = new() { State = NetworkAllocator.FirstStateOf(context.View, service.Template), Since = context.Now, Message = "created" },
+        Status = new() { State = TaskAddressLoop.FirstStateOf(context.View, service.Template), Since = context.Now, Message = "created" },
     });
 
     /// <summary>

@@ -48,7 +48,7 @@ internal sealed class RouteAddressLoop : IControlLoop
         foreach (ServiceId id in queue.Services.Where(id => IsRouted(transaction, id)))
             queue.Tasks.UnionWith(transaction.TasksOfService(id).Where(Lacks).Select(static task => task.Id));
         queue.Services.Clear();
-        AddressSources sources = new(transaction);
+        AddressAllocators sources = new(transaction);
         ReconcileResult result = ReconcileResult.Done;
         while (queue.Tasks.Count > 0 && context.MayStart(4))
         {
@@ -57,7 +57,7 @@ internal sealed class RouteAddressLoop : IControlLoop
             if (transaction.GetTask(id) is not { } task || !Lacks(task) || !IsRouted(transaction, task.ServiceId))
                 continue;
             ServiceEndpoints.EnsureIngress(transaction, context);
-            AddressSource ingress = sources.Of(NetworkRecord.IngressId)!;
+            AddressAllocator ingress = sources.Of(NetworkRecord.IngressId)!;
             if (ingress.IsUsedUp)
             {
                 _isExhausted = true;

@@ -10,11 +10,11 @@ using Xunit;
 
 namespace Cluster.UnitTests.Control;
 
-public sealed class NetworkAllocatorTests
+public sealed class TaskAddressLoopTests
 {
     private readonly ControlScene _scene = new();
 
-    public NetworkAllocatorTests() => _scene.AddNode();
+    public TaskAddressLoopTests() => _scene.AddNode();
 
     [Fact]
     public void Gives_each_task_an_address_on_each_network_and_on_the_ingress_network()

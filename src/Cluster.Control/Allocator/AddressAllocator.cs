@@ -6,7 +6,7 @@ namespace Cluster.Control.Allocator;
 /// Enumerates the free addresses of a network once each, starting after the last allocated one and wrapping around. An
 /// instance serves one pass or one command; addresses released meanwhile are found by the next instance.
 /// </summary>
-internal sealed class AddressSource
+internal sealed class AddressAllocator
 {
     private readonly NetworkRecord _network;
     private readonly IEnumerator<NetworkAddress> _free;
@@ -14,7 +14,7 @@ internal sealed class AddressSource
     private bool _isAtNext;
     private bool _isUsedUp;
 
-    public AddressSource(StoreView view, NetworkRecord network)
+    public AddressAllocator(StoreView view, NetworkRecord network)
     {
         (_network, _last) = (network, network.LastGiven);
         AddressPlan plan = new(network.Subnet, network.Spec);
@@ -68,23 +68,23 @@ internal sealed class AddressSource
 }
 
 /// <summary>The address sources of the networks from which one pass allocates.</summary>
-internal sealed class AddressSources(StoreView view)
+internal sealed class AddressAllocators(StoreView view)
 {
-    private readonly SortedDictionary<NetworkId, AddressSource> _sources = [];
+    private readonly SortedDictionary<NetworkId, AddressAllocator> _sources = [];
 
     /// <summary>The maximum number of records that <see cref="Save"/> writes.</summary>
     public int Count => _sources.Count;
 
     /// <summary>Returns null if there is no such network.</summary>
-    public AddressSource? Of(NetworkId id)
+    public AddressAllocator? Of(NetworkId id)
     {
-        if (_sources.TryGetValue(id, out AddressSource? source)) return source;
+        if (_sources.TryGetValue(id, out AddressAllocator? source)) return source;
         if (view.GetNetwork(id) is not { } network) return null;
         return _sources[id] = new(view, network);
     }
 
     public void Save(IRowWriter writer)
     {
-        foreach (AddressSource source in _sources.Values) source.Save(writer);
+        foreach (AddressAllocator source in _sources.Values) source.Save(writer);
     }
 }

@@ -5,7 +5,7 @@ namespace Cluster.Control.Allocator;
 /// orchestrator assigns slots and the scheduler assigns host ports. If a network is exhausted, the task gets an error
 /// and is retried when an address of that network is released.
 /// </summary>
-internal sealed class NetworkAllocator : IControlLoop
+internal sealed class TaskAddressLoop : IControlLoop
 {
     private readonly AddressWaiters _waiters = new();
 
@@ -34,7 +34,7 @@ internal sealed class NetworkAllocator : IControlLoop
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        AddressSources sources = new(transaction);
+        AddressAllocators sources = new(transaction);
         bool complete = true;
         while (complete && queue.Networks.Count > 0)
         {
@@ -50,17 +50,17 @@ internal sealed class NetworkAllocator : IControlLoop
     }
 
     /// <summary>Returns false if the budget ran out first.</summary>
-    private bool Reconcile(WorkingTransaction transaction, TaskId id, AddressSources sources, WorkQueue queue, ReconcileContext context)
+    private bool Reconcile(WorkingTransaction transaction, TaskId id, AddressAllocators sources, WorkQueue queue, ReconcileContext context)
     {
         if (!context.MayStart(1 + sources.Count)) return false;
         if (transaction.GetTask(id) is { Status.State: TaskState.New, DesiredState: <= TaskState.Running } task)
         {
             // Most tasks are on no network.
-            AddressSource[] networks = transaction.GetTemplate(task.Template) is { } template && template.Networks.Count + template.Ports.Count > 0
-                ? [.. TaskNetworks.Of(template).Select(sources.Of).OfType<AddressSource>()]
+            AddressAllocator[] networks = transaction.GetTemplate(task.Template) is { } template && template.Networks.Count + template.Ports.Count > 0
+                ? [.. TaskNetworks.Of(template).Select(sources.Of).OfType<AddressAllocator>()]
                 : [];
             if (!context.HasRoom(1 + networks.Length + sources.Count)) return false;
-            AddressSource? full = Array.Find(networks, static network => network.IsUsedUp);
+            AddressAllocator? full = Array.Find(networks, static network => network.IsUsedUp);
             _waiters.Remove(id);
             if (full is null)
             {

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Cluster.Build.Dockerfiles;
 using Cluster.Build.Files;
@@ -275,28 +274,12 @@ internal sealed class ImageBuild(
     }
 
     /// <param name="dependencies">Everything that determines the layer, which forms the cache key.</param>
-    private async Task<BuiltLayer?> MakeAsync(
-        IEnumerable<string> dependencies, StageState stage, Func<Task<BuiltLayer?>> makeAsync, CancellationToken ct)
-    {
-        string key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', dependencies))));
-        return await (stage.IsNew ? MakeAndKeepAsync() : cache.AloneAsync(key, FindOrMakeAsync, AnnounceWaitAsync, ct));
-
-        Task AnnounceWaitAsync() => SayAsync("Waiting for another build that runs the same step", ct);
-
-        async Task<BuiltLayer?> FindOrMakeAsync()
-        {
-            if (await cache.FindAsync(key, build.Lease, ct) is not { } known) return await MakeAndKeepAsync();
-            await build.Client.ReportCachedAsync(ct);
-            return known;
-        }
-
-        async Task<BuiltLayer?> MakeAndKeepAsync()
-        {
-            BuiltLayer? layer = await makeAsync();
-            if (layer is not null) await cache.KeepAsync(key, layer, ct);
-            return layer;
-        }
-    }
+    private Task<BuiltLayer?> MakeAsync(
+        IEnumerable<string> dependencies, StageState stage, Func<Task<BuiltLayer?>> makeAsync, CancellationToken ct) =>
+        stage.IsNew
+            ? cache.MakeAsync(dependencies, makeAsync, ct)
+            : cache.FindOrMakeAsync(
+                dependencies, build, makeAsync, () => SayAsync("Waiting for another build that runs the same step", ct), ct);
 
     /// <param name="IsNew">The steps of the stage are not taken from the cache.</param>
     private sealed record StageState(int Index, StagedImage Draft, BuildArguments Arguments, bool IsNew);

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Images;
 using Cluster.Containers.Wire.Leases;
@@ -23,12 +25,42 @@ internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvid
     /// <summary>The steps that builds are busy with, by their keys.</summary>
     private readonly ConcurrentDictionary<string, Task> _busy = new(StringComparer.Ordinal);
 
+    /// <summary>Returns the cached layer of a step, or runs the step and caches its layer.</summary>
+    /// <param name="dependencies">Everything that determines the layer, which forms the cache key.</param>
+    /// <param name="announceWaitAsync">Called once before waiting, if another build is busy with the step.</param>
+    public Task<BuiltLayer?> FindOrMakeAsync(
+        IEnumerable<string> dependencies, BuildScope build, Func<Task<BuiltLayer?>> makeAsync, Func<Task> announceWaitAsync, CancellationToken ct)
+    {
+        string key = KeyOf(dependencies);
+        return AloneAsync(key, FindElseMakeAsync, announceWaitAsync, ct);
+
+        async Task<BuiltLayer?> FindElseMakeAsync()
+        {
+            if (await FindAsync(key, build.Lease, ct) is not { } known) return await MakeAndKeepAsync(key, makeAsync, ct);
+            await build.Client.ReportCachedAsync(ct);
+            return known;
+        }
+    }
+
+    /// <summary>Runs a step even if it is cached, and caches its layer.</summary>
+    public Task<BuiltLayer?> MakeAsync(IEnumerable<string> dependencies, Func<Task<BuiltLayer?>> makeAsync, CancellationToken ct) =>
+        MakeAndKeepAsync(KeyOf(dependencies), makeAsync, ct);
+
+    private static string KeyOf(IEnumerable<string> dependencies) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', dependencies))));
+
+    private async Task<BuiltLayer?> MakeAndKeepAsync(string key, Func<Task<BuiltLayer?>> makeAsync, CancellationToken ct)
+    {
+        BuiltLayer? layer = await makeAsync();
+        if (layer is not null) await KeepAsync(key, layer, ct);
+        return layer;
+    }
+
     /// <summary>
     /// Runs the work when no other build is busy with the same step. So the targets of a bake, which are built side by
     /// side, run a common step once and get the same layer.
     /// </summary>
-    /// <param name="announceWaitAsync">Called once before waiting, if another build is busy with the step.</param>
-    public async Task<T> AloneAsync<T>(
+    private async Task<T> AloneAsync<T>(
         string key, Func<Task<T>> workAsync, Func<Task> announceWaitAsync, CancellationToken ct)
     {
         TaskCompletionSource own = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -48,7 +80,7 @@ internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvid
     /// <param name="key">The cache key, of letters and digits.</param>
     /// <param name="lease">Holds the layer, if one is found.</param>
     /// <param name="ct">Cancels the operation.</param>
-    public async Task<BuiltLayer?> FindAsync(string key, string lease, CancellationToken ct)
+    private async Task<BuiltLayer?> FindAsync(string key, string lease, CancellationToken ct)
     {
         ListResponse found = await client.Leases.ListAsync(new ListRequest { Filters = { "id==" + Prefix + key } }, cancellationToken: ct);
         if (found.Leases.Count == 0) return null;
@@ -62,7 +94,7 @@ internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvid
     }
 
     /// <summary>Keeps the layer for a week from now.</summary>
-    public async Task KeepAsync(string key, BuiltLayer layer, CancellationToken ct)
+    private async Task KeepAsync(string key, BuiltLayer layer, CancellationToken ct)
     {
         CreateRequest lease = new() { Id = Prefix + key };
         lease.Labels["containerd.io/gc.expire"] =

@@ -8,6 +8,11 @@ namespace Cluster.Agent.Tasks;
 internal sealed class ConnectionDrain
 {
     /// <summary>
+    /// Long enough to answer requests. An idle open connection is not worth making an update take minutes.
+    /// </summary>
+    public static readonly TimeSpan DefaultPeriod = TimeSpan.FromSeconds(2);
+
+    /// <summary>
     /// A later connection, via a node that is slow to update, is dropped; its retry after a second reaches another
     /// task.
     /// </summary>
@@ -47,13 +52,16 @@ internal sealed class ConnectionDrain
         if (task is not { Status.State: TaskState.Running, Verdict: null, Assignment: { DesiredState: >= TaskState.Shutdown } assignment }
             || (assignment.Addresses.IsEmpty && assignment.HostPorts.IsEmpty))
             return null;
-        TimeSpan limit = TaskPlanner.Drain(assignment);
+        TimeSpan limit = PeriodOf(assignment);
         if (limit == TimeSpan.Zero) return null;
         ClusterTime since = task.Status.DrainingSince.IsNone ? now : task.Status.DrainingSince;
         // Only this node routes to a host port, so there is no need to wait for other nodes.
         ConnectionDrain watch = new(since, assignment.Addresses.IsEmpty ? since : since + HearingTime, limit);
         return watch.Until > now ? watch : null;
     }
+
+    /// <summary>Returns how long inbound connections may take to finish.</summary>
+    public static TimeSpan PeriodOf(TaskAssignment task) => (task.StopPeriods ?? StopPeriods.Of(task.Template.Container)).Drain ?? DefaultPeriod;
 
     public void Begin(long operationId) => OperationId = operationId;
 

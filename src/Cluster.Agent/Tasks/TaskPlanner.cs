@@ -11,11 +11,6 @@ namespace Cluster.Agent.Tasks;
 /// </summary>
 internal static class TaskPlanner
 {
-    /// <summary>
-    /// Long enough to answer requests. An idle open connection is not worth making an update take minutes.
-    /// </summary>
-    public static readonly TimeSpan DefaultDrain = TimeSpan.FromSeconds(2);
-
     public static Result<TaskPlan> Plan(AgentCoreOptions node, TaskAssignment task)
     {
         if (task.Template.Container.NeededPrivileges().FirstOrDefault(grant => !node.Allowed.Contains(grant)) is { } missing)
@@ -53,9 +48,6 @@ internal static class TaskPlanner
         StopOptions options = StopOptions.Of(task?.Template.Container);
         return task?.StopPeriods is { } periods ? options with { Grace = periods.Grace ?? StopOptions.DefaultGrace } : options;
     }
-
-    /// <summary>Returns how long inbound connections may take to finish.</summary>
-    public static TimeSpan Drain(TaskAssignment task) => (task.StopPeriods ?? StopPeriods.Of(task.Template.Container)).Drain ?? DefaultDrain;
 
     private static Result<Mount> ExpandMount(TaskTemplateExpander placeholders, Mount mount, int index)
     {

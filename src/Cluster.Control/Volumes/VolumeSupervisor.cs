@@ -32,15 +32,14 @@ public sealed class VolumeSupervisor
             if (isCurrent) heard.Statuses[node] = status;
             VolumeRecord volume = before;
             bool isUp = transaction.GetNode(volume.NodeId) is { Status.State: not NodeState.Down };
+            bool isMissing = heard.Statuses.GetValueOrDefault(volume.NodeId) is { IsMissing: true };
             bool renews = node == volume.NodeId && !status.IsMissing && (volume.LostAt.IsNone || (isUp && isCurrent));
             if (renews)
             {
                 heard.RenewedAt = transaction.Now;
                 volume = volume with { LostAt = default };
             }
-            else if (volume is { IsGuarded: true, LostAt.IsNone: true, Phase: not VolumePhase.Removing }
-                && (!isUp || heard.Statuses.GetValueOrDefault(volume.NodeId) is { IsMissing: true })
-                && transaction.Now >= heard.RenewedAt + VolumeLease.FailOverAfter)
+            else if (FailoverRules.IsPrimaryLost(volume, !isUp || isMissing, heard.RenewedAt, transaction.Now))
             {
                 volume = volume with { LostAt = heard.RenewedAt };
             }

@@ -34,10 +34,10 @@ public sealed class TaskPlannerTests
         TaskAssignment task = new AssignmentBuilder(5)
             .With(container => container with { StopSignal = "SIGINT", StopGracePeriod = TimeSpan.FromSeconds(2) }).Build();
         Assert.Equal(new StopOptions("SIGINT", TimeSpan.FromSeconds(2)), TaskPlanner.Stop(task));
-        Assert.Equal(TaskPlanner.DefaultDrain, TaskPlanner.Drain(task));
+        Assert.Equal(ConnectionDrain.DefaultPeriod, ConnectionDrain.PeriodOf(task));
         TaskAssignment changed = task with { StopPeriods = new(TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(20)) };
         Assert.Equal(new StopOptions("SIGINT", TimeSpan.FromMinutes(1)), TaskPlanner.Stop(changed));
-        Assert.Equal(TimeSpan.FromSeconds(20), TaskPlanner.Drain(changed));
+        Assert.Equal(TimeSpan.FromSeconds(20), ConnectionDrain.PeriodOf(changed));
         Assert.Equal(StopOptions.DefaultGrace, TaskPlanner.Stop(task with { StopPeriods = new(null, null) }).Grace);
     }
 

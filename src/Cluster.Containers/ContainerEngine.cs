@@ -39,7 +39,7 @@ public sealed class ContainerEngine : IDisposable
     private readonly LogCollector _logs;
     private readonly LogCollectorLock? _collectorLock;
     private readonly LogForwarders _forwarders;
-    private readonly HealthChecker _checker;
+    private readonly HealthCheckRunner _checker;
     private readonly ContainerdRuntime _runtime;
     private readonly NamespaceCleaner _cleaner;
     private readonly StrayShims _strays;
@@ -95,7 +95,7 @@ public sealed class ContainerEngine : IDisposable
             _paths, _client, _images, snapshots, _mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays, timeProvider,
             loggers.CreateLogger<ContainerMaker>());
         int parallelStarts = options.ParallelStarts > 0 ? options.ParallelStarts : 2 * Environment.ProcessorCount;
-        _checker = new HealthChecker(_client, tasks, files, cgroups, parallelStarts, timeProvider);
+        _checker = new HealthCheckRunner(_client, tasks, files, cgroups, parallelStarts, timeProvider);
         CommandRunner commands = new(_client, tasks, files, cgroups, timeProvider);
         _rescue = new OutputRescue(shims, tasks, _streams, _logs, timeProvider, loggers.CreateLogger<OutputRescue>());
         _runtime = new ContainerdRuntime(

@@ -24,7 +24,7 @@ namespace Cluster.Containers.Runtime;
 /// leases and files are found by the task's id. Thread-safe, with one operation per task at a time.
 /// </summary>
 internal sealed partial class ContainerdRuntime(
-    ContainerdClient client, ImageStore images, ContainerMaker maker, MountMaker mountMaker, TaskCalls tasks, HealthChecker checker,
+    ContainerdClient client, ImageStore images, ContainerMaker maker, MountMaker mountMaker, TaskCalls tasks, HealthCheckRunner checker,
     CommandRunner commands, TaskInventory inventory, VolumeStore volumes, EtcFiles taskFiles, SecretsTmpfs secrets, LogCollector logs,
     LogForwarders forwarders, ContainerStreams streams, OutputRescue rescue, Cgroups cgroups, ContainerRoots roots,
     Action<TaskId> killShim, HostFacts host, int parallelStarts, TimeProvider timeProvider, ILogger<ContainerdRuntime> logger)

@@ -54,7 +54,7 @@ public static class DefaultFilter
 
     public static SystemCallFilter For(FilterTarget target)
     {
-        SortedSet<string> allowed = new(OrdinaryCalls.On(target.Architecture), StringComparer.Ordinal);
+        SortedSet<string> allowed = new(DefaultAllowedCalls.On(target.Architecture), StringComparer.Ordinal);
         foreach ((string capability, string[] calls) in AllowedWith)
         {
             if (target.Has(capability))

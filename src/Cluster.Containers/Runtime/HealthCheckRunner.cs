@@ -11,7 +11,7 @@ namespace Cluster.Containers.Runtime;
 /// Runs a health check as an additional process in a container. The process always has the same name, so a crash can
 /// leave at most one per container, which the next check finds and terminates.
 /// </summary>
-internal sealed class HealthChecker(
+internal sealed class HealthCheckRunner(
     ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, int parallelStarts, TimeProvider timeProvider)
     : IDisposable
 {

@@ -4,7 +4,7 @@ namespace Cluster.Model.SystemCalls;
 /// The system calls that every container may make with any arguments. The names include those of the 32-bit ABIs; the
 /// runtime skips names that it does not know.
 /// </summary>
-internal static class OrdinaryCalls
+internal static class DefaultAllowedCalls
 {
     private const string Sockets = """
         accept accept4 bind connect getpeername getsockname getsockopt listen recv recvfrom recvmmsg recvmmsg_time64

@@ -53,7 +53,7 @@ public sealed partial class AgentSessions(IIdSource ids, Random random, Assignme
     public SessionAnswer Open(
         NodeId node, AgentPosition agent, IAgentStream stream, StoreView committed, bool hasLeader, ClusterTime time, TimeSpan now)
     {
-        if (!hasLeader || committed.Cluster is null) return Busy("this manager has no contact to a leader at the moment: try another one");
+        if (!hasLeader || committed.Cluster is null) return Busy("this manager cannot reach a leader at the moment: try another one");
         if (agent.IsAheadOf(new(committed.Incarnation, committed.Version)))
         {
             return new(

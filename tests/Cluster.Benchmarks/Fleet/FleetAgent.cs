@@ -39,6 +39,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         {
             Hostname = FormattableString.Invariant($"fleet{number}"), Os = "linux", Architecture = "amd64",
             Resources = new Resources { NanoCpus = 16_000_000_000, MemoryBytes = 64L << 30 },
+
+            // The managers' own agents build rules for every node. With loopback addresses, no packet could leave them.
+            DataPathAddress = FormattableString.Invariant($"127.1.{number / 250}.{1 + (number % 250)}"),
         },
     };
 

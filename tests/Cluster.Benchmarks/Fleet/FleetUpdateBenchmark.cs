@@ -29,7 +29,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
     private readonly FleetCounts _counts = new();
     private readonly TimedTasks _tasks = new(Nodes);
 
-    /// <summary>The managers keep their default settings.</summary>
+    /// <summary>The managers run no tasks, and expect fewer heartbeats, because the agents share their CPUs.</summary>
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
         await using BenchmarkLab lab = await BenchmarkLab.StartAsync(AgentFleet.Managers.Length, ct);
@@ -38,6 +38,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
             await lab.RunAsync(["exec", "m1", "cluster", "node", "update", "--availability", "drain", manager], ct);
         }
 
+        await lab.RunAsync(["exec", "m1", "cluster", "node", "update", "--dispatcher-heartbeat", "20s"], ct);
         await RunBesideLabAsync(Verb, AgentsYoungHeap, ct);
     }
 
@@ -58,7 +59,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
             "| step | seconds | CPU seconds: managers; agents | endpoints | count | median | p99 | longest |"
         );
         Console.WriteLine("|---|---|---|---|---|---|---|---|");
-        await MeasureStepAsync("create all", CreateAsync, ct);
+        await MeasureStepAsync(Invariant($"create all, {UpdatesAtOnce} at a time"), CreateAsync, ct);
         await MeasureStepAsync(Invariant($"update all, {UpdatesAtOnce} at a time"), UpdateAsync, ct);
         string failures = _counts.TakeFailures();
         Console.WriteLine($"\nSessions that ended: {(failures.Length == 0 ? "none" : failures)}.");
@@ -73,10 +74,10 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
     {
         TimeSpan began = FleetAgent.Now;
         Dictionary<int, double> cpuBefore = CpuSeconds();
-        int running = _counts.Running + (Services * Replicas);
+        int tasks = _counts.Assigned + (Services * Replicas);
         ParallelOptions options = new() { MaxDegreeOfParallelism = UpdatesAtOnce, CancellationToken = ct };
         await Parallel.ForAsync(0, Services, options, changeService);
-        await UntilAsync(() => _counts.Running >= running && _tasks.Spreads.All(static one => one.IsComplete), ct);
+        await UntilAsync(() => HaveSpread(tasks), ct);
 
         double seconds = (FleetAgent.Now - began).TotalSeconds;
         string[] cpu = [.. CpuSeconds().Select(one => Invariant($"{one.Value - cpuBefore[one.Key]:0}"))];
@@ -86,6 +87,19 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
         Console.WriteLine(
             $"| | | | on their overlay | {Summarize(spreads.Where(static one => !one.IsForEveryNode))} |"
         );
+    }
+
+    /// <summary>Whether this many tasks have become healthy since the start, and all their endpoints have spread.</summary>
+    private bool HaveSpread(int tasks)
+    {
+        if (_counts.Assigned > tasks)
+        {
+            throw new InvalidOperationException(
+                $"tasks were replaced, because the machine is overloaded. Sessions ended: {_counts.TakeFailures()}"
+            );
+        }
+
+        return _counts.Running >= tasks && _tasks.Spreads.All(static spread => spread.IsComplete);
     }
 
     private static string Summarize(IEnumerable<EndpointSpread> spreads)
@@ -135,11 +149,15 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
         await RepeatAsync(() => control.CreateNetworkAsync(overlay, cancellationToken: ct), ct);
         CreateServiceRequest request = new() { RequestId = MeasuredService.NewRequestId(), Spec = spec };
         await RepeatAsync(() => control.CreateServiceAsync(request, cancellationToken: ct), ct);
+        do
+        {
+            await Task.Delay(StatusPeriod, TimeProvider.System, ct);
+        } while ((await GetAsync(number, ct)).Counts.Running < Replicas);
     }
 
     private async ValueTask UpdateAsync(int number, CancellationToken ct)
     {
-        Service service = await GetAsync(number, ct);
+        Service service = (await GetAsync(number, ct)).Service;
         service.Spec.Container.Image = "lab/web:2";
         UpdateServiceRequest request = new()
         {
@@ -152,7 +170,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
         do
         {
             await Task.Delay(StatusPeriod, TimeProvider.System, ct);
-            service = await GetAsync(number, ct);
+            service = (await GetAsync(number, ct)).Service;
         } while (service.Update?.State is null or UpdateState.Updating);
 
         if (service.Update.State != UpdateState.Completed)
@@ -161,10 +179,10 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
         }
     }
 
-    private async Task<Service> GetAsync(int number, CancellationToken ct)
+    private Task<GetServiceResponse> GetAsync(int number, CancellationToken ct)
     {
         GetServiceRequest request = new() { Service = NameOf(number) };
-        return (await RepeatAsync(() => control.GetServiceAsync(request, cancellationToken: ct), ct)).Service;
+        return RepeatAsync(() => control.GetServiceAsync(request, cancellationToken: ct), ct);
     }
 
     private static string NameOf(int number) => Invariant($"service{number}");

@@ -37,16 +37,14 @@ internal static class AgentFleet
     /// <summary>Returns when all agents have a session. They keep running until the token is cancelled.</summary>
     public static async Task JoinAsync(
         ControlClient control,
-        int nodes,
+        FleetAgent[] agents,
         FleetCounts counts,
-        IFleetTasks tasks,
         CancellationToken ct
     )
     {
         string token = (await control.GetJoinTokensAsync(new(), cancellationToken: ct)).Worker;
         ValueList<string> addresses = [.. Managers.Select(static host => $"{BenchmarkLab.AddressOf(host)}:2377")];
         await using RpcChannel manager = FleetAgent.Connect(addresses[0]);
-        FleetAgent[] agents = [.. Enumerable.Range(0, nodes).Select(number => new FleetAgent(number, counts, tasks))];
         _ = TickAsync(agents, ct);
         await Parallel.ForEachAsync(
             agents,
@@ -58,7 +56,7 @@ internal static class AgentFleet
                 _ = agent.RunAsync(addresses, ct);
             }
         );
-        await UntilAsync(() => counts.Sessions == nodes, ct);
+        await UntilAsync(() => counts.Sessions == agents.Length, ct);
     }
 
     /// <summary>Repeats a call while the managers are too busy for it, or have no leader.</summary>

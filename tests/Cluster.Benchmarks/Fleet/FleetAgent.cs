@@ -39,9 +39,6 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         {
             Hostname = FormattableString.Invariant($"fleet{number}"), Os = "linux", Architecture = "amd64",
             Resources = new Resources { NanoCpus = 16_000_000_000, MemoryBytes = 64L << 30 },
-
-            // The managers' own agents build rules for every node. With loopback addresses, no packet could leave them.
-            DataPathAddress = FormattableString.Invariant($"127.1.{number / 250}.{1 + (number % 250)}"),
         },
     };
 
@@ -54,6 +51,12 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
     private ulong _sequence;
 
     public int Number => number;
+
+    /// <summary>The address for overlay traffic. By default, all agents have that of their process.</summary>
+    public string DataPathAddress
+    {
+        init => _hello.Description.DataPathAddress = value;
+    }
 
     public static TimeSpan Now => TimeProvider.System.GetElapsedTime(0);
 

@@ -63,7 +63,8 @@ internal sealed class FleetBenchmark(int nodes, int largest, int services, int r
         ulong term = await TermAsync(local, ct);
         Console.WriteLine("| step | seconds | each second | `service ls`, median and longest | `--version`, which calls no daemon "
             + "| CPU seconds: managers; agents | MB of managers | sessions ended |\n|---|---|---|---|---|---|---|---|");
-        await StepAsync(Invariant($"{nodes} nodes join"), nodes, Managers[0], () => JoinAsync(control, nodes, _counts, new InstantTasks(), ct));
+        FleetAgent[] agents = [.. Enumerable.Range(0, nodes).Select(number => new FleetAgent(number, _counts, new InstantTasks()))];
+        await StepAsync(Invariant($"{nodes} nodes join"), nodes, Managers[0], () => JoinAsync(control, agents, _counts, ct));
         await StepAsync("idle", 0, Managers[0], () => Task.Delay(Idle, Time, ct));
         await PlaceAsync(control, 1, largest, ct);
         await PlaceAsync(control, services, replicas, ct);

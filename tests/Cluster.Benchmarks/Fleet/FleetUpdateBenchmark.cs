@@ -53,7 +53,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
 
     private async Task MeasureAsync(CancellationToken ct)
     {
-        await JoinAsync(control, Nodes, _counts, _tasks, ct);
+        await JoinAsync(control, [.. Enumerable.Range(0, Nodes).Select(NewAgent)], _counts, ct);
         Console.WriteLine(Invariant($"{Nodes} nodes, {Services} services of {Replicas} tasks\n"));
         Console.WriteLine(
             "| step | seconds | CPU seconds: managers; agents | endpoints | count | median | p99 | longest |"
@@ -64,6 +64,10 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
         string failures = _counts.TakeFailures();
         Console.WriteLine($"\nSessions that ended: {(failures.Length == 0 ? "none" : failures)}.");
     }
+
+    /// <summary>The managers' own agents build rules for each address. The lab has no route to any of them.</summary>
+    private FleetAgent NewAgent(int number) =>
+        new(number, _counts, _tasks) { DataPathAddress = Invariant($"198.18.{number / 250}.{1 + (number % 250)}") };
 
     /// <summary>Each step gives every service a full set of new tasks, and ends when all their endpoints have spread.</summary>
     private async Task MeasureStepAsync(

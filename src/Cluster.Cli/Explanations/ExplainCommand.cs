@@ -57,7 +57,7 @@ internal sealed class ExplainCommand : CliCommand
         if (isForMore) await WriteAsync(claims.Select(VolumeText.Of));
         string count = Count(fitting.Length, placement.Nodes.Count);
         await Output.WriteLineAsync(
-            isForMore ? $"if you add a replica, {count} can run it{names}" : $"{count} can run one more task{names}");
+            isForMore ? $"if you scale up, {count} can run it{names}" : $"{count} can run one more task{names}");
         if (fitting.Length < placement.Nodes.Count) await WriteAsync(FiltersOf(placement));
         if (flags.GetValue(_nodes)) await WriteAsync(NodesOf(placement));
         if (!isForMore) await WriteAsync(claims.Select(VolumeText.Of));
@@ -153,7 +153,7 @@ internal static class VolumeText
         {
             { NodeId: "" } => "none yet" + before,
             { Node: "" } => $"on {claim.FormerNode}, which was removed; {task} waits until the machine rejoins as {claim.FormerNode}",
-            _ => $"on {claim.Node}; {task} can run only on that node" + before,
+            _ => $"on {claim.Node}; {task} runs where its data is" + before,
         };
         return $"data of {task} in volume {claim.Volume}: {place}";
     }

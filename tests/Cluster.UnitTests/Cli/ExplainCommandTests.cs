@@ -73,8 +73,8 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         moved.FormerNode = "m1";
         _daemon.Control.Claims.AddRange([Records.Claim("web", "data"), moved, Records.Claim("db", "other")]);
         Assert.EndsWith(
-            "\ndata of web.1 in volume data: on w1; web.1 can run only on that node\n"
-                + "data of web.1 in volume log: on w1; web.1 can run only on that node; m1 had it before\n",
+            "\ndata of web.1 in volume data: on w1; web.1 runs where its data is\n"
+                + "data of web.1 in volume log: on w1; web.1 runs where its data is; m1 had it before\n",
             await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
     }
 
@@ -86,7 +86,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         Assert.Contains("1 of 2 nodes can run one more task: m1\n", await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
         _daemon.Control.Claims.Add(Records.Claim("web", "data"));
         Assert.Contains(
-            "web.1 can run only on that node\nif you add a replica, 1 of 2 nodes can run it: m1\n",
+            "web.1 runs where its data is\nif you scale up, 1 of 2 nodes can run it: m1\n",
             await _daemon.OkAsync("explain", "web"), StringComparison.Ordinal);
     }
 

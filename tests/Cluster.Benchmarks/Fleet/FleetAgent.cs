@@ -84,16 +84,19 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
     public async Task RunAsync(Model.Specs.ValueList<string> managers, CancellationToken ct)
     {
         ManagerRemotes remotes = new(managers, new Random(number));
+        bool hasTimedOut = false;
         while (!ct.IsCancellationRequested)
         {
             long began = TimeProvider.System.GetTimestamp();
             try
             {
-                await ServeAsync(remotes.Current, ct);
+                // After a timeout the leader may count this node's silence already. A real agent would not queue behind thousands of others.
+                await ServeAsync(remotes.Current, waitsForTurn: !hasTimedOut, ct);
             }
             catch (Exception e) when (e is IOException or SocketException or AuthenticationException or ObjectDisposedException)
             {
-                counts.Failed(Now >= _giveUpAt ? "no answer" : e.GetBaseException().Message);
+                hasTimedOut = Now >= _giveUpAt;
+                counts.Failed(hasTimedOut ? "no answer" : e.GetBaseException().Message);
             }
 
             await Task.Delay(remotes.Ended(TimeProvider.System.GetElapsedTime(began)), TimeProvider.System, ct);
@@ -136,9 +139,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         }
     }
 
-    private async Task ServeAsync(string manager, CancellationToken ct)
+    private async Task ServeAsync(string manager, bool waitsForTurn, CancellationToken ct)
     {
-        await Connecting.WaitAsync(ct);
+        if (waitsForTurn) await Connecting.WaitAsync(ct);
         _giveUpAt = Now + ManagerRemotes.WelcomeTimeout;
         using SessionCall call = _call = new();
         try
@@ -149,7 +152,7 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         }
         finally
         {
-            Connecting.Release();
+            if (waitsForTurn) Connecting.Release();
         }
 
         _beatAt = Now + _period;

@@ -22,7 +22,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
 
     private static readonly int Nodes = LabBenchmark.Number("FLEET_NODES", 1000);
     private static readonly int Services = LabBenchmark.Number("FLEET_SERVICES", 500);
-    private static readonly int Replicas = LabBenchmark.Number("FLEET_REPLICAS", 6);
+    private static readonly int Replicas = LabBenchmark.Number("FLEET_REPLICAS", 3);
     private static readonly int UpdatesAtOnce = LabBenchmark.Number("FLEET_UPDATES", 50);
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMilliseconds(500);
 

@@ -28,7 +28,10 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
     /// <summary>
     /// Real agents have a processor each. These share one, and would all time out if they began their handshakes at once.
     /// </summary>
-    private static readonly SemaphoreSlim Connecting = new(64);
+    private static readonly SemaphoreSlim Connecting = new(32);
+
+    /// <summary>After a timeout the leader may already count a node's silence, so its agent must not queue behind thousands of others.</summary>
+    private static readonly SemaphoreSlim Retrying = new(32);
 
     private readonly Dictionary<(AssignmentKind Kind, UInt128 Id), UInt128> _held = [];
     private readonly List<(string Task, TaskState State)> _unreported = [];
@@ -90,8 +93,7 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
             long began = TimeProvider.System.GetTimestamp();
             try
             {
-                // After a timeout the leader may count this node's silence already. A real agent would not queue behind thousands of others.
-                await ServeAsync(remotes.Current, waitsForTurn: !hasTimedOut, ct);
+                await ServeAsync(remotes.Current, hasTimedOut ? Retrying : Connecting, ct);
             }
             catch (Exception e) when (e is IOException or SocketException or AuthenticationException or ObjectDisposedException)
             {
@@ -139,9 +141,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         }
     }
 
-    private async Task ServeAsync(string manager, bool waitsForTurn, CancellationToken ct)
+    private async Task ServeAsync(string manager, SemaphoreSlim turns, CancellationToken ct)
     {
-        if (waitsForTurn) await Connecting.WaitAsync(ct);
+        await turns.WaitAsync(ct);
         _giveUpAt = Now + ManagerRemotes.WelcomeTimeout;
         using SessionCall call = _call = new();
         try
@@ -152,7 +154,7 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         }
         finally
         {
-            if (waitsForTurn) Connecting.Release();
+            turns.Release();
         }
 
         _beatAt = Now + _period;

@@ -53,6 +53,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
     private int? _sent;
     private ulong _sequence;
 
+    /// <summary>Whether a manager has timed out since the last welcome.</summary>
+    private bool _hasTimedOut;
+
     public int Number => number;
 
     /// <summary>The address for overlay traffic. By default, all agents have that of their process.</summary>
@@ -87,18 +90,17 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
     public async Task RunAsync(Model.Specs.ValueList<string> managers, CancellationToken ct)
     {
         ManagerRemotes remotes = new(managers, new Random(number));
-        bool hasTimedOut = false;
         while (!ct.IsCancellationRequested)
         {
             long began = TimeProvider.System.GetTimestamp();
             try
             {
-                await ServeAsync(remotes.Current, hasTimedOut ? Retrying : Connecting, ct);
+                await ServeAsync(remotes.Current, _hasTimedOut ? Retrying : Connecting, ct);
             }
             catch (Exception e) when (e is IOException or SocketException or AuthenticationException or ObjectDisposedException)
             {
-                hasTimedOut = Now >= _giveUpAt;
-                counts.Failed(hasTimedOut ? "no answer" : e.GetBaseException().Message);
+                _hasTimedOut |= Now >= _giveUpAt;
+                counts.Failed(Now >= _giveUpAt ? "no answer" : e.GetBaseException().Message);
             }
 
             await Task.Delay(remotes.Ended(TimeProvider.System.GetElapsedTime(began)), TimeProvider.System, ct);
@@ -157,6 +159,7 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
             turns.Release();
         }
 
+        _hasTimedOut = false;
         _beatAt = Now + _period;
         Interlocked.Increment(ref counts.Sessions);
         lock (_reporting) _sent = 0;

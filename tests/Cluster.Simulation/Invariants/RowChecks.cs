@@ -160,7 +160,8 @@ internal sealed class RowChecks(SimulationWorld world)
             return;
         }
 
-        bool isAsked = (before is not null && before.Spec == after.Spec && before.Removing == after.Removing) || _updates.IsRollback(before, after);
+        bool isAsked = (before is not null && before.Spec == after.Spec && before.Removing == after.Removing)
+            || _updates.IsRollback(before, after, state);
         if (before is not null && world.Traffic is { } traffic) isAsked |= traffic.IsStep(before, after, state);
         BreachException.Require(
             isAsked || batch.Changes.Any(c => c.After is RequestRecord), Breach.AcknowledgedLost,

@@ -13,16 +13,33 @@ namespace Cluster.Simulation.Invariants;
 internal sealed class UpdateChecks(SimulationWorld world)
 {
     /// <summary>Nobody has asked for this change of the spec, but for the policy that is in it.</summary>
-    public bool IsRollback(ServiceRecord? before, ServiceRecord after)
+    public bool IsRollback(ServiceRecord? before, ServiceRecord after, StoreSnapshot state)
     {
         bool mayGoBack =
             before is { Update.State: UpdateState.Updating, Spec.Update.FailureAction: UpdateFailureAction.Rollback }
             or { Update.Trial: not null } || TrialChecks.IsForRequests(after);
-        bool isRollback = mayGoBack && before is not null
+        bool isRollback = mayGoBack && before?.PreviousSpec is { } previous
             && after.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted }
-            && after.Spec == before.PreviousSpec && after.PreviousSpec is null;
+            && after.Spec == WithRecreatedObjects(previous, state) && after.PreviousSpec is null;
         if (isRollback) world.Histories.RolledBack(after);
         return isRollback;
+    }
+
+    /// <summary>
+    /// A network, secret or config of an earlier spec may have been removed and created again. Only then may a rollback
+    /// refer to another id: that of the object that has the name now.
+    /// </summary>
+    private static ServiceSpec WithRecreatedObjects(ServiceSpec spec, StoreSnapshot state)
+    {
+        IEnumerable<NetworkAttachment> networks = spec.Networks.Select(network =>
+            state.GetNetwork(network.Id) is null && state.FindNetworkByName(network.Name) is { } recreated
+                ? network with { Id = recreated.Id }
+                : network);
+        IEnumerable<SecretReference> files = spec.Container.Secrets.Select(file =>
+            state.GetSecret(file.Id) is null && state.FindSecretByName(file.Kind, file.Name) is { } recreated
+                ? file with { Id = recreated.Id }
+                : file);
+        return spec with { Networks = [.. networks], Container = spec.Container with { Secrets = [.. files] } };
     }
 
     /// <summary>That of the update, or of the rollback, whichever goes on.</summary>

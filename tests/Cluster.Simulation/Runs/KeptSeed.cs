@@ -100,5 +100,6 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(990000000170, "an update kept a task that had failed on a drained node, and stopped its successor"),
         new(20261225223, "without task history, an update that continues after failures tried the same slots for ever"),
         new(20261228040, "the check of an update's width waited for a slot whose node no longer met the constraints"),
+        new(98097247205, "the check of a rollback refused a network that had been removed and created again under its name"),
     ];
 }

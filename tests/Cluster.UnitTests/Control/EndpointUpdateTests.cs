@@ -103,6 +103,27 @@ public sealed class EndpointUpdateTests
     }
 
     [Fact]
+    public void Rolls_a_failed_update_back_to_a_network_that_was_created_again()
+    {
+        NetworkRecord removed = AddNetwork("back");
+        UpdatePolicy policy = new() { FailureAction = UpdateFailureAction.Rollback };
+        ServiceId web = _scene.AddService("web", 1, s => On(s, "back") with { Update = policy });
+        _scene.AgentsObey();
+        _scene.Update(web, s => s with { Networks = [] });
+        _scene.AgentsObey();
+        _scene.Do(t => NetworkCommands.Remove(t, removed.Id));
+        NetworkRecord recreated = AddNetwork("back");
+
+        _scene.Report(_scene.CurrentOf(web).Single(), TaskState.Failed, "no");
+        Finish(web);
+
+        Assert.Equal(UpdateState.RollbackCompleted, Web(web).Update!.State);
+        Assert.NotEqual(removed.Id, recreated.Id);
+        Assert.Equal(recreated.Id, Web(web).Spec.Networks.Single().Id);
+        Assert.Equal(recreated.Id, Web(web).Addresses.Single().NetworkId);
+    }
+
+    [Fact]
     public void Makes_room_on_a_full_network_for_tasks_that_are_to_start_first()
     {
         // Five addresses: the service's and four tasks'.

@@ -95,12 +95,13 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
             long began = TimeProvider.System.GetTimestamp();
             try
             {
-                await ServeAsync(remotes.Current, _hasTimedOut ? Retrying : Connecting, ct);
+                await ServeAsync(remotes.Current, ct);
             }
             catch (Exception e) when (e is IOException or SocketException or AuthenticationException or ObjectDisposedException)
             {
-                _hasTimedOut |= Now >= _giveUpAt;
-                counts.Failed(Now >= _giveUpAt ? "no answer" : e.GetBaseException().Message);
+                bool isTimeout = Now >= _giveUpAt;
+                _hasTimedOut |= isTimeout;
+                counts.Failed(isTimeout ? "no answer" : e.GetBaseException().Message);
             }
 
             await Task.Delay(remotes.Ended(TimeProvider.System.GetElapsedTime(began)), TimeProvider.System, ct);
@@ -143,8 +144,9 @@ internal sealed class FleetAgent(int number, FleetCounts counts, IFleetTasks tas
         }
     }
 
-    private async Task ServeAsync(string manager, SemaphoreSlim turns, CancellationToken ct)
+    private async Task ServeAsync(string manager, CancellationToken ct)
     {
+        SemaphoreSlim turns = _hasTimedOut ? Retrying : Connecting;
         await turns.WaitAsync(ct);
         _giveUpAt = Now + ManagerRemotes.WelcomeTimeout;
         using SessionCall call = _call = new();

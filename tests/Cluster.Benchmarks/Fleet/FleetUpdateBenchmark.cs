@@ -153,10 +153,7 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
         await RepeatAsync(() => control.CreateNetworkAsync(overlay, cancellationToken: ct), ct);
         CreateServiceRequest request = new() { RequestId = MeasuredService.NewRequestId(), Spec = spec };
         await RepeatAsync(() => control.CreateServiceAsync(request, cancellationToken: ct), ct);
-        do
-        {
-            await Task.Delay(StatusPeriod, TimeProvider.System, ct);
-        } while ((await GetAsync(number, ct)).Counts.Running < Replicas);
+        await PollAsync(number, static response => response.Counts.Running >= Replicas, ct);
     }
 
     private async ValueTask UpdateAsync(int number, CancellationToken ct)
@@ -171,16 +168,27 @@ internal sealed class FleetUpdateBenchmark(ControlClient control)
             Spec = service.Spec,
         };
         await RepeatAsync(() => control.UpdateServiceAsync(request, cancellationToken: ct), ct);
-        do
-        {
-            await Task.Delay(StatusPeriod, TimeProvider.System, ct);
-            service = (await GetAsync(number, ct)).Service;
-        } while (service.Update?.State is null or UpdateState.Updating);
-
+        service = await PollAsync(
+            number,
+            static response => response.Service.Update is { State: not UpdateState.Updating },
+            ct
+        );
         if (service.Update.State != UpdateState.Completed)
         {
             throw new InvalidOperationException($"the update of {service.Spec.Name} failed: {service.Update.Message}");
         }
+    }
+
+    private async Task<Service> PollAsync(int number, Func<GetServiceResponse, bool> isDone, CancellationToken ct)
+    {
+        GetServiceResponse response;
+        do
+        {
+            await Task.Delay(StatusPeriod, TimeProvider.System, ct);
+            response = await GetAsync(number, ct);
+        } while (!isDone(response));
+
+        return response.Service;
     }
 
     private Task<GetServiceResponse> GetAsync(int number, CancellationToken ct)

@@ -109,6 +109,7 @@ public static class AssignmentCodec
         foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
         foreach (AttachedAddress address in model.Addresses) proto.Addresses.Add(address.ToProto());
         foreach (GenericResource resource in model.Generic) proto.Generic.Add(resource.ToProto());
+        foreach (Model.Volumes.ExpectedVolume volume in model.Volumes) proto.Volumes.Add(VolumeIdentityCodec.ToProto(volume));
         foreach (Model.Csi.CsiMount mount in model.CsiMounts) proto.CsiMounts.Add(CsiCodec.ToProto(mount));
         return proto;
     }
@@ -129,6 +130,7 @@ public static class AssignmentCodec
             HostPorts = FieldReader.List(proto.HostPorts, "host_ports", TaskCodec.ToModel),
             Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
             Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
+            Volumes = FieldReader.List(proto.Volumes, "volumes", VolumeIdentityCodec.ToModel),
             StopPeriods = proto.StopPeriods?.ToModel(),
             CsiMounts = FieldReader.List(proto.CsiMounts, "csi_mounts", CsiCodec.ToModel),
         };

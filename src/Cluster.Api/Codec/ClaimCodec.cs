@@ -57,12 +57,18 @@ internal static class ClaimCodec
         proto.NodeId = claim.NodeId.ToString();
         proto.SinceTicks = claim.Since.Ticks;
         proto.FormerNode = claim.FormerNode;
+        proto.Identity = claim.Identity.ToProto();
+        proto.Unconfirmed = claim.IsUnconfirmed;
         return proto;
     }
 
     public static VolumeClaim ToModel(Storage.VolumeClaim proto) => new(
         KeyToModel(proto), FieldReader.OptionalId<NodeId>(proto.NodeId, "node_id"), FieldReader.Time(proto.SinceTicks, "since_ticks"),
-        proto.FormerNode);
+        proto.FormerNode)
+    {
+        Identity = proto.Identity.ToModel(),
+        IsUnconfirmed = proto.Unconfirmed,
+    };
 
     public static Storage.VolumeClaim KeyToProto(VolumeClaimKey key) =>
         new() { Service = key.Service, Slot = key.Slot, Volume = key.Volume };

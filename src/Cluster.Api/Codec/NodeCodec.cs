@@ -55,6 +55,9 @@ public static class NodeCodec
         SharedVolumes = { model.SharedVolumes },
         CopiesVolumes = model.CopiesVolumes,
         SnapshotLack = model.SnapshotLack,
+        IdentifiesVolumes = model.IdentifiesVolumes,
+        HeldVolumes = { model.HeldVolumes.Select(VolumeIdentityCodec.ToProto) },
+        HasMoreVolumes = model.HasMoreVolumes,
         Generic = { model.Generic.Select(PolicyCodec.ToProto) },
         BridgeSubnet = model.BridgeSubnet.ToString(),
         RoutedSubnets = { model.RoutedSubnets.Select(static subnet => subnet.ToString()) },
@@ -81,6 +84,9 @@ public static class NodeCodec
         SharedVolumes = FieldReader.Texts(proto.SharedVolumes),
         CopiesVolumes = proto.CopiesVolumes,
         SnapshotLack = proto.SnapshotLack,
+        IdentifiesVolumes = proto.IdentifiesVolumes,
+        HeldVolumes = FieldReader.List(proto.HeldVolumes, "held_volumes", VolumeIdentityCodec.ToModel),
+        HasMoreVolumes = proto.HasMoreVolumes,
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
         BridgeSubnet = FieldReader.OptionalSubnet(proto.BridgeSubnet, "bridge_subnet"),
         RoutedSubnets = proto.RoutedSubnets.Select(static text => FieldReader.OptionalSubnet(text, "routed_subnets"))
@@ -105,6 +111,7 @@ public static class NodeCodec
         SinceTicks = model.Since.Ticks,
         ClockSkewTicks = model.ClockSkew.Ticks,
         Left = model.HasLeft,
+        Unheard = model.IsUnheard,
     };
 
     public static NodeStatus ToModel(this V1.NodeStatus proto) => new()
@@ -115,6 +122,7 @@ public static class NodeCodec
         Since = FieldReader.Time(proto.SinceTicks, "since_ticks"),
         ClockSkew = new TimeSpan(proto.ClockSkewTicks),
         HasLeft = proto.Left,
+        IsUnheard = proto.Unheard,
     };
 
     public static V1.NodeCertificate ToProto(this NodeCertificate model) => new()

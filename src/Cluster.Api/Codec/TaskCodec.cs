@@ -20,6 +20,7 @@ public static class TaskCodec
         foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
         foreach (AttachedAddress address in model.Addresses) proto.Addresses.Add(address.ToProto());
         foreach (GenericResource resource in model.Generic) proto.Generic.Add(resource.ToProto());
+        foreach (Model.Volumes.ExpectedVolume volume in model.Volumes) proto.Volumes.Add(VolumeIdentityCodec.ToProto(volume));
         return proto;
     }
 
@@ -60,6 +61,7 @@ public static class TaskCodec
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
+        Volumes = FieldReader.List(proto.Volumes, "volumes", VolumeIdentityCodec.ToModel),
     };
 
     public static V1.TaskStatus ToProto(this TaskStatus model)

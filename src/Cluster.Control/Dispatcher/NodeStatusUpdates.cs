@@ -39,7 +39,9 @@ public static class NodeStatusUpdates
         description = description with { Attachments = attachments, SharedVolumes = shared };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Second })
             description = description with { RoutedSubnets = [], CopiesVolumes = false, SnapshotLack = "", CsiDrivers = [], CsiBoot = "" };
-        NodeRecord after = node with { Description = description, Status = status };
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
+            description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false };
+        NodeRecord after = node with { Description = description, Status = status with { IsUnheard = false } };
         if (after != node) transaction.Put(after);
         VolumeClaims.Review(transaction, node, after);
         return transaction.GetNode(id)!;
@@ -89,7 +91,7 @@ public static class NodeStatusUpdates
         description with
         {
             TunnelKeys = [], DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
-            CopiesVolumes = false, SnapshotLack = "",
+            CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false,
             CsiDrivers = [], CsiBoot = "",
         };
 

@@ -50,6 +50,13 @@ public static class AssignmentDigest
             hash.Add(mount.Obstacle);
         }
 
+        foreach (Volumes.ExpectedVolume volume in assignment.Volumes)
+        {
+            hash.Add("expected volume");
+            hash.Add(volume.Name);
+            hash.Add(volume.Identity.ToString());
+        }
+
         return Finish(hash);
     }
 
@@ -82,6 +89,8 @@ public static class AssignmentDigest
         hash.Add(volume.MustExist);
         hash.Add(volume.IsLeased);
         hash.Add(volume.Images);
+        if (!volume.Identity.IsNone) hash.Add(volume.Identity.ToString());
+        if (volume.NextGeneration != 0) hash.Add(volume.NextGeneration);
         return Finish(hash);
     }
 

@@ -78,6 +78,20 @@ public sealed record NodeDescription
     /// <summary>What the node lacks for snapshots of volumes that are in use, or empty.</summary>
     public string SnapshotLack { get; init; } = "";
 
+    public const int MaxHeldVolumes = 500;
+
+    /// <summary>
+    /// Whether the agent keeps identities with its volumes, and checks them before it mounts one. Stored from
+    /// <see cref="FeatureLevels.Third"/> on, like the next two.
+    /// </summary>
+    public bool IdentifiesVolumes { get; init; }
+
+    /// <summary>The node's local volumes, replicas and recent removals, sorted by name and id.</summary>
+    public ValueList<Model.Volumes.HeldVolume> HeldVolumes { get; init; } = [];
+
+    /// <summary>Whether the node has more than <see cref="MaxHeldVolumes"/>, so that an absent entry proves nothing.</summary>
+    public bool HasMoreVolumes { get; init; }
+
     /// <summary>Whether <see cref="Volumes"/> would list this volume if the node had it.</summary>
     public bool TellsAllVolumesUpTo(string volume) => Volumes.Count < MaxVolumes || string.CompareOrdinal(volume, Volumes[^1]) < 0;
 
@@ -152,6 +166,12 @@ public sealed record NodeStatus
     /// name.
     /// </summary>
     public bool HasLeft { get; init; }
+
+    /// <summary>
+    /// Whether the cluster was recovered from an older state, and the node has not reported its volumes since. Stored
+    /// from <see cref="FeatureLevels.Third"/> on.
+    /// </summary>
+    public bool IsUnheard { get; init; }
 
     /// <summary>How far the node's wall clock is ahead of the leader's. Negative if it is behind.</summary>
     public TimeSpan ClockSkew { get; init; }

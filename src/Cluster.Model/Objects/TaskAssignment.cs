@@ -36,6 +36,9 @@ public sealed record TaskAssignment
 
     /// <summary>The volumes behind the mounts of type cluster. Empty once the task has ended.</summary>
     public ValueList<Csi.CsiMount> CsiMounts { get; init; } = [];
+
+    /// <summary>The data that the task must find on the node. It may create its other volumes.</summary>
+    public ValueList<Model.Volumes.ExpectedVolume> Volumes { get; init; } = [];
 }
 
 /// <summary>The key of an assignment on a node: its kind, and the value of that kind's typed id.</summary>

@@ -92,6 +92,16 @@ public sealed record TaskRecord
     }
 
     /// <summary>
+    /// The data that the task must find on its node, set when it gets the node. Stored since
+    /// <see cref="FeatureLevels.Third"/>.
+    /// </summary>
+    public ValueList<Model.Volumes.ExpectedVolume> Volumes
+    {
+        get => _rare.Volumes;
+        init => _rare = value == _rare.Volumes ? _rare : _rare with { Volumes = value };
+    }
+
+    /// <summary>
     /// The task's address on each of its networks: the template's networks, then the ingress network if the service
     /// publishes ingress ports.
     /// </summary>
@@ -106,7 +116,8 @@ public sealed record TaskRecord
     /// <summary>Most tasks share one empty instance, which makes each a quarter smaller.</summary>
     private sealed record RareFields(
         NodeId SlotNode = default, ClusterTime StartAfter = default, int EndedBefore = 0, ClusterTime FirstEndedAt = default,
-        ValueList<HostPort> HostPorts = default, ValueList<GenericResource> Generic = default)
+        ValueList<HostPort> HostPorts = default, ValueList<GenericResource> Generic = default,
+        ValueList<Model.Volumes.ExpectedVolume> Volumes = default)
     {
         public static readonly RareFields None = new();
     }

@@ -23,6 +23,15 @@ public sealed record VolumeAssignment(VolumeId Id, string Name, long Epoch, Volu
     /// <summary>Whether the volume has had data, so that the home must not create an empty one.</summary>
     public bool MustExist { get; init; }
 
+    /// <summary>The primary's volume counts as missing unless it satisfies this.</summary>
+    public VolumeIdentity Identity { get; init; }
+
+    /// <summary>
+    /// The volume that <see cref="VolumeDuty.Arrive"/> restores gets at least this generation when a container first uses
+    /// it. Until then it has the snapshot's, because the move may still fail.
+    /// </summary>
+    public long NextGeneration { get; init; }
+
     /// <summary>The images of the volume's services, which a node gets before it becomes the home.</summary>
     public ValueList<string> Images { get; init; } = [];
 

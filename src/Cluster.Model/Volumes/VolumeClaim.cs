@@ -11,7 +11,14 @@ namespace Cluster.Model.Volumes;
 /// abandoned.</param>
 /// <param name="FormerNode">The node's name if it was removed. Otherwise the name of the node that had the data before
 /// and may still have the volume, or empty if there is none.</param>
-public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime Since, string FormerNode = "");
+public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime Since, string FormerNode = "")
+{
+    /// <summary>The data's id, and the newest generation that its node has reported. None until the node has done so.</summary>
+    public VolumeIdentity Identity { get; init; }
+
+    /// <summary>Whether the cluster was recovered from an older state, so that the data may be elsewhere by now.</summary>
+    public bool IsUnconfirmed { get; init; }
+}
 
 /// <param name="Service">The service's name.</param>
 /// <param name="Volume">The volume's name on the node.</param>

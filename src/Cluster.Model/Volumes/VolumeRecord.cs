@@ -19,6 +19,12 @@ public sealed record VolumeRecord
     /// <summary>The name of the home, under which its machine may join again after it was removed.</summary>
     public string NodeName { get; init; } = "";
 
+    /// <summary>The data's id, and the newest generation that its node has reported. None until the node has done so.</summary>
+    public VolumeIdentity Identity { get; init; }
+
+    /// <summary>Whether the cluster was recovered from an older state, so that the data may be elsewhere by now.</summary>
+    public bool IsUnconfirmed { get; init; }
+
     /// <summary>
     /// Grows with each change of phase or home. A node's report counts only for the epoch that it names.
     /// </summary>

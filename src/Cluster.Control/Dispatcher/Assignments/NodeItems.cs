@@ -158,6 +158,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             HostPorts = task.HostPorts,
             Addresses = task.Addresses,
             Generic = task.Generic,
+            Volumes = task.Volumes,
             CsiMounts = Csi.CsiAssignments.Of(view, task),
             StopPeriods = StopPeriods.Of(service.Spec.Container) is var periods && periods != StopPeriods.Of(template.Container) ? periods : null,
         };

@@ -1,0 +1,38 @@
+using Cluster.Model.Volumes;
+
+namespace Cluster.Api.Codec;
+
+/// <summary>Encodes the identities of volumes, as nodes report them and tasks expect them.</summary>
+public static class VolumeIdentityCodec
+{
+    public static V1.VolumeIdentity? ToProto(this VolumeIdentity model) =>
+        model.IsNone ? null : new() { Id = model.IdText, Generation = model.Generation };
+
+    public static VolumeIdentity ToModel(this V1.VolumeIdentity? proto) =>
+        proto is null ? default : new(FieldReader.RequiredId<VolumeId>(proto.Id, "id").Value, proto.Generation);
+
+    public static V1.HeldVolume ToProto(HeldVolume model) =>
+        new()
+        {
+            Name = model.Name,
+            Identity = model.Identity.ToProto(),
+            Kind = (V1.HeldVolumeKind)model.Kind,
+            Snapshot = model.Snapshot,
+        };
+
+    public static HeldVolume ToModel(V1.HeldVolume proto)
+    {
+        HeldVolumeKind kind = (HeldVolumeKind)proto.Kind;
+        if (!Enum.IsDefined(kind))
+        {
+            throw new CodecException("kind", $"{kind} is not known to this version");
+        }
+
+        return new(proto.Name, proto.Identity.ToModel(), kind) { Snapshot = proto.Snapshot };
+    }
+
+    public static V1.ExpectedVolume ToProto(ExpectedVolume model) =>
+        new() { Name = model.Name, Identity = model.Identity.ToProto() };
+
+    public static ExpectedVolume ToModel(V1.ExpectedVolume proto) => new(proto.Name, proto.Identity.ToModel());
+}

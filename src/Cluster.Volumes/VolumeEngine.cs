@@ -15,6 +15,7 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
 {
     private readonly ContainerFreezer _freezer;
     private readonly VolumeWatchdog _watchdog;
+    private readonly VolumePool _pool;
     private readonly VolumeSnapshots _snapshots;
 
     public VolumeEngine(ContainerEngine containers, TimeProvider timeProvider, ILoggerFactory loggers)
@@ -23,9 +24,10 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
         string runDirectory = parts.Options.RunDirectory;
         _watchdog = new VolumeWatchdog(Path.Combine(runDirectory, "volume-leases"), parts.Cgroups.Parents);
         _freezer = new ContainerFreezer(runDirectory, parts.Cgroups.Gate, timeProvider);
+        _pool = new VolumePool(parts.Paths.Volumes, usesImage: true);
         _snapshots = new VolumeSnapshots(
             parts.Volumes,
-            new VolumePool(parts.Paths.Volumes, usesImage: true),
+            _pool,
             _freezer,
             (volume, ct) => FindFreezerFilesAsync(parts, volume, ct),
             timeProvider,
@@ -47,6 +49,9 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
 
     /// <summary>The snapshots of volumes, and their files.</summary>
     public IVolumeFiles Snapshots => _snapshots;
+
+    /// <summary>The size and the free bytes of the pool. Null while the node has none, or cannot read it.</summary>
+    public PoolSpace? PoolSpace => _pool.Space;
 
     /// <summary>The source of other nodes' snapshots. Null while this node is in no cluster.</summary>
     public ISnapshotSource? ClusterSnapshots

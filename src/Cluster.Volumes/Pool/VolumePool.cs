@@ -62,6 +62,24 @@ internal sealed class VolumePool(string volumes, bool usesImage)
     /// <summary>Says why snapshots are plain copies, or null if they are not.</summary>
     public string? Lack => _failure ?? (CanShare ? null : WhyNoImage());
 
+    /// <summary>Null while the node has no pool, or cannot read it.</summary>
+    public PoolSpace? Space
+    {
+        get
+        {
+            try
+            {
+                if (!Directory.Exists(Root) || (HasImage && !IsMounted)) return null;
+                DriveInfo pool = new(Root);
+                return new PoolSpace(pool.TotalSize, pool.AvailableFreeSpace);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return null;
+            }
+        }
+    }
+
     private string Work => Path.Combine(Root, "work");
 
     /// <summary>Mounts an existing image, so that the links to its volumes lead somewhere.</summary>

@@ -21,7 +21,7 @@ internal sealed class NodeRoleCommand : CliCommand
         context, NodeRole.Manager, "promote", "Promote workers to managers");
 
     public static NodeRoleCommand Demote(CliContext context) => new(
-        context, NodeRole.Worker, "demote", "Demote managers to workers");
+        context, NodeRole.Worker, "demote", "Demote managers to workers, and wait until the quorum no longer counts them");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -37,6 +37,9 @@ internal sealed class NodeRoleCommand : CliCommand
         }
 
         if (promoted.Count > 0) await NodeText.TellPromotionAsync(Context, promoted, ct);
+        if (_role == NodeRole.Manager) return;
+        await Output.FlushAsync(ct);
+        foreach (string name in flags.GetRequiredValue(_nodes)) await NodeDemotion.WaitAsync(Context, daemon, name, ct);
     }
 
     private bool TakeRole(NodeSpec spec)

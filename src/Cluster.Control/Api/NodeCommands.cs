@@ -53,7 +53,13 @@ public static class NodeCommands
     public static Result<NodeId> Remove(WorkingTransaction transaction, NodeId id, bool force)
     {
         if (transaction.GetNode(id) is not { } node) return Lookup.NotFound("node", id.ToString());
-        if (node.Manager is not null || node.Spec.Role == NodeRole.Manager)
+        if (node is { Manager: not null, Spec.Role: NodeRole.Worker })
+        {
+            return ClusterError.FailedPrecondition(
+                $"node {node.Name} is a manager until its demotion is complete: 'cluster node demote {node.Name}' waits for that");
+        }
+
+        if (node.Spec.Role == NodeRole.Manager)
         {
             return ClusterError.FailedPrecondition(
                 $"node {node.Name} is a manager: run 'cluster node demote {node.Name}' first, so that the quorum no longer counts it");

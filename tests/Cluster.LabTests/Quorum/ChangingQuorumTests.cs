@@ -40,6 +40,12 @@ public sealed class ChangingQuorumTests(QuorumLabFixture fixture, ITestOutputHel
         foreach (var host in hosts)
         {
             (await lab.ClusterAsync(["node", verb, host], ct)).OrThrow();
+            if (verb == "demote")
+            {
+                // 'node rm' may follow at once.
+                var status = await lab.ClusterAsync(["node", "ls", "--filter", $"name={host}", "--format", "{{.ManagerStatus}}"], ct);
+                Assert.Equal("", status.OrThrow().Output.Trim());
+            }
         }
 
         await QuorumState.HasManagersAsync(lab, managersThen, ct);

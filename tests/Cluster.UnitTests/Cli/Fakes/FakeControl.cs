@@ -83,11 +83,17 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
         return Task.FromResult(new ListNodesResponse { Nodes = { Nodes } });
     }
 
-    public override Task<GetNodeResponse> GetNode(GetNodeRequest request, ServerCallContext context) =>
-        Task.FromResult(new GetNodeResponse
+    /// <summary>Runs before each answer to <see cref="GetNode"/>.</summary>
+    public Action? GettingNode { get; set; }
+
+    public override Task<GetNodeResponse> GetNode(GetNodeRequest request, ServerCallContext context)
+    {
+        GettingNode?.Invoke();
+        return Task.FromResult(new GetNodeResponse
         {
             Node = Nodes.Find(n => n.Id == request.Node || n.Spec.Name == request.Node) ?? throw NotFound($"no node '{request.Node}'"),
         });
+    }
 
     public override async Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context)
     {

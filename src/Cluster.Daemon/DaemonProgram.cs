@@ -138,7 +138,7 @@ internal static partial class DaemonProgram
         {
             Proxy = proxy,
         };
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct), last = new();
+        using CancellationTokenSource ending = new(), last = new();
         Task[] engines = [engine.RunAsync(last.Token), volumes.RunAsync(last.Token)];
         Task[] parts =
         [
@@ -149,11 +149,14 @@ internal static partial class DaemonProgram
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),
             ServeAsync("--metrics-addr", options.MetricsAddress, (address, token) => MetricsServer.RunAsync(address, metrics, roles, token)),
         ];
-        Task first = await Task.WhenAny([.. engines, .. parts]);
-        await ending.CancelAsync();
+        Task first = await Task.WhenAny([.. engines, .. parts, Task.Delay(Timeout.InfiniteTimeSpan, time, ct)]);
         bool isShutdown = ct.IsCancellationRequested
             && (File.Exists(Path.Combine(options.RunDirectory, "removing")) // left by the Debian package's prerm
                 || await MachineShutdown.HasBegunAsync(time));
+
+        // The final sync needs the network, the agent's session and, for a quorum, this node's manager.
+        if (isShutdown && roles.Agent is { } agent) await agent.SyncVolumesAsync();
+        await ending.CancelAsync();
         await EndAsync(isShutdown ? TimeoutAtShutdown : WaitTimeout, parts);
         if (isShutdown) proxy.Dismiss();
         if (isShutdown) await engine.StopAllAsync(CancellationToken.None); // behind the parts: nobody notes that they end, or starts others

@@ -28,6 +28,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
 
     private readonly Channel<LoopInput> _inputs = Channel.CreateBounded<LoopInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
+    private readonly FinalSyncRunner _finalSync = new(options);
     private volatile SessionRunner? _sessions;
     private volatile bool _isMovingVolumes;
 
@@ -136,6 +137,12 @@ public sealed partial class AgentHost(AgentHostOptions options)
     /// </summary>
     public async Task LeaveAsync(CancellationToken ct) => await _inputs.Writer.WriteAsync(new LoopInput.LeaveWanted(), ct);
 
+    /// <summary>
+    /// Prepares the machine's shutdown: stops the tasks with replicated volumes, and waits until replicas have their
+    /// last writes (<see cref="FinalSyncLimits"/>). The agent must be stopped afterwards. Logs failures, and never throws.
+    /// </summary>
+    public Task SyncVolumesAsync(CancellationToken ct) => _finalSync.RunAsync(PostAsync, ct);
+
     private async Task<IReadOnlyList<TaskAssignment>> ListAssignedAsync(CancellationToken ct)
     {
         TaskCompletionSource<IReadOnlyList<TaskAssignment>> answer =
@@ -182,6 +189,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
             }
 
             _isMovingVolumes = isLeaving && core.IsMovingVolumes;
+            _finalSync.IsNeeded = core.NeedsFinalSync;
             if (isLeaving) sessions.Depart(core.IsIdle);
             options.Others?.Tasks.Follow(core.Statuses);
             changes.Clear();
@@ -239,6 +247,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
                 break;
             case AgentEffect.ForgetSecrets:
                 options.FilesDropped?.Invoke();
+                break;
+            case AgentEffect.FinalSyncEnded ended:
+                _finalSync.Ended(ended.Results);
                 break;
             case AgentEffect.Send send:
                 sessions.Send(send.Session, send.Message);

@@ -77,6 +77,9 @@ public sealed class AgentCore
     /// <summary>Whether a volume has yet to move away from this node, provided that the node is drained.</summary>
     public bool IsMovingVolumes => _volumes.IsMovingOut;
 
+    /// <summary>Whether a shutdown of the machine should begin with <see cref="AgentEvent.MachineStopping"/>.</summary>
+    public bool NeedsFinalSync => _machine.IsAdopted && _volumes.HasPrimaries;
+
     /// <summary>The keys of all assignments, sorted.</summary>
     public IEnumerable<AssignmentKey> Held => _assignments.Keys;
 
@@ -120,6 +123,9 @@ public sealed class AgentCore
                 break;
             case AgentEvent.VolumeProgressed progress:
                 _volumes.Progressed(progress);
+                break;
+            case AgentEvent.MachineStopping stopping:
+                _volumes.BeginFinalSync(stopping, now);
                 break;
             case AgentEvent.NetworksReconciled reconciled:
                 _networks.Ended(reconciled.Error, now);
@@ -165,7 +171,7 @@ public sealed class AgentCore
                 _session.ChangePeriod(period, now);
                 break;
             case ManagerMessage.VolumeAnswer answer:
-                _volumes.Answered(answer);
+                _volumes.Answered(answer, now);
                 break;
             case ManagerMessage.InventoryRequest:
                 SendInventory();
@@ -181,13 +187,15 @@ public sealed class AgentCore
     private void KeepSession(ClusterTime now)
     {
         if (_session.IsSilent(now)) GiveUpSession("the manager sent nothing for three heartbeat periods");
+        if (_volumes.TakeOverdue(now)) GiveUpSession("the manager has not renewed the leases of volumes in time");
         if (!_session.IsOpen) return;
         if (_session.TakeHeartbeat(now)) Send(AgentMessage.Heartbeat.Instance);
         while (_reporter.TakeBatch(now, ReportedStatusOf) is { } batch) Send(batch);
     }
 
-    /// <summary>Returns null for a task that is no longer assigned.</summary>
-    private TaskStatus? ReportedStatusOf(TaskId taskId) => _store.Find(taskId) is { IsLeaving: false } task ? task.Status : null;
+    /// <summary>Returns null for a task that is no longer assigned, or whose end is reported after the reboot.</summary>
+    private TaskStatus? ReportedStatusOf(TaskId taskId) =>
+        _store.Find(taskId) is { IsLeaving: false } task && !TaskController.IsReportDeferred(task) ? task.Status : null;
 
     private void Send(AgentMessage message) => _step.Do(new AgentEffect.Send(_session.Current, message));
 

@@ -41,6 +41,16 @@ public abstract record AgentEvent
         public static readonly NetworksDoubted Instance = new();
     }
 
+    /// <summary>
+    /// The machine shuts down: tasks with replicated volumes stop for a final sync. Results in one
+    /// <see cref="AgentEffect.FinalSyncEnded"/>. Such tasks start again only under a new <see cref="AgentCore"/>.
+    /// </summary>
+    public sealed record MachineStopping : AgentEvent
+    {
+        /// <summary>The volumes of standalone containers, which the agent does not stop.</summary>
+        public ValueList<string> StandaloneVolumes { get; init; } = [];
+    }
+
     /// <summary>A timer tick, sent at <see cref="AgentCore.NextWake"/> or later.</summary>
     public sealed record TimeElapsed : AgentEvent
     {

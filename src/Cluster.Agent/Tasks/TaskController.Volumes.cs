@@ -9,6 +9,7 @@ namespace Cluster.Agent.Tasks;
 internal sealed partial class TaskController
 {
     private const string LeaseEnded = "stopped to protect its volume";
+    private const string MachineStopped = "stopped because the machine shut down";
 
     private readonly SortedSet<TaskId> _waitingForVolumes = [];
 
@@ -25,6 +26,11 @@ internal sealed partial class TaskController
             if (task is { MayRun: true, IsEnding: false } && Volumes.FindExpired(task, now) is { } volume)
             {
                 task.Verdict = $"{LeaseEnded}: no majority of the managers has responded, and {volume} may fail over";
+                Advance(task, now);
+            }
+            else if (task is { MayRun: true, IsEnding: false } && Volumes.MustStopForFinalSync(task))
+            {
+                task.Verdict = MachineStopped;
                 Advance(task, now);
             }
             else if (_waitingForVolumes.Remove(task.Id))
@@ -44,6 +50,16 @@ internal sealed partial class TaskController
         return true;
     }
 
-    private static string MessageOf(string verdict) =>
-        verdict.StartsWith(LeaseEnded, StringComparison.Ordinal) ? LeaseEnded : TaskStatus.Unhealthy;
+    /// <summary>
+    /// A task that stops for a shutdown is replaced like the machine's other tasks: when the node is down or back. An
+    /// earlier report would use up a restart attempt. A move that has asked for the stop does wait for the report.
+    /// </summary>
+    public static bool IsReportDeferred(StoredTask task) =>
+        task is { Verdict: MachineStopped, Assignment.DesiredState: < TaskState.Shutdown };
+
+    private static string MessageOf(string verdict)
+    {
+        if (verdict == MachineStopped) return "stopped";
+        return verdict.StartsWith(LeaseEnded, StringComparison.Ordinal) ? LeaseEnded : TaskStatus.Unhealthy;
+    }
 }

@@ -7,7 +7,7 @@ namespace Cluster.Agent.Volumes;
 /// <summary>
 /// Runs the state machines of the volumes that have copies or are moving (<see cref="VolumeStateMachine"/>), reports them to
 /// the leader, and keeps their leases: a task starts only while the leases of its volumes hold, and the watchdog knows
-/// of it before.
+/// of it before. When the machine shuts down, it drives the <see cref="FinalSync"/>.
 /// </summary>
 internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks, StepBuilder step)
 {
@@ -20,8 +20,13 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     private long _sequence;
     private ClusterTime _sentAt, _now;
     private bool _isAsking, _isConnected;
+    private bool _hasLeftSlowManager;
+    private FinalSync? _finalSync;
 
     public bool IsEmpty => _volumes.Count == 0;
+
+    /// <summary>Whether this node is the primary of a volume that could fail over.</summary>
+    public bool HasPrimaries => Primaries.Any();
 
     /// <summary>Whether a move that has stopped the tasks still needs this node.</summary>
     public bool IsNeeded => _volumes.Values.Any(
@@ -34,7 +39,19 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     public ClusterTime? NextWake => IsEmpty ? null : _volumes.Values
         .SelectMany(static volume => (ClusterTime?[])[volume.NotBefore, volume.StopAt])
         .Append(_isConnected && !_isAsking ? _sentAt + VolumeLease.Period : null)
+        .Append(OverdueAt)
+        .Concat(_finalSync?.Wakes ?? [])
         .Where(time => time > _now).Min();
+
+    private IEnumerable<VolumeStateMachine> Primaries => _volumes.Values.Where(static volume => volume.Assignment.IsLeased);
+
+    /// <summary>
+    /// Heartbeats take up to eight seconds to reveal a dead manager, and a short lease would end meanwhile. So the agent
+    /// tries another manager sooner, but only once for each answer, since all of them may just be slow.
+    /// </summary>
+    private ClusterTime? OverdueAt => !_isAsking || _hasLeftSlowManager ? null : Primaries
+        .Where(static volume => volume.LeaseTerms.IsShort)
+        .Min(volume => (ClusterTime?)(_sentAt + (volume.LeaseTerms.StopAfter / 3)));
 
     public void Assign(IReadOnlyList<VolumeAssignment> assignments)
     {
@@ -68,17 +85,38 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
             volume.Progress = (progress.Done, progress.Total);
     }
 
-    public void Answered(ManagerMessage.VolumeAnswer answer)
+    public void Answered(ManagerMessage.VolumeAnswer answer, ClusterTime now)
     {
         if (!_isAsking || answer.Sequence != _sequence) return;
         _isAsking = false;
+        _hasLeftSlowManager = false;
+        _finalSync?.Answered(answer.Advice, now);
         foreach (VolumeAdvice advice in answer.Advice)
         {
             if (!_volumes.TryGetValue(advice.Id, out VolumeStateMachine? volume)) continue;
             volume.Advise(advice);
-            if (advice.RenewsLease && volume.Assignment.IsLeased) volume.Lease = (_sequence, _sentAt);
+            if (!advice.RenewsLease || !volume.Assignment.IsLeased) continue;
+            volume.Lease = (_sequence, _sentAt);
+            volume.LeaseTerms = advice.LeaseTerms;
         }
     }
+
+    /// <summary>Returns whether the session must be given up, because a report has had no answer for too long.</summary>
+    public bool TakeOverdue(ClusterTime now)
+    {
+        bool isOverdue = OverdueAt <= now;
+        _hasLeftSlowManager |= isOverdue;
+        return isOverdue;
+    }
+
+    public void BeginFinalSync(AgentEvent.MachineStopping stopping, ClusterTime now)
+    {
+        TimeSpan gracePeriod = tasks.All.Where(task => task.MayRun && UsesPrimary(task))
+            .Select(static task => TaskPlanner.Stop(task.Assignment).Grace).DefaultIfEmpty().Max();
+        _finalSync ??= new(stopping, gracePeriod, now);
+    }
+
+    public bool MustStopForFinalSync(StoredTask task) => _finalSync is not null && UsesPrimary(task);
 
     public void SessionClosed() => (_isAsking, _isConnected, _reported) = (false, false, []);
 
@@ -89,10 +127,12 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     {
         foreach ((VolumeId id, VolumeStateMachine volume) in _volumes)
         {
+            volume.WantsFinalSnapshot = _finalSync is not null && volume.Assignment.IsLeased && !MayBeWritten(volume);
             if (volume.Operation is null && volume.Begin(IsInUse(volume), now) is { } operation)
                 step.Do(new AgentEffect.StartVolumeOperation(id, operation));
         }
 
+        if (_finalSync?.TryEnd(Primaries, now) is { } results) step.Do(new AgentEffect.FinalSyncEnded(results));
         if (IsEmpty && _guarded.Length == 0) return;
         GuardedTask[] guarded = IsEmpty ? [] : [.. tasks.All.Select(Guard).OfType<GuardedTask>()];
         if (!guarded.SequenceEqual(_guarded)) step.Do(new AgentEffect.GuardTasks(_guarded = guarded));
@@ -108,7 +148,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
         foreach (VolumeStateMachine volume in _volumes.Values)
             if (volume is { Assignment.IsLeased: true, LeasedSince.IsNone: true }) volume.LeasedSince = now;
         if (!isConnected || _isAsking || IsEmpty) return null;
-        VolumeStatus[] statuses = [.. _volumes.Values.Select(static volume => volume.Status())];
+        VolumeStatus[] statuses = [.. _volumes.Values.Select(StatusOf)];
         VolumeStatus[] news = [.. statuses.Select(static status => status with { FetchedBytes = 0, TotalBytes = 0 })];
         if (now < _sentAt + VolumeLease.Period && news.SequenceEqual(_reported)) return null;
         (_isAsking, _sentAt, _reported) = (true, now, news);
@@ -119,7 +159,11 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     public (string Volume, string Error)? FindWait(StoredTask task, ClusterTime now)
     {
         foreach (VolumeStateMachine volume in Of(task))
+        {
+            if (_finalSync is not null) return (volume.Assignment.Name, "the machine is shutting down");
             if (volume.FindWait(now) is { } error) return (volume.Assignment.Name, error);
+        }
+
         return null;
     }
 
@@ -138,13 +182,28 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
         ];
 
         // A task that has no process yet waits for the old volume to be gone, and then uses another one.
-        return reports.Length > 0 && (task.MayRun || reports.Min() > 0) ? new(task.Id, reports.Min()) : null;
+        if (reports.Length == 0 || (!task.MayRun && reports.Min() == 0)) return null;
+        return new(task.Id, reports.Min()) { Terms = Of(task).Select(static volume => volume.LeaseTerms).MinBy(static terms => terms.KillAfter) };
     }
 
+    private VolumeStatus StatusOf(VolumeStateMachine volume) => volume.Status() with
+    {
+        AcceptsLeaseTerms = true,
+        FinalSnapshot = _finalSync?.FinalSnapshotOf(volume) ?? default,
+    };
+
+    private bool UsesPrimary(StoredTask task) => Of(task).Any(static volume => volume.Assignment.IsLeased);
+
+    /// <summary>A container that was prepared in advance does not count: during a shutdown it never starts.</summary>
+    private bool MayBeWritten(VolumeStateMachine volume) => tasks.All.Any(task =>
+        Uses(task, volume) && (task.MayRun || task.IsEnding || task.Operation is not null));
+
+    private bool IsInUse(VolumeStateMachine volume) => tasks.All.Any(task => Uses(task, volume));
+
     /// <summary>A container whose assignment is unknown may use any volume.</summary>
-    private bool IsInUse(VolumeStateMachine volume) => tasks.All.Any(task =>
+    private bool Uses(StoredTask task, VolumeStateMachine volume) =>
         task.Presence is not (ContainerPresence.None or ContainerPresence.Cleared)
-        && (task.Assignment is null || NamesOf(task).Contains(volume.Assignment.Name)));
+        && (task.Assignment is null || NamesOf(task).Contains(volume.Assignment.Name));
 
     private IEnumerable<VolumeStateMachine> Of(StoredTask task) => IsEmpty || NamesOf(task).Length == 0
         ? []

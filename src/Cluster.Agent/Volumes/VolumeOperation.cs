@@ -1,3 +1,5 @@
+using Cluster.Model.Volumes;
+
 namespace Cluster.Agent.Volumes;
 
 /// <summary>One call of <see cref="IVolumeSnapshots"/>, after which the host looks at what the node has.</summary>
@@ -8,6 +10,9 @@ public sealed record VolumeOperation(VolumeAction Action, string Volume, string 
     public string? KeepAs { get; init; }
 
     public NodeId Source { get; init; }
+
+    /// <summary>Whether the snapshot is taken after the volume's tasks have stopped for a shutdown.</summary>
+    public bool IsFinal { get; init; }
 
     public ValueList<string> Images { get; init; } = [];
 }
@@ -36,4 +41,8 @@ public sealed record VolumeListing(bool Exists, bool CanSnapshot, IReadOnlyList<
 /// <param name="Report">The lease counts from the time at which the report of this number was sent. 0 keeps the end
 /// that
 /// the watchdog knows, if any.</param>
-public readonly record struct GuardedTask(TaskId TaskId, long Report);
+public readonly record struct GuardedTask(TaskId TaskId, long Report)
+{
+    /// <summary>The shortest terms among the leases of the task's volumes.</summary>
+    public LeaseTerms Terms { get; init; }
+}

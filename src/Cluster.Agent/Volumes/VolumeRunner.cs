@@ -1,7 +1,6 @@
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
-using Cluster.Model.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Volumes;
@@ -66,7 +65,7 @@ internal sealed partial class VolumeRunner(
                 [
                     .. tasks.Select(task =>
                         (task.TaskId, _sentAt.TryGetValue(task.Report, out TimeSpan at)
-                            ? at + VolumeLease.KillAfter : (TimeSpan?)null)),
+                            ? at + task.Terms.KillAfter : (TimeSpan?)null)),
                 ]);
                 return;
             }

@@ -44,13 +44,38 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     /// </summary>
     public (long Report, ClusterTime SentAt)? Lease { get; set; }
 
+    /// <summary>The times of <see cref="Lease"/>.</summary>
+    public LeaseTerms LeaseTerms { get; set; }
+
+    /// <summary>Whether the machine shuts down, and no task can write to the volume any more.</summary>
+    public bool WantsFinalSnapshot
+    {
+        get;
+        set
+        {
+            // Earlier failures must neither delay the final snapshot nor count against it.
+            if (value && !field)
+            {
+                _failures = 0;
+                NotBefore = default;
+            }
+
+            field = value;
+        }
+    }
+
+    /// <summary>The snapshot that was taken since then, or none.</summary>
+    public CopyStamp FinalSnapshot { get; private set; }
+
     /// <summary>Since when this agent has waited for the first renewal. None while the volume needs no lease.</summary>
     public ClusterTime LeasedSince { get; set; }
 
     /// <summary>When the agent stops the tasks, unless the lease is renewed.</summary>
-    public ClusterTime? StopAt => Assignment.IsLeased ? (Lease?.SentAt ?? LeasedSince) + VolumeLease.StopAfter : null;
+    public ClusterTime? StopAt => Assignment.IsLeased ? (Lease?.SentAt ?? LeasedSince) + LeaseTerms.StopAfter : null;
 
     private CopyStamp Newest => _copies.Length > 0 ? _copies[^1].Stamp : default;
+
+    private CopyStamp NextStamp => new(Assignment.Epoch, Newest.Epoch == Assignment.Epoch ? Newest.Number + 1 : 1);
 
     private VolumeCopy? Complete => Array.FindLast(_copies, copy => !copy.Stamp.IsDraft
         && _listing!.Snapshots.Any(one => one.IsConsistent && one.Name == NameOf(copy.Stamp)));
@@ -70,6 +95,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         (_advice, _isDone, _failures, _lastRound, NotBefore, _takenAt) = (null, false, 0, null, default, default);
         if (next.Duty is not (VolumeDuty.Write or VolumeDuty.Hold)) (_isPrepared, _needsRestart) = (false, false);
         _hasTriedToPrepare = _isPrepared;
+        if (next.Duty != VolumeDuty.Write) FinalSnapshot = default;
         _isListed = false; // users may have created or removed the volume since the last look
         return Operation switch
         {
@@ -90,7 +116,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         bool isUnready = isHome && Assignment.Every > TimeSpan.Zero
             && (_listing is null || (WantsPreparation && !_hasTriedToPrepare));
         bool lacksLease = Assignment.IsLeased
-            && (Lease is not { } lease || now >= lease.SentAt + (VolumeLease.StopAfter / 2));
+            && (Lease is not { } lease || now >= lease.SentAt + (LeaseTerms.StopAfter / 2));
         return Assignment.IsClosed || isChanging || isUnready || lacksLease
             ? (_failures >= Attempts ? _error : "") : null;
     }
@@ -124,6 +150,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 
         if (ended.Action != VolumeAction.List) _failures = 0;
         if (ended.Action == VolumeAction.Take) _takenAt = _beganAt;
+        if (ended.IsFinal && Assignment.Duty == VolumeDuty.Write) FinalSnapshot = CopyStamp.Parse(Assignment.Id, ended.Snapshot);
         if (ended.Action == VolumeAction.Pull) _pulled = ended.Images;
         if (ended.Action == VolumeAction.Restore && ended.KeepAs == Assignment.KeepAs
             && Assignment.Duty is VolumeDuty.Arrive or VolumeDuty.Return) _isDone = true;
@@ -198,13 +225,14 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private VolumeOperation? Write(ClusterTime now)
     {
         if (IsMissing) return _advice is null ? null : Consumed(Do(VolumeAction.List));
+        if (!FinalSnapshot.IsNone) return null;
+        if (WantsFinalSnapshot) return Do(VolumeAction.Take, NextStamp) with { IsFinal = true };
         bool isWanted = _advice is { WantsSnapshot: true } && _advice.Newest == Newest;
         if (WantsPreparation && !(_hasTriedToPrepare && isWanted && _advice!.IsUrgent)) return Do(VolumeAction.Prepare);
         if (Prune() is { } surplus) return surplus;
         bool isSound = _isPrepared && _listing!.CanSnapshot;
         if (!isWanted || !(_advice!.IsUrgent || (isSound && now >= _takenAt + Assignment.Every))) return null;
-        long number = Newest.Epoch == Assignment.Epoch ? Newest.Number + 1 : 1;
-        return Do(VolumeAction.Take, new(Assignment.Epoch, number, IsDraft: !isSound));
+        return Do(VolumeAction.Take, NextStamp with { IsDraft = !isSound });
     }
 
     private VolumeOperation? Follow()

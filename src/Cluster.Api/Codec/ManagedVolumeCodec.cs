@@ -25,6 +25,11 @@ public static class ManagedVolumeCodec
         NeedsRestart = model.NeedsRestart,
         Restarted = model.WasRestarted,
         LostAtTicks = model.LostAt.Ticks,
+        LeaseLimit = model.LeaseLimit is { } limit
+            ? new() { FailoverTimeoutTicks = limit.Terms.FailoverTimeout.Ticks, Incarnation = limit.Incarnation }
+            : null,
+        FinalSnapshot = ToProto(model.FinalSnapshot),
+        ActiveAtTicks = model.ActiveAt.Ticks,
         WantedNodeId = model.WantedNode.ToString(),
         KeepsTasks = model.KeepsTasks,
         SealedEpoch = model.SealedEpoch,
@@ -47,6 +52,7 @@ public static class ManagedVolumeCodec
             UntilTicks = loss.Until.Ticks,
             Snapshot = loss.Snapshot,
             Kept = loss.IsKept,
+            NothingLost = loss.IsNothingLost,
         },
         Event = model.Event is { } last
             ? new() { Action = last.Action, Message = last.Message, AtTicks = last.At.Ticks }
@@ -73,6 +79,11 @@ public static class ManagedVolumeCodec
         NeedsRestart = proto.NeedsRestart,
         WasRestarted = proto.Restarted,
         LostAt = FieldReader.Time(proto.LostAtTicks, "lost_at_ticks"),
+        LeaseLimit = proto.LeaseLimit is { } limit
+            ? new(new LeaseTerms(new TimeSpan(limit.FailoverTimeoutTicks)), limit.Incarnation)
+            : null,
+        FinalSnapshot = ToModel(proto.FinalSnapshot),
+        ActiveAt = FieldReader.Time(proto.ActiveAtTicks, "active_at_ticks"),
         WantedNode = FieldReader.OptionalId<NodeId>(proto.WantedNodeId, "wanted_node_id"),
         KeepsTasks = proto.KeepsTasks,
         SealedEpoch = proto.SealedEpoch,
@@ -135,6 +146,8 @@ public static class ManagedVolumeCodec
         TotalBytes = model.TotalBytes,
         Error = model.Error,
         HasLease = model.HasLease,
+        AcceptsLeaseTerms = model.AcceptsLeaseTerms,
+        FinalSnapshot = ToProto(model.FinalSnapshot),
         Missing = model.IsMissing,
         NeedsRestart = model.NeedsRestart,
     };
@@ -151,6 +164,8 @@ public static class ManagedVolumeCodec
         TotalBytes = Math.Max(0, proto.TotalBytes),
         Error = proto.Error,
         HasLease = proto.HasLease,
+        AcceptsLeaseTerms = proto.AcceptsLeaseTerms,
+        FinalSnapshot = ToModel(proto.FinalSnapshot),
         IsMissing = proto.Missing,
         NeedsRestart = proto.NeedsRestart,
     };
@@ -160,6 +175,8 @@ public static class ManagedVolumeCodec
         VolumeId = model.Id.ToString(),
         Epoch = model.Epoch,
         RenewsLease = model.RenewsLease,
+        FailoverTimeoutTicks = model.LeaseTerms.FailoverTimeout.Ticks,
+        ReplicasDown = model.AreReplicasDown,
         Newest = ToProto(model.Newest),
         WantsSnapshot = model.WantsSnapshot,
         Urgent = model.IsUrgent,
@@ -171,6 +188,8 @@ public static class ManagedVolumeCodec
         new(FieldReader.RequiredId<VolumeId>(proto.VolumeId, "volume_id"), proto.Epoch)
         {
             RenewsLease = proto.RenewsLease,
+            LeaseTerms = new(new TimeSpan(proto.FailoverTimeoutTicks)),
+            AreReplicasDown = proto.ReplicasDown,
             Newest = ToModel(proto.Newest),
             WantsSnapshot = proto.WantsSnapshot,
             IsUrgent = proto.Urgent,
@@ -211,6 +230,7 @@ public static class ManagedVolumeCodec
             proto.Snapshot)
     {
         IsKept = proto.Kept,
+        IsNothingLost = proto.NothingLost,
     };
 
     private static V1.VolumeCopy? ToProto(VolumeCopy? model) =>

@@ -90,6 +90,7 @@ public static class SpecCodec
         AutoRebalance = model.AutoRebalance,
         VolumeCopies = model.VolumeCopies.Copies,
         VolumeCopyIntervalTicks = model.VolumeCopies.Every.Ticks,
+        VolumeFailoverTimeoutTicks = model.VolumeFailoverTimeout.Ticks,
     };
 
     public static ClusterSpec ToModel(this V1.ClusterSpec proto)
@@ -106,6 +107,7 @@ public static class SpecCodec
             Overlays = FieldReader.OrDefault(proto.Overlays, "overlays", ToModel, OverlaySettings.Default),
             AutoRebalance = proto.AutoRebalance,
             VolumeCopies = new(proto.VolumeCopies, new TimeSpan(proto.VolumeCopyIntervalTicks)),
+            VolumeFailoverTimeout = new TimeSpan(proto.VolumeFailoverTimeoutTicks),
         };
     }
 

@@ -33,6 +33,12 @@ internal sealed class ClusterSettingFlags
             "Default replication interval for volume copies (new clusters: 1m)",
     };
 
+    private readonly Option<string> _volumeFailoverTimeout = new("--volume-failover-timeout")
+    {
+        Description = "Time without contact after which a replicated volume fails over, 15s to 42s; its tasks stop when the managers are "
+            + "unreachable for a little more than half of it (new clusters: 42s)",
+    };
+
     private readonly Option<bool> _autolock = new("--autolock")
     {
         Description =
@@ -50,7 +56,7 @@ internal sealed class ClusterSettingFlags
 
     public IReadOnlyList<Option> All =>
         [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _historyLimit, _externalCas, _volumeCopies,
-            _volumeCopiesEvery];
+            _volumeCopiesEvery, _volumeFailoverTimeout];
 
     /// <summary>Returns the requested autolock setting, or null to leave it unchanged.</summary>
     public bool? Autolock(ParseResult flags) => IsGiven(_autolock, flags) ? flags.GetValue(_autolock) : null;
@@ -70,6 +76,7 @@ internal sealed class ClusterSettingFlags
             flags.GetValue(_volumeCopies), flags.GetValue(_volumeCopiesEvery)).OrFail();
         if (copies > 0) spec.VolumeCopies = copies;
         if (every > TimeSpan.Zero) spec.VolumeCopyIntervalTicks = every.Ticks;
+        if (flags.GetValue(_volumeFailoverTimeout) is { } timeout) spec.VolumeFailoverTimeoutTicks = Duration(_volumeFailoverTimeout, timeout);
         if (!IsGiven(_externalCas, flags)) return;
         spec.ExternalCas.Clear();
         string[] externalCas = flags.GetValue(_externalCas) ?? [];

@@ -70,7 +70,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         bool waits = flags.GetValue(_wait);
         bool drains = flags.GetValue(_availability) is { } availability && NodeText.ParseAvailability(availability) == NodeAvailability.Drain;
         if (waits && !drains) throw new CliException("--wait waits until a node is drained, and requires --availability drain");
-        bool isPromoted = false;
+        bool isPromoted = false, isDemoted = false;
         await NodeChange.ApplyAsync(
             daemon,
             name,
@@ -79,6 +79,7 @@ internal sealed class NodeUpdateCommand : CliCommand
                 NodeRole before = spec.Role;
                 Change(spec, flags);
                 isPromoted = spec.Role == NodeRole.Manager && before != NodeRole.Manager;
+                isDemoted = spec.Role != NodeRole.Manager && before == NodeRole.Manager;
                 return true;
             },
             ct);
@@ -86,6 +87,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         name = flags.GetValue(_name) ?? name; // by which it is found from now on
         if (isPromoted) await NodeText.TellPromotionAsync(Context, [name], ct);
         if (drains) await WaitingServices.WarnAsync(daemon, Context, name, ct);
+        if (isDemoted) await NodeDemotion.WaitAsync(Context, daemon, name, ct);
         if (!waits) return;
         await Output.FlushAsync(ct);
         string goesOn = $"draining the node: 'cluster node ps {name}' shows what is left";
@@ -113,6 +115,10 @@ internal static class ClusterChange
     {
         ClusterInfo cluster = (await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new GetClusterRequest(), daemon.Soon(ct)))).Cluster;
         change(cluster.Spec);
+
+        // An older leader would drop the setting without a word.
+        if (cluster.Spec.VolumeFailoverTimeoutTicks != 0 && cluster.FeatureLevel < Model.FeatureLevels.Third)
+            throw new CliException(Model.FeatureLevels.TooLow("the volume failover timeout cannot change").Message);
         UpdateClusterRequest request = new() { Version = cluster.Meta.Version, Spec = cluster.Spec };
         return await daemon.ChangeAsync(
             id => daemon.Control.UpdateClusterAsync(new UpdateClusterRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);

@@ -71,6 +71,8 @@ public static class ClusterCommands
         if (spec == cluster.Spec) return cluster;
         if (spec.AutoRebalance > 0 && cluster.FeatureLevel < FeatureLevels.Second) return RebalanceCommands.TooOld;
         if (spec.VolumeCopies != default && cluster.FeatureLevel < FeatureLevels.Second) return VolumeCommands.TooOld;
+        if (spec.VolumeFailoverTimeout != TimeSpan.Zero && cluster.FeatureLevel < FeatureLevels.Third)
+            return FeatureLevels.TooLow("the volume failover timeout cannot change");
         ClusterLock present = cluster.Lock;
         if (spec.Autolock != cluster.Spec.Autolock) present = new ClusterLock(present.Generation + 1, spec.Autolock ? unlockKey : []);
         transaction.Put(cluster with { Spec = spec, Lock = present });

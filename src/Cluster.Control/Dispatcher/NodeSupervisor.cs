@@ -24,7 +24,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
 
     public void LeadershipChanged(bool leads, StoreView committed, ClusterTime now)
     {
-        (_liveness, _skews, Volumes) = (null, new(), new());
+        (_liveness, _skews, Volumes) = (null, new(), new(now));
         if (!leads) return;
         _liveness = new NodeHeartbeats(PeriodOf(committed));
         _liveness.Begin(committed, now);

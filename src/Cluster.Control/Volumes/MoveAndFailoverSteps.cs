@@ -223,6 +223,13 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         Result<NodeId> target = Targets.Choose();
         if (target.Error is { } error) Block($"cannot fail over from {HomeName}: {error.Message}");
         if (!target.IsOk || !MayRetry()) return;
+        foreach (VolumeRecord volume in _volumes)
+        {
+            if (FailoverRules.FindStaleness(volume, NewestOf(volume, default)!.Copy!, NameOf(target.Value)) is not { } why) continue;
+            Block(why);
+            return;
+        }
+
         Change(volume =>
         {
             VolumeHolder source = NewestOf(volume, target.Value)!;
@@ -251,7 +258,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         {
             VolumeCopy copy = volume.Move!.Snapshot!;
             VolumeLoss? loss = move.IsFailover
-                ? new(group.Home, from, copy.TakenAt, volume.LostAt, Dated("lost")) : null;
+                ? FailoverRules.LossOf(volume, from, Dated("lost")) : null;
             VolumeHolder former =
                 new(group.Home) { Copy = loss is null ? copy : null, RetireAs = loss?.Snapshot ?? "" };
             VolumeRecord next = new()

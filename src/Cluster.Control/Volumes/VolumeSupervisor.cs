@@ -5,9 +5,10 @@ namespace Cluster.Control.Volumes;
 /// <summary>
 /// Takes the nodes' reports about volumes on the leader, and renews leases. Periodic snapshots and the progress of
 /// transfers stay in memory: only facts on which a step depends are written. A new leader knows none of that, and
-/// counts every lease from the moment at which it first hears of the volume. One owner calls it on the event loop.
+/// counts every lease from the start of its leadership. One owner calls it on the event loop.
 /// </summary>
-public sealed class VolumeSupervisor
+/// <param name="ledSince">Null counts from the first report about each volume, which is later.</param>
+public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
 {
     /// <summary>The stored copy of a holder is at most this far behind its real one.</summary>
     private static readonly TimeSpan StoredEvery = TimeSpan.FromMinutes(10);
@@ -27,27 +28,35 @@ public sealed class VolumeSupervisor
         {
             if (transaction.GetVolume(status.Id) is not { } before || VolumeDuties.Of(before, node) is not { } duty)
                 continue;
-            if (!_volumes.TryGetValue(status.Id, out Heard? heard)) _volumes[status.Id] = heard = new(transaction.Now);
+            if (!_volumes.TryGetValue(status.Id, out Heard? heard))
+                _volumes[status.Id] = heard = new(new(ledSince ?? transaction.Now, PrimaryLease.LongestOf(transaction, before)));
             bool isCurrent = status.Epoch == duty.Epoch && status.Duty == duty.Duty;
             if (isCurrent) heard.Statuses[node] = status;
             VolumeRecord volume = before;
             bool isUp = transaction.GetNode(volume.NodeId) is { Status.State: not NodeState.Down };
             bool isMissing = heard.Statuses.GetValueOrDefault(volume.NodeId) is { IsMissing: true };
             bool renews = node == volume.NodeId && !status.IsMissing && (volume.LostAt.IsNone || (isUp && isCurrent));
+            LeaseTerms terms = PrimaryLease.TermsFor(transaction, status);
             if (renews)
             {
-                heard.RenewedAt = transaction.Now;
-                volume = volume with { LostAt = default };
+                volume = heard.Lease.Renew(transaction, volume, terms) with { LostAt = default };
+                volume = NoteRenewal(transaction, volume, status);
             }
-            else if (FailoverRules.IsPrimaryLost(volume, !isUp || isMissing, heard.RenewedAt, transaction.Now))
+            else if (FailoverRules.IsPrimaryLost(volume, !isUp || isMissing, heard.Lease.ExpiresAt, transaction.Now))
             {
-                volume = volume with { LostAt = heard.RenewedAt };
+                volume = NoteLoss(transaction, volume, heard.Lease);
             }
 
             if (isCurrent)
                 volume = node == volume.NodeId ? OfHome(volume, status) : OfHolder(transaction, volume, node, status);
             VolumeLoop.Save(transaction, volume, new TransactionWriter(transaction));
-            advice.Add(Advise(transaction, volume, heard) with { RenewsLease = renews });
+            advice.Add(Advise(transaction, volume, heard) with
+            {
+                RenewsLease = renews,
+                LeaseTerms = terms,
+                AreReplicasDown = volume.Holders.All(
+                    holder => holder.IsLeaving || transaction.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down }),
+            });
         }
 
         return advice;
@@ -67,6 +76,33 @@ public sealed class VolumeSupervisor
     };
 
     internal void Forget(VolumeId volume) => _volumes.Remove(volume);
+
+    /// <summary>
+    /// Stores what a failover must know even if this leader is gone by then. A primary that has restarted reports no
+    /// final snapshot, so that is cleared before its tasks can start.
+    /// </summary>
+    private VolumeRecord NoteRenewal(WorkingTransaction transaction, VolumeRecord volume, VolumeStatus status)
+    {
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) return volume;
+        ClusterTime now = ByPrimaryClock(transaction, volume, transaction.Now);
+        bool isDue = now > volume.ActiveAt + StoredEvery;
+        bool isNews = volume.Holders
+            .Select(holder => StatusOf(volume.Id, holder.NodeId)?.Copy ?? holder.Copy).OfType<VolumeCopy>()
+            .Where(replica => FailoverRules.IsStale(volume, replica, now))
+            .Any(replica => isDue || !FailoverRules.IsStale(volume, replica, volume.ActiveAt));
+        return volume with { FinalSnapshot = status.FinalSnapshot, ActiveAt = isNews ? now : volume.ActiveAt };
+    }
+
+    /// <summary>A leader that never heard the primary cannot tell a long outage from a long time of writing.</summary>
+    private static VolumeRecord NoteLoss(StoreView view, VolumeRecord volume, PrimaryLease lease)
+    {
+        bool knowsLastContact = lease.WasRenewed && view.Cluster is { FeatureLevel: >= FeatureLevels.Third };
+        ClusterTime activeAt = knowsLastContact ? ByPrimaryClock(view, volume, lease.RenewedAt) : volume.ActiveAt;
+        return volume with { LostAt = lease.RenewedAt, ActiveAt = activeAt };
+    }
+
+    private static ClusterTime ByPrimaryClock(StoreView view, VolumeRecord volume, ClusterTime time) =>
+        time + (view.GetNode(volume.NodeId)?.Status.ClockSkew ?? TimeSpan.Zero);
 
     private static VolumeRecord OfHome(VolumeRecord volume, VolumeStatus status) => volume with
     {
@@ -144,10 +180,9 @@ public sealed class VolumeSupervisor
         : stored.Length > 0 ? stored
         : TextRules.Printable(status.Error[..Math.Min(MaxError, status.Error.Length)]);
 
-    private sealed class Heard(ClusterTime now)
+    private sealed class Heard(PrimaryLease lease)
     {
-        /// <summary>No lease of the volume began later than this.</summary>
-        public ClusterTime RenewedAt { get; set; } = now;
+        public PrimaryLease Lease => lease;
 
         public Dictionary<NodeId, VolumeStatus> Statuses { get; } = [];
     }

@@ -60,7 +60,7 @@ public static class VolumeTexts
             .Names.FirstOrDefault(one => view.FindVolume(home, one) is not { IsGuarded: true }) is { } plain
             ? ($"volume {name} cannot fail over: it is used together with volume {plain}, which has no copies", false)
             : ($"volume {name} fails over once {volume.NodeName} is guaranteed to have stopped its tasks, "
-                + $"{GoDuration.Format(VolumeLease.FailOverAfter)} after its last contact", true);
+                + $"{GoDuration.Format(PrimaryLease.LongestOf(view, volume).FailOverAfter)} after its last contact", true);
     }
 
     /// <summary>Says which nodes have copies and how old these are. Empty if the volume wants none.</summary>
@@ -88,6 +88,12 @@ public static class VolumeTexts
 
     public static string Of(VolumeLoss loss)
     {
+        if (loss.IsNothingLost)
+        {
+            string old = loss.IsKept ? $"; it keeps its old volume in the snapshot {loss.Snapshot}" : "";
+            return $"no writes were lost, because {loss.NodeName} completed a final sync when it shut down{old}";
+        }
+
         string kept = loss switch
         {
             { Snapshot: "" } => $"{loss.NodeName} no longer had the volume",

@@ -156,6 +156,9 @@ internal sealed class RunningAgent : IAgentRole
         }
     }
 
+    /// <summary>Runs the final sync before the machine shuts down. Returns early if the agent ends.</summary>
+    public Task SyncVolumesAsync() => Task.WhenAny(_host.SyncVolumesAsync(CancellationToken.None), Completion);
+
     public async Task LeaveAsync(CancellationToken ct)
     {
         await _host.LeaveAsync(ct);

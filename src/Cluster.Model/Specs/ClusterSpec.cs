@@ -33,4 +33,10 @@ public sealed record ClusterSpec
     /// The copies of volumes of replicated services, unless the volume or a mount has its own settings.
     /// </summary>
     public Volumes.CopyPolicy VolumeCopies { get; init; }
+
+    /// <summary>
+    /// How long after its primary's last contact a replicated volume fails over. Zero means the default. Stored from
+    /// <see cref="FeatureLevels.Third"/> on.
+    /// </summary>
+    public TimeSpan VolumeFailoverTimeout { get; init; }
 }

@@ -1,4 +1,5 @@
 using Cluster.Model.Parsing;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Model.Validation;
 
@@ -32,6 +33,9 @@ public static class ClusterSpecValidator
         ?? (spec.AutoRebalance is < 0 or > MaxMoves
         ? ClusterError.Invalid($"auto-rebalance {spec.AutoRebalance} is not allowed: 0 to {MaxMoves}") : null)
         ?? spec.VolumeCopies.Validate()
+        ?? Between(
+            "volume failover timeout", new LeaseTerms(spec.VolumeFailoverTimeout).FailOverAfter, LeaseTerms.MinFailoverTimeout,
+            VolumeLease.FailOverAfter)
         ?? CheckExternal(spec.ExternalAuthorities)
         ?? OverlaySettingsValidator.Validate(spec.Overlays);
 

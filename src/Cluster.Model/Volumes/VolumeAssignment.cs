@@ -143,6 +143,12 @@ public sealed record VolumeStatus(VolumeId Id, long Epoch, VolumeDuty Duty)
     /// <summary>Whether the home has a lease, and so a watchdog that stops the tasks at its end.</summary>
     public bool HasLease { get; init; }
 
+    /// <summary>Whether the agent obeys <see cref="VolumeAdvice.LeaseTerms"/>.</summary>
+    public bool AcceptsLeaseTerms { get; init; }
+
+    /// <summary>The snapshot after which nothing has written to the volume, because the primary shuts down.</summary>
+    public CopyStamp FinalSnapshot { get; init; }
+
     /// <summary>Whether the home lacks the volume.</summary>
     public bool IsMissing { get; init; }
 
@@ -155,6 +161,12 @@ public sealed record VolumeAdvice(VolumeId Id, long Epoch)
 {
     /// <summary>Whether the home's lease counts again from the time at which it sent the status.</summary>
     public bool RenewsLease { get; init; }
+
+    /// <summary>The times of the renewed lease.</summary>
+    public LeaseTerms LeaseTerms { get; init; }
+
+    /// <summary>Whether no node is up that could fetch a snapshot.</summary>
+    public bool AreReplicasDown { get; init; }
 
     /// <summary>The home's newest snapshot.</summary>
     public CopyStamp Newest { get; init; }

@@ -2,7 +2,8 @@ namespace Cluster.Model.Volumes;
 
 /// <summary>
 /// The times that keep two nodes from writing to one volume. The primary counts from the moment at which it asked for the
-/// lease, and the leader from the later moment at which it answered, or at which it began to lead.
+/// lease, and the leader from the later moment at which it answered, or at which it began to lead. These are the default
+/// times, and the only ones that agents of feature level 2 know. <see cref="LeaseTerms"/> shortens them.
 /// </summary>
 public static class VolumeLease
 {

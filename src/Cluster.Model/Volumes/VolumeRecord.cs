@@ -62,6 +62,18 @@ public sealed record VolumeRecord
     /// <summary>Set when the lease of a lost home has certainly ended: the time at which it was last renewed.</summary>
     public ClusterTime LostAt { get; init; }
 
+    /// <summary>Null if the primary may hold a lease of the default length.</summary>
+    public LeaseLimit? LeaseLimit { get; init; }
+
+    /// <summary>The snapshot that the primary took at its shutdown, or none. Cleared before it gets a lease again.</summary>
+    public CopyStamp FinalSnapshot { get; init; }
+
+    /// <summary>
+    /// A time, by the primary's clock, at which the primary held a lease. Written only while a replica is stale and
+    /// when the primary is lost, so it may be long ago or none.
+    /// </summary>
+    public ClusterTime ActiveAt { get; init; }
+
     /// <summary>The node to which a user or a rebalance wants to move the volume, or none.</summary>
     public NodeId WantedNode { get; init; }
 
@@ -210,6 +222,9 @@ public sealed record VolumeLoss(NodeId NodeId, string NodeName, ClusterTime From
 {
     /// <summary>Whether the node is back and has made the snapshot.</summary>
     public bool IsKept { get; init; }
+
+    /// <summary>Whether the service went on with the final snapshot of an orderly shutdown.</summary>
+    public bool IsNothingLost { get; init; }
 }
 
 /// <param name="Action">One word: one of the constants.</param>

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Volumes;
 
-/// <summary>Postgres under steady writes loses its node, by a drain or by a power cut.</summary>
+/// <summary>Postgres under steady writes loses its node, by a drain, a shutdown or a power cut.</summary>
 [Collection(VolumeLabCollection.Name)]
 public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
@@ -24,6 +24,26 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
             Assert.Equal(Manager, await database.HostAsync(ct));
             Assert.Empty(await database.TakeMissingAsync(ct));
             await database.ClusterAsync(ct, "node", "update", "--availability", "active", Worker);
+        });
+
+    [Fact]
+    public Task A_shutdown_sends_the_last_writes_so_that_the_failover_loses_no_row() =>
+        WithDatabaseOnWorkerAsync(["cluster.copies=2", "cluster.copies.every=1h"], async (lab, database, ct) =>
+        {
+            // With this interval, only the final sync can replicate the rows that follow.
+            await database.ExplainsAsync(ReplicaChecks.HasCopy, ct);
+            await database.WritesAgainAsync(ct);
+            await ShutDownAsync(lab, Worker, ct);
+            await database.ExplainsAsync("has failed over: no writes were lost", ct);
+            await database.WritesAgainAsync(ct);
+
+            Assert.Equal(Manager, await database.HostAsync(ct));
+            Assert.Empty(await database.TakeMissingAsync(ct));
+            CommandResult log = await lab.RunAsync(["logs", Worker], ct);
+            Assert.Contains("the final sync is complete", log.Output, StringComparison.Ordinal);
+
+            await lab.RebootAsync(Worker, ct);
+            await database.ExplainsAsync("keeps its old volume in the snapshot", ct);
         });
 
     [Fact]
@@ -50,6 +70,7 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
             {
                 // Each write starts processes, and other labs need the CPUs too.
                 CopiedDatabase database = new(lab) { WriteInterval = TimeSpan.FromSeconds(1) };
+                await database.ClusterAsync(ct, "node", "update", "--volume-failover-timeout", "15s");
                 await database.ClusterAsync(ct, "node", "update", "--availability", "pause", Manager);
                 await database.CreateAsync(labels, ct);
                 await database.ClusterAsync(ct, "node", "update", "--availability", "active", Manager);
@@ -57,9 +78,24 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
 
                 await database.WriteDuringAsync(() => test(lab, database, ct), ct);
                 await database.RemoveAsync(ct);
+                await database.ClusterAsync(ct, "node", "update", "--volume-failover-timeout", "42s");
             },
             more: Eventually.Patience
         );
+
+    /// <summary>A lab has no systemd, but the daemon takes the same path when its package is being removed.</summary>
+    private static async Task ShutDownAsync(Lab lab, string host, CancellationToken ct)
+    {
+        const string Script = """
+            read -r pid _ <"$0.pid"
+            touch "$0/removing"
+            kill "$pid"
+            while [ -e "/proc/$pid/exe" ]; do sleep 0.2; done
+            rm "$0/removing"
+            """;
+        (await lab.ExecuteAsync(host, ["sh", "-ec", Script, $"{lab.RunDirectory}/{host}"], ct)).OrThrow();
+        await lab.KillAllAsync(host, ct);
+    }
 
     /// <summary>Starts a second database on the snapshot of the former primary, and looks for the rows there.</summary>
     private static async Task CheckSnapshotAsync(Lab lab, CopiedDatabase database, int[] rows, CancellationToken ct)

@@ -142,9 +142,10 @@ internal sealed class SimulatedDisk
     private void Guard(IReadOnlyList<GuardedTask> tasks)
     {
         SortedDictionary<TaskId, ClusterTime> next = [];
-        foreach ((TaskId id, long report) in tasks)
+        foreach (GuardedTask task in tasks)
         {
-            if (_sentAt.TryGetValue(report, out ClusterTime sent)) next[id] = sent + VolumeLease.KillAfter;
+            (TaskId id, long report) = task;
+            if (_sentAt.TryGetValue(report, out ClusterTime sent)) next[id] = sent + task.Terms.KillAfter;
             else if (_deadlines.TryGetValue(id, out ClusterTime known)) next[id] = known;
         }
 

@@ -48,6 +48,7 @@ internal static class Program
         ("stack", StackBenchmark.RunAsync),
         ("limits", LimitsBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
+        ("failover", FailoverBenchmark.RunAsync),
     ];
 
     public static async Task<int> Main(string[] args)

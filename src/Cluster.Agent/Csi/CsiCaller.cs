@@ -191,6 +191,7 @@ internal sealed class CsiCaller(
         {
             SourceVolumeId = Handle,
             Name = $"cluster-{volume.Id}-{volume.FindSnapshot(Call.Snapshot)!.Number}",
+            Parameters = { volume.FindSnapshot(Call.Snapshot)!.Parameters.Items },
             Secrets = { secrets },
         };
         Snapshot snapshot = (await socket.Controller.CreateSnapshotAsync(request, options)).Snapshot ?? new();

@@ -21,8 +21,10 @@ public sealed class CsiVolumeCalls(ClusterConnection connection, V1.CsiVolumes.C
     public Task RemoveAsync(CsiVolumeId volume, bool force, CancellationToken ct) => connection.ChangeAsync(
         id => client.RemoveCsiVolumeAsync(new() { RequestId = id, VolumeId = volume.ToString(), Force = force }, connection.Soon(ct)), ct);
 
-    public Task CreateSnapshotAsync(CsiVolumeId volume, string name, CancellationToken ct) => connection.ChangeAsync(
-        id => client.CreateCsiSnapshotAsync(new() { RequestId = id, VolumeId = volume.ToString(), Snapshot = name }, connection.Soon(ct)), ct);
+    public Task CreateSnapshotAsync(CsiVolumeId volume, string name, Labels parameters, CancellationToken ct) => connection.ChangeAsync(
+        id => client.CreateCsiSnapshotAsync(
+            new() { RequestId = id, VolumeId = volume.ToString(), Snapshot = name, Parameters = { parameters.Items } }, connection.Soon(ct)),
+        ct);
 
     public Task RemoveSnapshotAsync(CsiVolumeId volume, string name, CancellationToken ct) => connection.ChangeAsync(
         id => client.RemoveCsiSnapshotAsync(new() { RequestId = id, VolumeId = volume.ToString(), Snapshot = name }, connection.Soon(ct)), ct);

@@ -195,6 +195,7 @@ public static class CsiCodec
         CreatedAtTicks = model.CreatedAt.Ticks,
         Handle = model.Handle,
         SizeBytes = model.SizeBytes,
+        Parameters = { model.Parameters.Items },
         Ready = model.IsReady,
         MayExist = model.MayExist,
         Removing = model.Removing,
@@ -206,6 +207,7 @@ public static class CsiCodec
         {
             Handle = proto.Handle,
             SizeBytes = proto.SizeBytes,
+            Parameters = FieldReader.Map(proto.Parameters),
             IsReady = proto.Ready,
             MayExist = proto.MayExist,
             Removing = proto.Removing,

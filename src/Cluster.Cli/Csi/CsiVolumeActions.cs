@@ -44,9 +44,18 @@ internal sealed class CsiVolumeActions(DaemonConnection daemon)
             + $"'cluster volume rm --force {volume.Name}' makes them forget it, whatever remains in the storage");
     }
 
-    public async Task CreateSnapshotAsync(CsiVolume volume, string name, CancellationToken ct)
+    public async Task CreateSnapshotAsync(CsiVolume volume, string name, string[] options, CancellationToken ct)
     {
-        await daemon.Csi.CreateSnapshotAsync(volume.Id, name, ct);
+        Model.Specs.Labels parameters = CsiFlags.Read("--opt", CsiSyntax.Pairs(options));
+        if (options.Length > 0)
+        {
+            // An older leader would take the snapshot without them.
+            Api.V1.GetClusterResponse answer = await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new(), daemon.Soon(ct)));
+            if (answer.Cluster.FeatureLevel < Model.FeatureLevels.Third)
+                throw new CliException(Model.FeatureLevels.TooLow("--opt is not available").Message);
+        }
+
+        await daemon.Csi.CreateSnapshotAsync(volume.Id, name, parameters, ct);
         volume = await WaitAsync(volume.Id, one => one.FindSnapshot(name) is not { IsReady: false, Problem.Message.Length: 0 }, ct);
         if (volume.FindSnapshot(name) is { IsReady: false } failed)
             throw new CliException($"volume {volume.Name}: {failed.Problem.Message}; {KeepsTrying} until the snapshot is removed");

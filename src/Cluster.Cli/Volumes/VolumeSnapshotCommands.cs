@@ -9,6 +9,7 @@ internal sealed class SnapshotCreateCommand : VolumeCommand
 {
     private readonly Argument<string> _volume;
     private readonly Argument<string?> _name;
+    private readonly Option<string[]> _options;
 
     public SnapshotCreateCommand(CliContext context)
         : base(context, "create",
@@ -16,6 +17,7 @@ internal sealed class SnapshotCreateCommand : VolumeCommand
     {
         _volume = One("VOLUME", "Volume name");
         _name = Optional("NAME", "Snapshot name (default: the date and time in UTC)");
+        _options = Texts("--opt", "CSI: a snapshot parameter of the driver, as KEY=VALUE", "-o");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -23,11 +25,12 @@ internal sealed class SnapshotCreateCommand : VolumeCommand
         (string volume, string name) = (flags.GetRequiredValue(_volume), flags.GetValue(_name) ?? Stamp());
         if (await FindCsiAsync(flags, daemon, volume, ct) is { } csi)
         {
-            await new CsiVolumeActions(daemon).CreateSnapshotAsync(csi, name, ct);
+            await new CsiVolumeActions(daemon).CreateSnapshotAsync(csi, name, flags.GetValue(_options) ?? [], ct);
             await Output.WriteLineAsync(name);
             return;
         }
 
+        if (flags.GetValue(_options) is { Length: > 0 }) throw new CliException($"--opt is for volumes of CSI drivers, and {volume} is not one");
         VolumeNode node = await VolumeNode.FindAsync(daemon, volume, null, flags.GetValue(NodeFlag), ct);
         await node.AskAsync(new VolumeRequest { Action = VolumeAction.Take, Volume = volume, Snapshot = name }, ct);
         if (node.Found.Lack.Length > 0)

@@ -31,6 +31,10 @@ internal static class CsiControllers
         ? $"no controller of the driver {volume.Spec.Driver} runs at {CsiSyntax.Format(volume.ControllerTopology)}"
         : $"no node runs a controller of the driver {volume.Spec.Driver}";
 
+    /// <summary>Whether the driver's node service can expand volumes, which needs no support from its controller.</summary>
+    public static bool ExpandsOnNodes(StoreView view, CsiVolume volume) =>
+        view.Nodes.Any(node => CsiDriver.On(node, volume.Spec.Driver)?.Has(CsiFeatures.ExpandOnNode) == true);
+
     private static bool Manages(CsiDriver driver, CsiVolume volume) =>
         driver.Topology.Items.IsEmpty || (volume.Info is { } info
             ? info.IsReachableFrom(driver.Topology)

@@ -52,7 +52,10 @@ public static class CsiOutcomes
         {
             CsiCallKind.Attach => volume.With(attachment with { State = CsiAttachmentState.Mounting, Context = result.Context }),
             CsiCallKind.Mount => volume.With(attachment with { State = CsiAttachmentState.Mounted, Boot = call.Boot }),
-            CsiCallKind.ExpandOnNode => volume.With(attachment with { Bytes = call.Bytes }),
+            CsiCallKind.ExpandOnNode => volume.With(attachment with { Bytes = call.Bytes }) with
+            {
+                Info = volume.Info! with { CapacityBytes = Math.Max(volume.Info.CapacityBytes, call.Bytes) },
+            },
             CsiCallKind.Unmount => volume.With(attachment with { State = CsiAttachmentState.Detaching }),
             _ => volume.Without(attachment),
         };

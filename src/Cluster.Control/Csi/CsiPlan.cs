@@ -94,11 +94,34 @@ internal sealed class CsiPlan(StoreView view, CsiVolume present, ClusterTime now
                     : CsiProblem.None;
         }
 
-        if (!_volume.MustGrow) return CsiProblem.None;
+        if (!_volume.MustGrow)
+        {
+            // The user may have withdrawn an expansion that no node has carried out.
+            SetNodeBytes(Math.Min(_volume.Info.NodeBytes, _volume.Info.CapacityBytes));
+            return CsiProblem.None;
+        }
+
+        if (_controller?.Driver.Has(CsiFeatures.Expand) == false) return PlanExpansionOnNodes();
         return _controller?.Driver.Has(CsiFeatures.ExpandInUse) == false && !_volume.Attachments.IsEmpty
             ? new($"the driver expands only unused volumes: 'cluster volume update --availability drain {_volume.Name}' stops its tasks")
             : OnController(CsiCallKind.Expand, problem, call => call with { Bytes = _volume.Spec.RequiredBytes });
     }
+
+    /// <summary>
+    /// A driver may expand volumes with NodeExpandVolume alone (the CSI specification's VolumeExpansion, example 3). The
+    /// capacity rises when a node has done so.
+    /// </summary>
+    private CsiProblem PlanExpansionOnNodes()
+    {
+        if (_volume.Spec.Sharing == CsiSharing.ReadOnly || !CsiControllers.ExpandsOnNodes(view, _volume))
+            return new($"the driver {_volume.Spec.Driver} cannot expand this volume");
+        SetNodeBytes(_volume.Spec.RequiredBytes);
+        return _volume.Attachments.IsEmpty
+            ? new("the driver expands only mounted volumes, so it grows when a task next uses it")
+            : CsiProblem.None;
+    }
+
+    private void SetNodeBytes(long bytes) => _volume = _volume with { Info = _volume.Info! with { NodeBytes = bytes } };
 
     private void PlanSnapshot(CsiSnapshot snapshot)
     {
@@ -110,6 +133,15 @@ internal sealed class CsiPlan(StoreView view, CsiVolume present, ClusterTime now
         }
 
         CsiCallKind kind = snapshot is { Removing: true, Handle.Length: > 0 } ? CsiCallKind.DeleteSnapshot : CsiCallKind.CreateSnapshot;
+
+        // Agents that do not identify volumes are from before snapshots had parameters, and would leave them out.
+        bool needsParameters = kind == CsiCallKind.CreateSnapshot && !snapshot.Parameters.Items.IsEmpty;
+        if (needsParameters && _controller is { Node: { Description.IdentifiesVolumes: false } old })
+        {
+            _volume = _volume.With(snapshot with { Problem = new($"the agent of {old.Name} is too old to pass snapshot parameters: upgrade it") });
+            return;
+        }
+
         _volume = _volume.With(snapshot with { Problem = OnController(kind, snapshot.Problem, call => call with { Snapshot = snapshot.Name }) });
     }
 
@@ -132,8 +164,10 @@ internal sealed class CsiPlan(StoreView view, CsiVolume present, ClusterTime now
     {
         if (ExplainAbsence(attachment.NodeId) is { } absence) return new(absence);
         NodeRecord node = view.GetNode(attachment.NodeId)!;
-        if (CsiDriver.On(node, _volume.Spec.Driver) is not { NodeHandle.Length: > 0 })
+        if (CsiDriver.On(node, _volume.Spec.Driver) is not { NodeHandle.Length: > 0 } driver)
             return new($"the driver {_volume.Spec.Driver} does not respond on {node.Name}");
+        bool addsCapacity = kind == CsiCallKind.ExpandOnNode && _volume.Info!.NodeBytes > _volume.Info.CapacityBytes;
+        if (addsCapacity && !driver.Has(CsiFeatures.ExpandOnNode)) return new($"the driver {driver.Name} cannot expand volumes on {node.Name}");
         CsiCall call = NewCall(kind, node.Id, attachment.Problem) with { NodeId = node.Id, Boot = node.Description.CsiBoot };
         return Offer(call with { Bytes = _volume.Info!.NodeBytes }, attachment.Problem);
     }

@@ -8,7 +8,7 @@ namespace Cluster.Control.Csi;
 public static class CsiVolumeCommands
 {
     /// <summary>Snapshots are part of their volume's record, which is written at every call.</summary>
-    private const int MaxSnapshots = 100;
+    private const int MaxSnapshots = 100, MaxParameterText = 1024;
 
     public static readonly RequestKind<CsiVolume> CreateRequest = new(
         "csi-volume.create", static volume => volume.Id.Value, static (view, id) => Get(view, new(id)));
@@ -72,8 +72,10 @@ public static class CsiVolumeCommands
         return id;
     }
 
-    public static Result<CsiVolume> CreateSnapshot(WorkingTransaction transaction, CsiVolumeId id, string name)
+    /// <param name="parameters">The driver's parameters, if there are any.</param>
+    public static Result<CsiVolume> CreateSnapshot(WorkingTransaction transaction, CsiVolumeId id, string name, Labels? parameters = null)
     {
+        parameters ??= Labels.Empty;
         if (transaction.GetCsiVolume(id) is not { } volume) return Get(transaction, id);
         if (CsiVolumeSpecValidator.Name("snapshot", name) is { } badName) return badName;
         if (volume.Removing) return Going(volume);
@@ -83,7 +85,8 @@ public static class CsiVolumeCommands
         if (volume.FindSnapshot(name) is not null) return ClusterError.AlreadyExists($"volume {volume.Name} already has a snapshot {name}");
         if (volume.Snapshots.Count >= MaxSnapshots)
             return new ClusterError(ErrorKind.LimitExceeded, $"volume {volume.Name} has {MaxSnapshots} snapshots: remove one first");
-        transaction.Put(volume.With(new CsiSnapshot(name, transaction.NextVersion, transaction.Now)));
+        if (CheckParameters(transaction, parameters) is { } badParameters) return badParameters;
+        transaction.Put(volume.With(new CsiSnapshot(name, transaction.NextVersion, transaction.Now) { Parameters = parameters }));
         return transaction.GetCsiVolume(id)!;
     }
 
@@ -161,6 +164,15 @@ public static class CsiVolumeCommands
             ?? (CsiPlan.FindMissingSecret(view, spec) is { } secret ? ClusterError.NotFound($"volume {spec.Name}: no such secret: {secret}") : null);
     }
 
+    private static ClusterError? CheckParameters(StoreView view, Labels parameters)
+    {
+        if (parameters.Items.IsEmpty) return null;
+        if (view.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) return FeatureLevels.TooLow("snapshots cannot have parameters");
+        if (CsiVolumeSpecValidator.LengthOf([parameters]) > MaxParameterText)
+            return ClusterError.Invalid($"the parameters of the snapshot are too long (at most {MaxParameterText} characters)");
+        return Model.Validation.TextRules.Labels("parameters", parameters);
+    }
+
     private static ClusterError? CheckChange(StoreView view, CsiVolume volume, CsiVolumeSpec spec)
     {
         CsiVolumeSpec old = volume.Spec;
@@ -175,9 +187,17 @@ public static class CsiVolumeCommands
             : volume.Info is not { } info ? "its size cannot change while it is being created"
             : spec.RequiredBytes < Math.Min(old.RequiredBytes, info.CapacityBytes) || (spec.LimitBytes > 0 && spec.LimitBytes < info.CapacityBytes)
                 ? $"it has {ByteSize.Format(info.CapacityBytes)}, and cannot shrink"
-            : spec.RequiredBytes > info.CapacityBytes && Lacks(view, volume, CsiFeatures.Expand) ? $"the driver {old.Driver} cannot expand volumes"
+            : spec.RequiredBytes > info.CapacityBytes ? FindExpansionObstacle(view, volume)
             : null;
         return reason is null ? null : ClusterError.FailedPrecondition($"volume {volume.Name}: {reason}");
+    }
+
+    private static string? FindExpansionObstacle(StoreView view, CsiVolume volume)
+    {
+        if (!Lacks(view, volume, CsiFeatures.Expand)) return null;
+        string driver = volume.Spec.Driver;
+        if (!CsiControllers.ExpandsOnNodes(view, volume)) return $"the driver {driver} cannot expand volumes";
+        return volume.Spec.Sharing == CsiSharing.ReadOnly ? $"the driver {driver} expands only volumes that a node has mounted for writing" : null;
     }
 
     /// <summary>A driver that does not run at the moment may have the feature.</summary>

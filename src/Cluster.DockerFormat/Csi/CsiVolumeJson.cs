@@ -86,6 +86,7 @@ public static class CsiVolumeJson
         ["CreatedAt"] = JsonText.Of(snapshot.CreatedAt),
         ["SnapshotID"] = snapshot.Handle,
         ["SizeBytes"] = snapshot.SizeBytes,
+        ["Options"] = JsonText.Of(snapshot.Parameters.Items),
         ["Ready"] = snapshot.IsReady,
         ["Message"] = snapshot.Problem.Message,
     };

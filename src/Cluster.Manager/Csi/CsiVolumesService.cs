@@ -56,7 +56,7 @@ internal sealed class CsiVolumesService(ManagerEventLoop control, Authorizer aut
         CsiVolumeId id = IdOf(request.VolumeId);
         return (await SubmitAsync(
             context, request.RequestId, CsiVolumeCommands.SnapshotRequest,
-            tx => CsiVolumeCommands.CreateSnapshot(tx, id, request.Snapshot))).ToProto();
+            tx => CsiVolumeCommands.CreateSnapshot(tx, id, request.Snapshot, Model.Specs.Labels.From(request.Parameters)))).ToProto();
     });
 
     public override Task<V1.CsiVolume> RemoveCsiSnapshot(V1.CsiSnapshotRequest request, ServerCallContext context) => Replies.Of(async () =>

@@ -104,7 +104,8 @@ public readonly record struct CsiVolumeId(UInt128 Value) : ITypedId<CsiVolumeId>
 /// <param name="Context">Values that later calls pass back to the driver.</param>
 /// <param name="Accessible">The topologies from which the volume is reachable. Empty means all.</param>
 /// <param name="NeedsAttach">The controller attaches the volume to a node before that node mounts it.</param>
-/// <param name="NodeBytes">The size to which nodes must grow the file system. 0 if they need not.</param>
+/// <param name="NodeBytes">The size to which nodes must grow the file system. 0 if they need not. It exceeds the
+/// capacity while a driver that expands only on nodes has yet to do so.</param>
 public sealed record CsiVolumeInfo(
     string Handle, long CapacityBytes, Labels Context, ValueList<Labels> Accessible, bool NeedsAttach, long NodeBytes = 0)
 {
@@ -136,6 +137,9 @@ public sealed record CsiAttachment(NodeId NodeId, string NodeHandle, CsiAttachme
 /// <param name="Number">The version at which the snapshot was asked for. It makes the driver's name unique.</param>
 public sealed record CsiSnapshot(string Name, ulong Number, ClusterTime CreatedAt)
 {
+    /// <summary>The driver's parameters. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public Labels Parameters { get; init; } = Labels.Empty;
+
     /// <summary>The driver's id of the snapshot. Empty until the driver has begun to create it.</summary>
     public string Handle { get; init; } = "";
 

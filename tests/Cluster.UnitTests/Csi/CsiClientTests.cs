@@ -89,6 +89,27 @@ public sealed class CsiClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Passes_the_parameters_of_a_snapshot_or_says_why_it_cannot()
+    {
+        await OkAsync("create -d test.csi data");
+        Assert.Contains("--opt is for volumes of CSI drivers", await FailAsync("snapshot create -o a=1 local"), StringComparison.Ordinal);
+        Assert.Contains("write KEY=VALUE", await FailAsync("snapshot create -o a data"), StringComparison.Ordinal);
+        Assert.Contains("until all managers run", await FailAsync("snapshot create -o a=1 data"), StringComparison.Ordinal);
+        Daemon.Control.Cluster.FeatureLevel = Cluster.Model.FeatureLevels.Third;
+        Assert.Contains("too long", await FailAsync($"snapshot create -o a={new string('x', 2000)} data"), StringComparison.Ordinal);
+        Assert.Contains("is too old to pass", await FailAsync("snapshot create -o a=1 data early"), StringComparison.Ordinal);
+        await OkAsync("snapshot rm data early");
+        Assert.Empty(Csi.Storage.Snapshots);
+
+        Csi.Scene.SetNode(Csi["data"].Controller, static node => node with { Description = node.Description with { IdentifiesVolumes = true } });
+        await OkAsync("snapshot create --opt class=cold -o a=1 data monday");
+        Assert.Equal(Labels.Empty.With("class", "cold").With("a", "1"), Csi["data"].FindSnapshot("monday")!.Parameters);
+        Assert.Contains("\"class\": \"cold\"", await OkAsync("inspect data"), StringComparison.Ordinal);
+
+        Task<string> FailAsync(string command) => Daemon.FailAsync(["volume", .. command.Split(' ')]);
+    }
+
+    [Fact]
     public async Task Serves_the_requests_of_dockers_command_line()
     {
         JsonNode created = await _docker.PostAsync("/volumes/create", """

@@ -33,7 +33,7 @@ public sealed class CsiNodeTests : IAsyncLifetime, IAsyncDisposable
             FsType = "ext4", Options = Labels.Empty.With("tier", "fast"), Requisite = [Labels.Empty.With("zone", "a")],
         },
         Attachments = [new(Here, "w1", CsiAttachmentState.Attaching)],
-        Snapshots = [new("monday", 9, default)],
+        Snapshots = [new("monday", 9, default) { Parameters = Labels.Empty.With("class", "cold") }],
     };
 
     private ulong _number;
@@ -99,6 +99,7 @@ public sealed class CsiNodeTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(10, _storage.Disks.Values.Single().NodeBytes);
         _volume = _volume.With(_volume.Snapshots[0] with { Handle = (await TwiceAsync(CsiCallKind.CreateSnapshot)).Handle });
         Assert.Single(_storage.Snapshots);
+        Assert.Equal("cold", _driver.Requests.OfType<CreateSnapshotRequest>().First().Parameters["class"]);
 
         await _node.RemovedAsync(UserTask);
         foreach (CsiCallKind kind in (CsiCallKind[])[CsiCallKind.Unmount, CsiCallKind.Detach, CsiCallKind.DeleteSnapshot, CsiCallKind.Delete])

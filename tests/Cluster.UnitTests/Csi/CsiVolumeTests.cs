@@ -178,6 +178,46 @@ public sealed class CsiVolumeTests
     }
 
     [Fact]
+    public void Expands_with_a_driver_that_does_so_only_on_nodes()
+    {
+        foreach (NodeId node in (NodeId[])[_w1, _w2]) _csi.StartDriver(node, CsiFeatures.Controller | CsiFeatures.ExpandOnNode);
+        _csi.Create(Data with { RequiredBytes = 1024 });
+        _csi.Run();
+        _csi.Update("data", static spec => spec with { RequiredBytes = 2048 });
+        _csi.Run();
+        Assert.EndsWith("it grows when a task next uses it", _csi["data"].Status, StringComparison.Ordinal);
+        Assert.Equal(1024, _csi["data"].Info!.CapacityBytes);
+
+        _csi.AddService("db", 1, "data");
+        _csi.Run();
+        Assert.Equal((2048, 2048), (_csi["data"].Info!.CapacityBytes, _csi.Storage.Disks.Values.Single().NodeBytes));
+        Assert.Equal("in use (1 node)", _csi["data"].Status);
+        Assert.DoesNotContain(Expand, _csi.Calls);
+
+        // A size that the node refuses can be withdrawn.
+        _csi.Fault = static call => call.Kind == ExpandOnNode ? CsiResult.Failed("too large") : null;
+        _csi.Update("data", static spec => spec with { RequiredBytes = 4096 });
+        _csi.Run();
+        Assert.EndsWith("too large", _csi["data"].Status, StringComparison.Ordinal);
+        _csi.Update("data", static spec => spec with { RequiredBytes = 2048 });
+        _csi.Run();
+        Assert.Equal(("in use (1 node)", 2048), (_csi["data"].Status, _csi["data"].Info!.CapacityBytes));
+    }
+
+    [Theory]
+    [InlineData(CsiFeatures.None, CsiSharing.None, "cannot expand volumes")]
+    [InlineData(CsiFeatures.ExpandOnNode, CsiSharing.ReadOnly, "mounted for writing")]
+    public void Refuses_an_expansion_that_the_driver_cannot_make(CsiFeatures features, CsiSharing sharing, string error)
+    {
+        foreach (NodeId node in (NodeId[])[_w1, _w2]) _csi.StartDriver(node, CsiFeatures.Controller | features);
+        _csi.Create(Data with { Sharing = sharing });
+        _csi.Run();
+        CsiVolume volume = _csi["data"];
+        ClusterError refusal = Scene.Refuses(t => CsiVolumeCommands.Update(t, volume.Id, volume.SpecVersion, volume.Spec with { RequiredBytes = 9 }));
+        Assert.EndsWith(error, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Refuses_what_would_surprise_later()
     {
         SecretId secret = Scene.Do(t => SecretCommands.Create(t, new() { Kind = SecretKind.Secret, Name = "key", Content = [1] }, Scene.Ids)).Id;

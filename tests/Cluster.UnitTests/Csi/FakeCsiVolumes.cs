@@ -46,7 +46,8 @@ internal sealed class FakeCsiVolumes : CsiVolumes.CsiVolumesBase
     }
 
     public override Task<CsiVolume> CreateCsiSnapshot(CsiSnapshotRequest request, ServerCallContext context) =>
-        Task.FromResult(Do(t => CsiVolumeCommands.CreateSnapshot(t, CsiVolumeId.Parse(request.VolumeId), request.Snapshot)).ToProto());
+        Task.FromResult(Do(t => CsiVolumeCommands.CreateSnapshot(
+            t, CsiVolumeId.Parse(request.VolumeId), request.Snapshot, Cluster.Model.Specs.Labels.From(request.Parameters))).ToProto());
 
     public override Task<CsiVolume> RemoveCsiSnapshot(CsiSnapshotRequest request, ServerCallContext context) =>
         Task.FromResult(Do(t => CsiVolumeCommands.RemoveSnapshot(t, CsiVolumeId.Parse(request.VolumeId), request.Snapshot)).ToProto());

@@ -106,3 +106,59 @@ groups:
         annotations:
           summary: Containers of service {{ $labels.service }} are failing repeatedly
           description: "'cluster service logs {{ $labels.service }}' may show why."
+
+  - name: jobs
+    rules:
+      - alert: ClusterBackupFailed
+        expr: max by (service) (cluster_job_failing{backup!=""} and on (instance) cluster_raft_is_leader == 1) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The last run of backup job {{ $labels.service }} has failed
+          description: "'cluster explain {{ $labels.service }}' shows why."
+      - alert: ClusterBackupOverdue
+        # It also covers runs that hang, wait for a node or are skipped. Raise the limit if a run takes longer.
+        expr: max by (service) (cluster_job_overdue_seconds{backup!=""} and on (instance) cluster_raft_is_leader == 1) > 3 * 3600
+        labels: {severity: critical}
+        annotations:
+          summary: Backup job {{ $labels.service }} has been due for {{ $value | humanizeDuration }} without a successful run
+          description: "'cluster explain {{ $labels.service }}' shows why."
+      - alert: ClusterJobFailed
+        expr: max by (service) (cluster_job_failing{backup=""} and on (instance) cluster_raft_is_leader == 1) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: The last run of job {{ $labels.service }} has failed
+      - alert: ClusterJobOverdue
+        expr: max by (service) (cluster_job_overdue_seconds{backup=""} and on (instance) cluster_raft_is_leader == 1) > 3 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: Job {{ $labels.service }} has been due for {{ $value | humanizeDuration }} without a successful run
+
+  - name: volumes
+    rules:
+      - alert: ClusterVolumeReplicaStale
+        expr: max by (volume, node, replica) (cluster_volume_replica_stale) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The replica of volume {{ $labels.volume }} on {{ $labels.replica }} is stale
+          description: "'cluster volume inspect --node {{ $labels.node }} {{ $labels.volume }}' shows why."
+      - alert: ClusterVolumeUnderReplicated
+        # The delay leaves time for the first transfer to a new replica.
+        expr: max by (volume, node) (cluster_volume_copies_wanted - cluster_volume_copies_current) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Volume {{ $labels.volume }} is missing {{ $value }} of its copies
+      - alert: ClusterVolumeFailedOver
+        expr: time() - max by (volume, node) (cluster_volume_last_failover_timestamp_seconds > 0) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: Volume {{ $labels.volume }} has failed over, and lacks its last writes
+          description: "'cluster volume inspect --node {{ $labels.node }} {{ $labels.volume }}' shows which, and where they are kept."
+      - alert: ClusterVolumePoolNearlyFull
+        expr: cluster_volume_pool_free_bytes < 0.1 * cluster_volume_pool_size_bytes
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The volume pool of node {{ $labels.instance }} is nearly full
+          description: Writes and replication fail when it is full. Remove snapshots, free disk space, or move a volume to another node.

@@ -137,6 +137,7 @@ internal static partial class DaemonProgram
             new(host, roles, containers, docker.Connections, Version, time, loggers.CreateLogger<NodeMetrics>())
         {
             Proxy = proxy,
+            Volumes = volumes,
         };
         using CancellationTokenSource ending = new(), last = new();
         Task[] engines = [engine.RunAsync(last.Token), volumes.RunAsync(last.Token)];

@@ -86,6 +86,9 @@ internal static class ObjectJson
             })]),
         };
         json["job"] = service.Job is { } job ? Of(job) : null;
+        json["backup"] = Model.Volumes.BackupJob.Of(service.Spec.Labels) is { } backup
+            ? new JsonObject { ["kind"] = backup.Kind, ["volume"] = backup.Volume }
+            : null;
 
         // A page of the last release needs these, if it stays open across an upgrade.
         json["ports"] = JsonText.Of(service.AllPorts().Select(PortSyntax.Format));
@@ -204,6 +207,8 @@ internal static class ObjectJson
         ["startedAt"] = Milliseconds(job.StartedAt),
         ["nextAt"] = Milliseconds(job.NextAt),
         ["message"] = job.Message,
+        ["lastSuccess"] = job.LastSuccess() is { } success ? Of(success) : null,
+        ["isFailing"] = job.IsFailing(),
         ["runs"] = new JsonArray([.. job.Runs.Select(Of)]),
     };
 

@@ -17,6 +17,7 @@ internal static class PageQueries
     public static PageQuery? Find(string name) => name switch
     {
         "service" => ServiceAsync,
+        "split" => SplitAsync,
         "placement" => PlacementAsync,
         "service-revisions" => static (daemon, of, ct) => RevisionsAsync(daemon, of, isStack: false, ct),
         "stack-revisions" => static (daemon, of, ct) => RevisionsAsync(daemon, of, isStack: true, ct),
@@ -41,6 +42,13 @@ internal static class PageQueries
         DifferenceJson.WithoutPasswords(spec["Labels"]);
         DifferenceJson.WithoutPasswords(spec["TaskTemplate"]?["ContainerSpec"]?["Labels"]);
         return spec;
+    }
+
+    /// <summary>Returns the volumes whose data splits if the service has more than one replica.</summary>
+    private static async Task<JsonNode> SplitAsync(ClusterConnection daemon, string service, CancellationToken ct)
+    {
+        Model.Specs.ServiceSpec spec = (await daemon.GetServiceAsync(service, ct)).Service.Spec.ToModel();
+        return new JsonObject { ["volumes"] = JsonText.Of(await VolumeSplitCheck.FindAsync(daemon, spec with { Replicas = 2 }, ct)) };
     }
 
     /// <summary>Lists the nodes with the most tasks, and groups all that cannot take one more by their obstacle.</summary>

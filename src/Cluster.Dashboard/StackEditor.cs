@@ -57,6 +57,9 @@ internal static class StackEditor
             answer["name"] = stack.Name;
             warnings.AddRange(file.Builds.Where(static build => build.IsNamed).Select(static build =>
                 Unplaced($"the editor does not build images: service {build.Service} uses the existing image {build.Image}")));
+            IReadOnlyList<string> splits = await VolumeSplitCheck.WarningsAsync(daemon, stack.Services, ct);
+            warnings.AddRange(splits.Select(Unplaced));
+            answer["splits"] = JsonText.Of(splits);
             errors.AddRange((await FindRefusalsAsync(daemon, file, ct)).Select(Unplaced));
             try
             {

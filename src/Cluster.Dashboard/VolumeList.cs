@@ -25,6 +25,7 @@ internal static class VolumeList
                 ["name"] = volume.Name,
                 ["node"] = answer.NodeId,
                 ["size"] = answer.Error.Length > 0 || volume.Storage is not null ? null : volume.SizeBytes,
+                ["createdAt"] = ObjectJson.Milliseconds(volume.CreatedAtTicks),
                 ["storage"] = volume.Storage?.FileSystem,
                 ["isUsed"] = volume.Containers.Count > 0,
                 ["snapshots"] = answer.Snapshots.Count(snapshot => snapshot.Volume == volume.Name),
@@ -49,7 +50,8 @@ internal static class VolumeList
     {
         ListManagedVolumesResponse all = await PageQueries.UnlessOlderAsync(
             () => daemon.CallAsync(() => daemon.Control.ListManagedVolumesAsync(new(), daemon.Soon(ct))));
-        return new JsonArray([.. all.Volumes.Select(static state => new JsonObject
+        long now = daemon.Clock.GetUtcNow().UtcTicks;
+        return new JsonArray([.. all.Volumes.Select(state => new JsonObject
         {
             ["name"] = state.Volume.Name,
             ["node"] = state.Volume.NodeId,
@@ -57,14 +59,25 @@ internal static class VolumeList
             ["progress"] = state.Progress,
             ["loss"] = state.Loss,
             ["error"] = state.Volume.Error,
-            ["holders"] = new JsonArray([.. state.Volume.Holders.Where(static holder => !holder.Leaving).Select(
-                static holder => new JsonObject
-                {
-                    ["node"] = holder.NodeId,
-                    ["at"] = ObjectJson.Milliseconds(holder.Copy?.TakenAtTicks ?? 0),
-                    ["error"] = holder.Error,
-                })]),
+            ["current"] = state.Health?.CurrentCopies,
+            ["holders"] = new JsonArray(
+                [.. state.Volume.Holders.Where(static holder => !holder.Leaving).Select(holder => Of(holder, state.Health, now))]),
         })]);
+    }
+
+    /// <param name="health">Null from a leader of the last release.</param>
+    private static JsonObject Of(VolumeHolder holder, VolumeHealth? health, long now)
+    {
+        ReplicaHealth? replica = health?.Replicas.FirstOrDefault(one => one.NodeId == holder.NodeId);
+        long takenAt = replica is { HasAgeTicks: true } ? now - replica.AgeTicks : holder.Copy?.TakenAtTicks ?? 0;
+        return new JsonObject
+        {
+            ["node"] = holder.NodeId,
+            ["at"] = ObjectJson.Milliseconds(takenAt),
+            ["error"] = holder.Error,
+            ["isSyncing"] = replica is null ? takenAt == 0 : replica.State == ReplicaState.Unspecified,
+            ["staleBecause"] = replica?.Reason ?? holder.Error,
+        };
     }
 
     /// <summary>The driver's options and context may contain credentials, so they are left out.</summary>

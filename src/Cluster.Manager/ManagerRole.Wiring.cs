@@ -81,9 +81,11 @@ public sealed partial class ManagerRole
             _control, _raft, sessions, leaderReports, options.TimeProvider, options.Loggers.CreateLogger<SessionReporter>());
         _snapshots = new SnapshotSaver(_raft, recovered.Snapshot?.Index ?? 0, options.TimeProvider, options.Loggers.CreateLogger<SnapshotSaver>());
         FailedTasks failed = new();
+        FailoverCounts failovers = new();
+        _control.Core.BatchCommitted += (_, changes) => failovers.Committed(changes);
         _metrics = new ManagerMetrics(
             _raft, _control, sessions, assignments, new ControlLoopMeter(_control.Core, options.TimeProvider), failed,
-            _serviceCounts, options.LogDirectory, limits.MaxRequests);
+            _serviceCounts, _reports, failovers, options.LogDirectory, limits.MaxRequests);
         Subscribe(_control.Core, peers, sessions, new AutolockNotifier(options.LockChanged), failed);
 
         LogBroker broker = new(_control, sessions, ids);

@@ -54,9 +54,8 @@ public static class ManagedVolumeCodec
             Kept = loss.IsKept,
             NothingLost = loss.IsNothingLost,
         },
-        Event = model.Event is { } last
-            ? new() { Action = last.Action, Message = last.Message, AtTicks = last.At.Ticks }
-            : null,
+        Event = ToProto(model.Event),
+        ReplicaEvent = ToProto(model.ReplicaEvent),
     };
 
     public static VolumeRecord ToModel(this V1.ManagedVolume proto) => new()
@@ -92,9 +91,8 @@ public static class ManagedVolumeCodec
         Failures = proto.Failures,
         FailedNode = FieldReader.OptionalId<NodeId>(proto.FailedNodeId, "failed_node_id"),
         Loss = FieldReader.OrDefault<V1.VolumeLoss, VolumeLoss?>(proto.Loss, "loss", ToModel, null),
-        Event = proto.Event is { } last
-            ? new(last.Action, last.Message, FieldReader.Time(last.AtTicks, "event.at_ticks"))
-            : null,
+        Event = ToModel(proto.Event, "event.at_ticks"),
+        ReplicaEvent = ToModel(proto.ReplicaEvent, "replica_event.at_ticks"),
     };
 
     public static V1.CopyPolicy? ToProto(this CopyPolicy model) =>
@@ -203,6 +201,7 @@ public static class ManagedVolumeCodec
         AnsweredEpoch = model.Answered,
         RetireAs = model.RetireAs,
         Leaving = model.IsLeaving,
+        Stale = model.IsStale,
         Error = model.Error,
     };
 
@@ -213,6 +212,7 @@ public static class ManagedVolumeCodec
         Answered = proto.AnsweredEpoch,
         RetireAs = proto.RetireAs,
         IsLeaving = proto.Leaving,
+        IsStale = proto.Stale,
         Error = proto.Error,
     };
 
@@ -232,6 +232,12 @@ public static class ManagedVolumeCodec
         IsKept = proto.Kept,
         IsNothingLost = proto.NothingLost,
     };
+
+    private static V1.VolumeEvent? ToProto(VolumeEvent? model) =>
+        model is null ? null : new() { Action = model.Action, Message = model.Message, AtTicks = model.At.Ticks };
+
+    private static VolumeEvent? ToModel(V1.VolumeEvent? proto, string timeField) =>
+        proto is null ? null : new(proto.Action, proto.Message, FieldReader.Time(proto.AtTicks, timeField));
 
     private static V1.VolumeCopy? ToProto(VolumeCopy? model) =>
         model is null ? null : new() { Stamp = ToProto(model.Stamp), TakenAtTicks = model.TakenAt.Ticks };

@@ -49,12 +49,16 @@ public static class ServiceCodec
         Scaling = model.Scaling?.ToProto(),
         MaxReplicasPerNode = model.MaxReplicasPerNode,
         Image = model.Image,
+        LastRun = model.LastRun,
         Ports = { model.Ports.Select(PolicyCodec.ToProto) },
     };
 
     public static ServiceSummary ToModel(this V1.ServiceSummary proto) => new(
         FieldReader.RequiredId<ServiceId>(proto.Id, "id"), proto.Name, FieldReader.Map(proto.Labels), proto.Mode.ToModel("mode"), proto.Replicas,
-        proto.Scaling?.ToModel(), proto.MaxReplicasPerNode, proto.Image, FieldReader.List(proto.Ports, "ports", PolicyCodec.ToModel));
+        proto.Scaling?.ToModel(), proto.MaxReplicasPerNode, proto.Image, FieldReader.List(proto.Ports, "ports", PolicyCodec.ToModel))
+    {
+        LastRun = proto.LastRun,
+    };
 
     public static V1.TaskTemplate ToProto(this TaskTemplate model) => new()
     {

@@ -31,6 +31,7 @@ internal sealed class ExplainCommand : CliCommand
         ServiceRecord service = (await FindAsync(daemon, flags.GetRequiredValue(_name), ct)).ToModel();
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
         await Output.WriteLineAsync(Summary(service, tasks));
+        foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         IReadOnlyList<TaskDiagnosis> troubles = TaskDiagnosis.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));

@@ -49,6 +49,7 @@ internal sealed class ServiceCreateCommand : CliCommand
         await Output.WriteLineAsync(response.Service.Id);
         await Output.FlushAsync(ct);
         await DependencyFlags.NoteMissingChecksAsync(daemon, Context, spec.DependsOn, ct);
+        await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, [spec], ct);
         await TraefikStacks.WarnAsync(daemon, Context, [spec], ct);
         if (flags.GetValue(_detach)) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [response.Service], flags.GetValue(_timeout), ct);

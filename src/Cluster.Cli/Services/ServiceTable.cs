@@ -8,7 +8,10 @@ namespace Cluster.Cli.Services;
 internal static class ServiceTable
 {
     private static readonly ListFormat Format = new(
-        [new("ID", "ID"), new("Name", "NAME"), new("Mode", "MODE"), new("Replicas", "REPLICAS"), new("Image", "IMAGE"), new("Ports", "PORTS")],
+        [
+            new("ID", "ID"), new("Name", "NAME"), new("Mode", "MODE"), new("Replicas", "REPLICAS"), new("Image", "IMAGE"), new("Ports", "PORTS"),
+            new("LastRun", "LAST RUN"),
+        ],
         "{{.ID}}\t{{.Name}}\t{{.Mode}}\t{{.Replicas}}\t{{.Image}}\t{{.Ports}}");
 
     public static ListFilter Filter(IEnumerable<string> filters) =>
@@ -23,7 +26,7 @@ internal static class ServiceTable
             isQuiet,
             services.Where(row => IsWanted(row.Service, filter))
                 .OrderBy(row => row.Service.Name, StringComparer.Ordinal)
-                .Select(row => Row(row.Service, row.Counts)));
+                .Select(row => Row(row.Service, row.Counts, withNote: format is null or "" or "table")));
 
     private static bool IsWanted(ServiceSummary service, ListFilter filter) =>
         filter.Allows("id", prefix => service.Id.ToString().StartsWith(prefix, StringComparison.Ordinal))
@@ -39,17 +42,28 @@ internal static class ServiceTable
         _ => service.Scaling is { } policy ? $" ({Model.Scaling.ScalingSyntax.FormatRange(policy)})" : "",
     };
 
-    private static JsonObject Row(ServiceSummary service, ServiceCounts counts)
+    /// <summary>The counts are the same for a scheduled job that always fails and for one that has yet to run.</summary>
+    private static string NoteOf(ServiceSummary service) => service.LastRun switch
     {
-        int perNode = service.MaxReplicasPerNode;
+        JobOutcomes.NotDue or JobOutcomes.Blocking => $" ({service.LastRun})",
+        JobOutcomes.Failed or JobOutcomes.Missed => $" (last run {service.LastRun})",
+        _ => "",
+    };
+
+    /// <param name="withNote">Only for the default table, because scripts parse the field Replicas.</param>
+    private static JsonObject Row(ServiceSummary service, ServiceCounts counts, bool withNote)
+    {
+        string perNode = service.MaxReplicasPerNode > 0 ? $" (max {service.MaxReplicasPerNode} per node)" : "";
+        string note = withNote ? NoteOf(service) : "";
         return new JsonObject
         {
             ["ID"] = HumanText.ShortId(service.Id.ToString()),
             ["Name"] = service.Name,
             ["Mode"] = PolicyNames.Of(service.Mode).Replace('-', ' '),
-            ["Replicas"] = $"{counts.Running}/{counts.Desired}{Completed(service, counts)}{(perNode > 0 ? $" (max {perNode} per node)" : "")}",
+            ["Replicas"] = $"{counts.Running}/{counts.Desired}{Completed(service, counts)}{perNode}{note}",
             ["Image"] = HumanText.ImageName(service.Image),
             ["Ports"] = string.Join(", ", service.Ports.Select(PortSyntax.Format)),
+            ["LastRun"] = service.LastRun,
         };
     }
 }

@@ -89,7 +89,17 @@ internal sealed class ServiceUpdateCommand : CliCommand
         IReadOnlyDictionary<string, PinnedImage> pins = images.Length == 0 || flags.GetValue(_noResolve)
             ? new Dictionary<string, PinnedImage>()
             : await ImagePins.GetAsync(daemon, Context.Error.WriteLine, images, preferKnown: false, ct);
-        return await ServiceChange.UpdateAsync(daemon, name, spec => Apply(spec, image, flags, pins), ct, flags.GetValue(_releaseVolumes));
+        ServiceSpec? before = null;
+        Service changed = await ServiceChange.UpdateAsync(daemon, name, Change, ct, flags.GetValue(_releaseVolumes));
+        ServiceSpec after = changed.Spec.ToModel();
+        if (Model.Volumes.VolumeSplit.Grows(before!, after)) await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, [after], ct);
+        return changed;
+
+        ServiceSpec Change(ServiceSpec spec)
+        {
+            before = spec;
+            return Apply(spec, image, flags, pins);
+        }
     }
 
     private ServiceSpec Apply(ServiceSpec spec, string? image, ParseResult flags, IReadOnlyDictionary<string, PinnedImage> pins)

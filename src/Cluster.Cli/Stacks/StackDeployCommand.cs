@@ -70,6 +70,7 @@ internal sealed class StackDeployCommand : CliCommand
         if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");
         await Output.FlushAsync(ct);
         foreach (string warning in response.Warnings) await Context.Error.WriteLineAsync($"warning: {warning}");
+        await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, spec.Services, ct);
         if (!request.DryRun)
             await DependencyFlags.NoteMissingChecksAsync(
                 daemon, Context, spec.Services.SelectMany(static service => service.DependsOn).Distinct(), ct);

@@ -85,25 +85,8 @@ internal sealed class VolumeListCommand : VolumeCommand
             ["Size"] = isKnown && volume.Storage is null ? HumanText.DecimalSize(volume.SizeBytes) : "",
             ["Services"] = node.Found.Services.GetValueOrDefault(volume.Name, ""),
             ["Node"] = node.Found.NodeName,
-            ["Copies"] = state is null ? "" : CopiesOf(state),
+            ["Copies"] = state is null ? "" : CopiesColumn.Of(state, Context.Time),
         };
-    }
-
-    /// <summary>Such as "2/2: w1 4s old". The number counts the volume itself.</summary>
-    private string CopiesOf(ManagedVolumeState state)
-    {
-        if (state.Progress.Length > 0) return state.Progress;
-        if (state.Volume.Policy is not { Copies: > 1 } policy) return "";
-        long now = Context.Time.GetUtcNow().UtcTicks;
-        string[] copies =
-        [
-            .. state.Volume.Holders.Where(static holder => holder is { Leaving: false, Copy: not null } && holder.Copy.Stamp?.Draft != true)
-                .Select(holder => $"{state.NodeNames.GetValueOrDefault(holder.NodeId, holder.NodeId)} {AgeOf(holder.Copy)} old"),
-        ];
-        return $"{copies.Length + 1}/{policy.Copies}{(copies.Length > 0 ? ": " : "")}{string.Join(", ", copies)}";
-
-        string AgeOf(VolumeCopy copy) =>
-            GoDuration.Format(TimeSpan.FromSeconds(Math.Max(0, (now - copy.TakenAtTicks) / TimeSpan.TicksPerSecond)));
     }
 
     private static Labels LabelsOf(Volume volume) => Labels.From(volume.Labels);
@@ -160,6 +143,7 @@ internal sealed class VolumeInspectCommand : VolumeCommand
             node.SnapshotsOf(volume.Name).Select(static one => one.Name).Where(static name => !Model.Volumes.VolumeSnapshotNames.IsCopy(name)));
         json["SnapshotLack"] = node.Found.Lack;
         (json["Copies"], json["Move"], json["Loss"]) = (state?.Copies ?? "", state?.Progress ?? "", state?.Loss ?? "");
+        if (state is { Health: { } health, Volume.Policy.Copies: > 1 }) json["CurrentCopies"] = health.CurrentCopies;
         return json;
     }
 }

@@ -40,7 +40,7 @@ public static class NodeStatusUpdates
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Second })
             description = description with { RoutedSubnets = [], CopiesVolumes = false, SnapshotLack = "", CsiDrivers = [], CsiBoot = "" };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
-            description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false };
+            description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false, IsPoolNearlyFull = false };
         NodeRecord after = node with { Description = description, Status = status with { IsUnheard = false } };
         if (after != node) transaction.Put(after);
         VolumeClaims.Review(transaction, node, after);
@@ -92,7 +92,7 @@ public static class NodeStatusUpdates
         {
             TunnelKeys = [], DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
             CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false,
-            CsiDrivers = [], CsiBoot = "",
+            CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
         };
 
     /// <summary>Validates a node's description, which is untrusted both before and after the node joins.</summary>

@@ -78,8 +78,9 @@ internal static class JobHistory
     {
         List<JobRun> runs = [.. status.Runs, run];
 
-        // A run in progress is never dropped, however many runs are skipped meanwhile.
-        if (runs.Count > Kept) runs.RemoveAt(runs.FindIndex(static old => old.State != JobRunState.Running));
+        // A run in progress is never dropped, however many runs are skipped meanwhile. Nor are those that alerts need.
+        JobRun?[] needed = [status.LastSuccess(), status.LastFailure(), status.FirstUnmet()];
+        if (runs.Count > Kept) runs.RemoveAt(runs.FindIndex(old => old.State != JobRunState.Running && !needed.Contains(old)));
         return status with { Runs = runs.ToValueList() };
     }
 

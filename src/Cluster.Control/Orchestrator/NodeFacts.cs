@@ -18,7 +18,7 @@ internal static class NodeFacts
         description with
         {
             Images = [], Volumes = [], SharedVolumes = [], TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default,
-            BridgeSubnet = default, RoutedSubnets = [], Attachments = [],
+            BridgeSubnet = default, RoutedSubnets = [], Attachments = [], IsPoolNearlyFull = false,
             CsiDrivers = [], CsiBoot = "", HeldVolumes = [], HasMoreVolumes = false,
         };
 }

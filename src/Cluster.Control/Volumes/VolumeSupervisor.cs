@@ -32,6 +32,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
                 _volumes[status.Id] = heard = new(new(ledSince ?? transaction.Now, PrimaryLease.LongestOf(transaction, before)));
             bool isCurrent = status.Epoch == duty.Epoch && status.Duty == duty.Duty;
             if (isCurrent) heard.Statuses[node] = status;
+            if (isCurrent) heard.Replicas.Hear(transaction, before, node, status);
             VolumeRecord volume = before;
             bool isUp = transaction.GetNode(volume.NodeId) is { Status.State: not NodeState.Down };
             bool isMissing = heard.Statuses.GetValueOrDefault(volume.NodeId) is { IsMissing: true };
@@ -49,6 +50,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
 
             if (isCurrent)
                 volume = node == volume.NodeId ? OfHome(volume, status) : OfHolder(transaction, volume, node, status);
+            volume = ReplicaEvents.Follow(transaction, volume, heard.Replicas);
             VolumeLoop.Save(transaction, volume, new TransactionWriter(transaction));
             advice.Add(Advise(transaction, volume, heard) with
             {
@@ -74,6 +76,10 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
             ? holder with { Copy = status.Copy } : holder)
             .ToValueList(),
     };
+
+    /// <summary>Says which replicas of the volume are current.</summary>
+    public VolumeHealth HealthOf(StoreView view, VolumeRecord volume, ClusterTime now) =>
+        (_volumes.GetValueOrDefault(volume.Id)?.Replicas ?? new ReplicaMonitor(now)).Judge(view, volume, now);
 
     internal void Forget(VolumeId volume) => _volumes.Remove(volume);
 
@@ -185,5 +191,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         public PrimaryLease Lease => lease;
 
         public Dictionary<NodeId, VolumeStatus> Statuses { get; } = [];
+
+        public ReplicaMonitor Replicas { get; } = new(now);
     }
 }

@@ -64,25 +64,17 @@ public static class VolumeTexts
     }
 
     /// <summary>Says which nodes have copies and how old these are. Empty if the volume wants none.</summary>
-    public static string Copies(StoreView view, VolumeRecord volume, ClusterTime now)
+    public static string Copies(StoreView view, VolumeHealth health)
     {
+        VolumeRecord volume = health.Volume;
         if (!volume.HasCopies) return "";
-        VolumeHolder[] holders = [.. volume.Holders.Where(static holder => !holder.IsLeaving)];
-        List<string> parts = [$"written on {volume.NodeName}"];
-        foreach (VolumeHolder holder in holders)
-        {
-            string name = NameOf(view, holder.NodeId);
-            string text = holder.Copy is { } copy
-                ? $"{name} has a copy that is {Span(now - copy.TakenAt)} old" : $"{name} has no copy yet";
-            bool isDown = view.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down };
-            parts.Add(isDown ? $"{text} (down)" : holder.Error.Length > 0 ? $"{text} ({holder.Error})" : text);
-        }
-
+        List<string> parts = [$"written on {volume.NodeName}", .. health.Replicas.Select(Describe)];
         string lack = view.GetNode(volume.NodeId)?.Description.SnapshotLack ?? "";
         if (lack.Length > 0) parts.Add($"{volume.NodeName} cannot take snapshots: {lack}");
         else if (volume.Error.Length > 0) parts.Add($"{volume.NodeName}: {volume.Error}");
         else if (volume.NeedsRestart) parts.Add("copies begin when no container has used the volume for a moment");
-        else if (holders.Length + 1 < volume.Policy.Copies) parts.Add("no other node can store a copy");
+        else if (health.Replicas.Count + 1 < volume.Policy.Copies) parts.Add("no other node can store a copy");
+        if (health.CurrentCopies < volume.Policy.Copies) parts.Add($"current copies: {health.CurrentCopies}/{volume.Policy.Copies}");
         return $"wants {volume.Policy.Copies} copies, every {GoDuration.Format(volume.Policy.Every)}: {string.Join("; ", parts)}";
     }
 
@@ -113,6 +105,17 @@ public static class VolumeTexts
         .Select(static claim => claim.Key.Service).Distinct();
 
     public static string NameOf(StoreView view, NodeId node) => view.GetNode(node)?.Name ?? "a node that was removed";
+
+    private static string Describe(ReplicaHealth replica)
+    {
+        string text = replica.Age is { } age ? $"{replica.NodeName} has a copy that is {Span(age)} old" : $"{replica.NodeName} has no copy yet";
+        return replica switch
+        {
+            { State: ReplicaState.Stale } => $"{text} (stale: {replica.Reason})",
+            { State: ReplicaState.Syncing, Age: not null } => $"{text} (syncing)",
+            _ => text,
+        };
+    }
 
     private static string Span(TimeSpan span) =>
         GoDuration.Format(TimeSpan.FromSeconds(Math.Max(0, Math.Ceiling(span.TotalSeconds))));

@@ -27,6 +27,8 @@ internal sealed partial class NodeMetrics(
 
     public ProxySupervisor? Proxy { get; init; }
 
+    public Cluster.Volumes.VolumeEngine? Volumes { get; init; }
+
     /// <summary>Runs one scrape at a time, however many clients ask.</summary>
     public async Task<string> ReadAsync(CancellationToken ct)
     {
@@ -36,6 +38,7 @@ internal sealed partial class NodeMetrics(
             MetricsText text = new();
             ProcessMetrics.Write(text, version);
             host.WriteMetrics(text);
+            PoolMetrics.Write(text, Volumes?.PoolSpace);
             text.Gauge("cluster_docker_connections", "Open connections to Docker's API.", dockers.Open);
             text.Counter("cluster_docker_silent_connections_total",
                 "Connections to Docker's API that ended without a request, such as half-open ones.", dockers.Silent);

@@ -69,6 +69,7 @@ internal sealed class RunningAgent : IAgentRole
         });
         _images = new KnownImages(engine.Images, timeProvider);
         _dispatcher = dispatcher;
+        Cluster.Volumes.Pool.PoolAlarm poolAlarm = new();
         _csi = new CsiNode(Path.Combine(options.RunDirectory, "csi"), new CsiMounts(), timeProvider, loggers.CreateLogger<CsiNode>());
         _host = new AgentHost(new AgentHostOptions
         {
@@ -102,6 +103,7 @@ internal sealed class RunningAgent : IAgentRole
                         .Take(NodeDescription.MaxVolumes).ToValueList(),
                     CopiesVolumes = true,
                     SnapshotLack = volumeEngine.Snapshots.Lack ?? "",
+                    IsPoolNearlyFull = poolAlarm.Update(volumeEngine.PoolSpace),
                     AllowedPrivileges = options.Allowed.ToValueList(),
                     Generic = options.Generic,
                     Images = await _images.ListAsync(ct),

@@ -40,7 +40,10 @@ const phrases = {
   updateshare: values => values.now > 0 && t('new tasks receive {now}% of requests', values),
   message: ({now}) => now !== 'paused on request' && now,
   reason: ({now}) => now,
+  volumePool: ({now}) => now === 'ok' ? t('volume pool has space again') : t('volume pool is nearly full'),
   subnet: () => '',
+  backup: () => '',
+  volume: () => '',
 };
 
 /** 'replicas.old' and 'replicas.new' are one change. */
@@ -72,7 +75,7 @@ function what(change, isBrief) {
 
 /** A job on a schedule starts and completes all day. Runs that fail, or that a person starts, are news. */
 const isRoutine = ({details, by}) => ['running', 'completed'].includes(details['run.new']) && !/^(user|local):/.test(by)
-  && Object.keys(details).every(key => key.startsWith('run.'));
+  && Object.keys(details).every(key => /^(run\.|backup$|volume$)/.test(key));
 
 const keyOf = change => `${change.version} ${change.id}`;
 

@@ -110,13 +110,14 @@ class StackEditor extends View {
 
   async deploy() {
     if (!this.isReady) return;
-    const {name, changes, warnings} = this.result;
+    const {name, changes, warnings, splits = []} = this.result;
     const names = action => changes.filter(change => change.action === action).map(change => change.name).join(', ');
     const consequences = [
       names('updated') && t('This updates {names}. Containers are replaced where necessary.',
         {names: names('updated')}),
       names('removed') && t('This removes {names}.', {names: names('removed')}),
       this.draft.renew && t('Services are redeployed if the registry has a newer image.'),
+      ...splits,
     ];
     if (consequences.some(Boolean) && !await confirm(t('Deploy {name}?', {name}), consequences, t('Deploy'))) return;
     this.isDeploying = true;

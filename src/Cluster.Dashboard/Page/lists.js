@@ -123,18 +123,35 @@ customElements.define('network-view', NetworkView);
 
 function copiesOf(managed) {
   if (!managed) return quiet(t('none'));
-  const holder = ({node, at, error}) => [
+  const holder = ({node, at, isSyncing, staleBecause}) => [
     h('div', {class: 'beside'},
-      h('span', null, mark(error ? 'bad' : at ? 'up' : 'starting'), nodeLink(node)),
-      quiet(at ? when(at) : t('syncing'))),
-    reason(error),
+      h('span', null, mark(staleBecause ? 'bad' : isSyncing ? 'starting' : 'up'), nodeLink(node)),
+      staleBecause ? t('stale') : isSyncing && quiet(t('syncing')),
+      at && quiet(when(at))),
+    reason(staleBecause),
   ];
   const missing = managed.wanted - 1 - managed.holders.length;
   return [
+    managed.wanted > 1 && managed.current !== null
+      && h('div', null, t('{current}/{wanted} copies current', managed)),
     lines(managed.holders.map(holder)),
     missing > 0 && h('div', null, mark('waiting'), tn(missing, '{n} replica missing', '{n} replicas missing')),
     managed.progress && h('div', null, managed.progress), reason(managed.error), reason(managed.loss),
   ];
+}
+
+/** One line for each scheduled job that backs up the volume, alone or with the whole cluster. */
+function backupsOf(volume, backupJobs) {
+  const jobs = backupJobs.filter(({backup}) => backup.kind === 'cluster' ? !volume.storage : backup.volume === volume.name);
+  if (jobs.length === 0) return quiet(t('not scheduled'));
+  return lines(jobs.map(({id, name, backup, job: {lastSuccess, isFailing}}) => {
+    // A cluster backup cannot have a volume that was created after it.
+    const hasVolume = lastSuccess && (backup.kind === 'volume' || lastSuccess.startedAt >= volume.createdAt);
+    return h('a', {href: `#/services/${id}`, title: name},
+      mark(isFailing ? 'bad' : hasVolume ? 'up' : 'waiting'),
+      hasVolume ? when(lastSuccess.endedAt) : t('none yet'),
+      isFailing && ` (${t('last run failed')})`);
+  }));
 }
 
 const size = {
@@ -146,6 +163,7 @@ const snapshots = {name: t('Snapshots'), kind: 'number', cell: one => one.snapsh
 /** The nodes measure their volumes for this list, so it is read only once a minute. */
 export function volumeTables(node, {matches, unless} = everything) {
   const managed = detail('copies', '', {every: 5000}).value ?? [];
+  const backupJobs = cluster.all('service').filter(service => service.backup && service.schedule);
   const isWanted = one => matches(`${one.name} ${one.driver ?? cluster.nodeName(one.node)}`);
   const homes = managed.map(volume => volume.name + volume.node).join();
   return loaded(detail('volumes', node, {version: homes, every: 60000}), ({local, csi, errors}) => [
@@ -162,6 +180,7 @@ export function volumeTables(node, {matches, unless} = everything) {
         name: t('Replicas'),
         cell: one => copiesOf(managed.find(other => other.name === one.name && other.node === one.node)),
       },
+      {name: t('Last backup'), cell: one => backupsOf(one, backupJobs)},
       size,
       snapshots,
     ], {

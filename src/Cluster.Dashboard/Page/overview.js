@@ -90,7 +90,7 @@ function* otherTroubles() {
       help: () => link('#/routes', t('Routes')),
     };
   for (const {name, node, error, holders} of detail('copies', '', {every}).value ?? []) {
-    const text = error || holders.find(holder => holder.error)?.error;
+    const text = error || holders.find(holder => holder.staleBecause)?.staleBecause;
     if (text) yield {
       key: name + node, isHint: true, tone: 'waiting', subject: name, word: t('replication failed'), text,
       help: () => link('#/volumes', t('Volumes')),

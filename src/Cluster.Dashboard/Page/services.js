@@ -1,7 +1,7 @@
 // The lists of services and jobs.
 
-import {act, button, confirm} from './actions.js';
-import {cluster, View} from './cluster.js';
+import {act, button, confirm, notify} from './actions.js';
+import {ask, cluster, View} from './cluster.js';
 import {h} from './dom.js';
 import {complaintOf, healthOf, severity, stateWord, toneOf} from './judgement.js';
 import {t, tn} from './language.js';
@@ -45,12 +45,23 @@ const stateColumn = {
   cell: service => [state(healthOf(service).tone, healthOf(service).word), reason(complaintOf(service))],
 };
 
+/** More tasks interrupt nobody, but they split the data of a local volume. */
+async function mayScaleUp(id, name, wanted) {
+  const {volumes = [], error} = wanted > 1 ? await ask('split', {of: id}) : {};
+  if (error) return notify(`${name}: ${t('Scale')}`, error);
+  return volumes.length === 0 || confirm(t('Scale {name} to {n}?', {name, n: number(wanted)}), [
+    t('The data in {volumes} will split: a task on another node gets a separate, empty volume.',
+      {volumes: volumes.join(', ')}),
+    t('Tasks on one node write to the same files, which can corrupt a database.'),
+    t('Keep one task and replicate the volume for failover, or use a network share or a CSI volume.'),
+  ], t('Scale'), 'danger');
+}
+
 export function scaleForm({id, name, replicas}, field = 'replicas') {
   const onsubmit = async event => {
     event.preventDefault();
     const wanted = event.target.elements[0].valueAsNumber;
-    // More tasks interrupt nobody.
-    const isWanted = wanted >= replicas || await confirm(
+    const isWanted = wanted > replicas ? await mayScaleUp(id, name, wanted) : wanted === replicas || await confirm(
       t('Scale {name} to {n}?', {name, n: number(wanted)}),
       tn(replicas - wanted, '{n} container will be stopped.', '{n} containers will be stopped.'), t('Scale'));
     if (isWanted) await act(`${name}: ${t('Scale')}`, 'scale', {service: id, replicas: String(wanted)});

@@ -1,3 +1,4 @@
+using Cluster.Api.Calls;
 using Cluster.Api.V1;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -67,6 +68,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         if (spec.Name.Length == 0) spec = spec with { Name = node.NewServiceName(spec.Container.Image) };
         await logins.TakeAsync(call.Header(RegistryLogins.Header), spec.Container.Image, call.Ct);
         (spec, string? warning) = await PinAsync(spec, before: null, call.Ct);
+        IReadOnlyList<string> splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
         CreateServiceRequest request = new() { Spec = spec.ToProto() };
         Service service = await Users.WaitUntilGoneAsync(
             node,
@@ -75,7 +77,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
             StatusCode.AlreadyExists,
             other => other.Spec.Name == spec.Name,
             call.Ct);
-        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = Warnings(warning) }, 201);
+        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = Warnings(warning, splits) }, 201);
     }
 
     private async Task UpdateAsync(ApiCall call)
@@ -84,6 +86,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         JsonObject body = await call.BodyAsync();
         Service service = await FindAsync(call);
         string? warning = null;
+        IReadOnlyList<string> splits = [];
         switch (call.Query("rollback"))
         {
             case "" or "none":
@@ -91,6 +94,8 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 ServiceSpec spec = ServiceReader.Read(body, service.Spec.Replicas);
                 await logins.TakeAsync(call.Header(RegistryLogins.Header), spec.Container.Image, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
+                if (Model.Volumes.VolumeSplit.Grows(service.Spec.ToModel(), spec))
+                    splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
                 UpdateServiceRequest update = new() { ServiceId = service.Id, Version = version, Spec = spec.ToProto() };
                 await node.ChangeAsync(
                     id => node.Control.UpdateServiceAsync(new UpdateServiceRequest(update) { RequestId = id }, node.Soon(call.Ct)), call.Ct);
@@ -104,7 +109,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");
         }
 
-        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings(warning) });
+        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings(warning, splits) });
     }
 
     private async Task RemoveAsync(ApiCall call)
@@ -145,7 +150,11 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         return (pinned, warnings.Length > 0 ? warnings : null);
     }
 
-    private static JsonArray? Warnings(string? warning) => warning is null ? null : JsonText.Of([warning]);
+    private static JsonArray? Warnings(string? ofImages, IReadOnlyList<string> ofVolumes)
+    {
+        IReadOnlyList<string> all = ofImages is null ? ofVolumes : [ofImages, .. ofVolumes];
+        return all.Count == 0 ? null : JsonText.Of(all);
+    }
 
     private static JsonObject Json(ServiceRecord service, Dictionary<NetworkId, NetworkRecord> networks, ApiVersion version)
     {

@@ -99,6 +99,7 @@ public sealed class EventReader
         attributes.Changed("address", before?.Status?.Address, node.Status?.Address);
         attributes.ChangedMap("label", before?.Spec.Labels, node.Spec.Labels);
         attributes.Changed("clockSkew", Period(before?.Status?.ClockSkewTicks), Period(node.Status?.ClockSkewTicks));
+        if (before is not null) attributes.Changed("volumePool", PoolOf(before), PoolOf(node));
         if (before is not null && !before.Certificate.CertificateDer.Equals(node.Certificate.CertificateDer))
             attributes.Add("certificate", "renewed");
     }
@@ -115,7 +116,7 @@ public sealed class EventReader
         if (service.Update is { } update && update.State != before?.Update?.State
             && ((update.Trial ?? before?.Update?.Trial) is not null || service.Spec.Routes.Count > 0))
             attributes.Add("message", update.Message);
-        attributes.Changed("run", RunOf(before), RunOf(service));
+        JobRunAttributes.Add(attributes, service, before);
         attributes.ChangedMap("label", before?.Spec.Labels, service.Spec.Labels);
         if (service.Removing && before is { Removing: false }) attributes.Add("removing", "true");
     }
@@ -155,8 +156,7 @@ public sealed class EventReader
 
     private static string? StateOf(UpdateStatus? update) => update is null ? null : PolicyNames.Of(update.State.ToModel("state"));
 
-    /// <summary>Returns the state of a job's last run.</summary>
-    private static string? RunOf(Service? service) => service?.Job?.Runs.LastOrDefault()?.State.ToString();
+    private static string PoolOf(Node node) => node.Description is { PoolNearlyFull: true } ? "nearly full" : "ok";
 
     private string Host(string node) => _hosts.GetValueOrDefault(node, "") is { Length: > 0 } host ? host : node;
 

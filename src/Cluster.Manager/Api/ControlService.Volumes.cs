@@ -5,6 +5,7 @@ using Cluster.Control.Api;
 using Cluster.Control.Volumes;
 using Cluster.Store;
 using Grpc.Core;
+using VolumeHealth = Cluster.Control.Volumes.VolumeHealth;
 using VolumeRecord = Cluster.Model.Volumes.VolumeRecord;
 
 namespace Cluster.Manager.Api;
@@ -82,17 +83,32 @@ internal sealed partial class ControlService
     {
         VolumeSupervisor heard = Reports.Volumes;
         VolumeRecord volume = heard.WithCopies(stored);
+        VolumeHealth health = heard.HealthOf(view, stored, control.Core.Now);
         ManagedVolumeState state = new()
         {
             Volume = volume.ToProto(),
             NodeNames = { [volume.NodeId.ToString()] = volume.NodeName },
             Services = { VolumeTexts.ServicesOf(view, volume) },
             Progress = VolumeTexts.Progress(view, volume, heard.StatusOf(volume.Id, volume.Move?.Target ?? default)),
-            Copies = VolumeTexts.Copies(view, volume, control.Core.Now),
+            Copies = VolumeTexts.Copies(view, health),
+            Health = ToProto(health),
             Loss = volume.Loss is { } loss ? VolumeTexts.Of(loss) : "",
         };
         foreach (NodeId holder in volume.Holders.Select(static holder => holder.NodeId))
             state.NodeNames[holder.ToString()] = VolumeTexts.NameOf(view, holder);
         return state;
+    }
+
+    private static V1.VolumeHealth ToProto(VolumeHealth health)
+    {
+        V1.VolumeHealth proto = new() { CurrentCopies = health.CurrentCopies };
+        foreach (var replica in health.Replicas)
+        {
+            V1.ReplicaHealth one = new() { NodeId = replica.NodeId.ToString(), State = (V1.ReplicaState)replica.State, Reason = replica.Reason };
+            if (replica.Age is { } age) one.AgeTicks = age.Ticks;
+            proto.Replicas.Add(one);
+        }
+
+        return proto;
     }
 }

@@ -1,20 +1,22 @@
 using Cluster.Control.Dispatcher;
+using Cluster.Control.Volumes;
 using Cluster.Manager.Dispatcher;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.Raft;
 using Cluster.Metrics;
+using Cluster.Model.Time;
 using Cluster.Raft;
 using Cluster.Store;
 
 namespace Cluster.Manager.Metrics;
 
 /// <summary>
-/// Collects a manager's metrics about itself and the cluster. It makes one short query each to Raft and the event loop,
+/// Collects a manager's metrics about itself and the cluster. It makes short queries to Raft and the event loop,
 /// and reads everything else on the caller's thread from published state or files.
 /// </summary>
 internal sealed class ManagerMetrics(
     RaftHost raft, ManagerEventLoop control, AgentSessions sessions, AssignmentMessages assignments, ControlLoopMeter loops, FailedTasks failed,
-    Control.Api.ServiceCountCache counts, string logDirectory, int maxRequests)
+    Control.Api.ServiceCountCache counts, NodeReports reports, FailoverCounts failovers, string logDirectory, int maxRequests)
 {
     public async Task WriteAsync(MetricsText text, CancellationToken ct)
     {
@@ -40,5 +42,14 @@ internal sealed class ManagerMetrics(
         text.Counter("cluster_assignment_bytes_sent_total",
             "Bytes of assignment messages that this manager has sent to nodes.", assignments.Sent.Bytes);
         ClusterMetrics.Write(text, committed, counts, failed);
+        (ClusterTime time, VolumeHealth[] volumes) = await control.AskAsync(() => (control.Core.Now, JudgeVolumes(committed)), ct);
+        JobMetrics.Write(text, committed, time);
+        VolumeMetrics.WriteReplicas(text, volumes);
+        VolumeMetrics.WriteFailovers(text, committed, failovers);
     }
+
+    /// <summary>Runs on the event loop.</summary>
+    private VolumeHealth[] JudgeVolumes(StoreSnapshot committed) => control.IsLeading
+        ? [.. VolumeMetrics.Replicated(committed).Select(volume => reports.Volumes.HealthOf(committed, volume, control.Core.Now))]
+        : [];
 }

@@ -16,7 +16,7 @@ public sealed record JobStatus
     /// <summary>The reason why the last scheduled run did not start. Empty if it started.</summary>
     public string Message { get; init; } = "";
 
-    /// <summary>The most recent runs, including skipped ones, oldest first.</summary>
+    /// <summary>The most recent runs, including skipped ones, and those that <see cref="JobOutcomes"/> needs; oldest first.</summary>
     public ValueList<JobRun> Runs { get; init; } = [];
 
     /// <summary>The last run that started. Null if none has, or if it has dropped out of the history.</summary>

@@ -78,6 +78,9 @@ public sealed record NodeDescription
     /// <summary>What the node lacks for snapshots of volumes that are in use, or empty.</summary>
     public string SnapshotLack { get; init; } = "";
 
+    /// <summary>Whether the volume pool is running out of space. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public bool IsPoolNearlyFull { get; init; }
+
     public const int MaxHeldVolumes = 500;
 
     /// <summary>

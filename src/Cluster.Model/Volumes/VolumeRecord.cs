@@ -102,6 +102,12 @@ public sealed record VolumeRecord
     /// <summary>The last thing that happened to the volume, for <c>cluster events</c>.</summary>
     public VolumeEvent? Event { get; init; }
 
+    /// <summary>
+    /// The last time that a replica became stale or recovered. It is apart from <see cref="Event"/>, on which moves
+    /// depend. Stored from <see cref="FeatureLevels.Third"/> on.
+    /// </summary>
+    public VolumeEvent? ReplicaEvent { get; init; }
+
     /// <summary>Whether no task may start with the volume.</summary>
     public bool IsClosed => Phase is not (VolumePhase.Settled or VolumePhase.Copying);
 
@@ -195,6 +201,9 @@ public sealed record VolumeHolder(NodeId NodeId)
     /// <summary>Whether the node must delete its copies.</summary>
     public bool IsLeaving { get; init; }
 
+    /// <summary>Whether the replica was reported as stale, and has not recovered. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public bool IsStale { get; init; }
+
     /// <summary>Why the node gets no copies, or empty.</summary>
     public string Error { get; init; } = "";
 }
@@ -233,4 +242,5 @@ public sealed record VolumeEvent(string Action, string Message, ClusterTime At)
 {
     public const string Moving = "move", Moved = "moved", Failed = "move-failed", Blocked = "blocked";
     public const string Failover = "failover", Kept = "kept";
+    public const string Stale = "replica-stale", Recovered = "replica-recovered";
 }

@@ -45,6 +45,35 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
         (await lab.ClusterAsync(["stack", "rm", Stack], ct)).OrThrow();
     }, more: TimeSpan.FromMinutes(20));
 
+    [Fact]
+    public async Task Scaling_a_service_with_a_local_volume_needs_a_confirmation() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        const string Name = "ledger", Backup = "ledger-backup";
+        string onManager = $"--constraint=node.hostname=={lab.Managers[0]}";
+        await ClusterAsync($"service create --name {Name} {onManager} --mount source={Name},target=/data lab/web:1");
+        await ClusterAsync($"service create --name {Backup} --mode replicated-job --schedule @yearly --restart-condition none "
+            + $"--label cluster.backup.volume={Name} --entrypoint true lab/web:1");
+        await ClusterAsync($"service update --force {Backup}");
+        using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
+        await using (var browser = await OpenAsync(lab, place, "ivan", "operator", ct))
+        {
+            await OpenAsync(browser, "Volumes", name: null, ct);
+            await browser.HasAsync($"//tr[contains(., '{Name}')]//a[@title='{Backup}']/time", ct);
+
+            await OpenAsync(browser, "Services", Name, ct);
+            await browser.TypeAsync("//input[@name='replicas']", "2", ct);
+            await browser.ActAsync(["//main//button[.='Scale']"], $"//dialog[contains(., 'The data in {Name} will split')]", ct);
+            Assert.Equal(1, (await lab.ServicesAsync(ct)).Single(service => service.Name == Name).Replicas);
+            await browser.ClickAsync("//dialog//button[.='Cancel']", ct);
+            await ConfirmAsync(browser, "Scale", "//*[@class='meter tasks'][.='2/2']", ct);
+        }
+
+        await ClusterAsync($"service rm --wait {Name} {Backup}");
+        await ClusterAsync($"volume rm {Name}");
+
+        async Task ClusterAsync(string command) => (await lab.ClusterAsync(command.Split(' '), ct)).OrThrow();
+    });
+
     public void Dispose() => Directory.Delete(_homes, recursive: true);
 
     /// <summary>Does what the manual says: issues a certificate, imports it, and opens the manager's address.</summary>

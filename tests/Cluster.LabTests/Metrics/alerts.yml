@@ -125,3 +125,78 @@ tests:
         alertname: ClusterNodeNotScraped
         exp_alerts:
           - {exp_labels: {severity: warning, job: cluster, instance: w2}, exp_annotations: {summary: Prometheus cannot scrape the metrics of w2}}
+
+  - name: a nightly backup that fails once, one that has never succeeded and hangs, and one that is merely slow
+    interval: 1m
+    input_series:
+      - {series: 'cluster_raft_is_leader{instance="m1"}', values: 1x200}
+      - {series: 'cluster_job_failing{instance="m1",service="backup-db",backup="volume",volume="db"}', values: 0x4 1x195}
+      - {series: 'cluster_job_overdue_seconds{instance="m1",service="backup-all",backup="cluster"}', values: 0+60x200}
+      - {series: 'cluster_job_overdue_seconds{instance="m1",service="backup-slow",backup="volume",volume="big"}', values: 0+60x100 0x99}
+      - {series: 'cluster_job_failing{instance="m1",service="report"}', values: 1x10 0x189}
+      - {series: 'cluster_job_overdue_seconds{instance="m1",service="import"}', values: 0+60x200}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ClusterBackupFailed}
+      - eval_time: 6m
+        alertname: ClusterBackupFailed
+        exp_alerts:
+          - exp_labels: {severity: critical, service: backup-db}
+            exp_annotations: {summary: The last run of backup job backup-db has failed, description: "'cluster explain backup-db' shows why."}
+      - {eval_time: 100m, alertname: ClusterBackupOverdue}
+      - eval_time: 190m
+        alertname: ClusterBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: critical, service: backup-all}
+            exp_annotations:
+              summary: Backup job backup-all has been due for 3h 10m 0s without a successful run
+              description: "'cluster explain backup-all' shows why."
+      - eval_time: 6m
+        alertname: ClusterJobFailed
+        exp_alerts: [{exp_labels: {severity: warning, service: report}, exp_annotations: {summary: The last run of job report has failed}}]
+      - {eval_time: 20m, alertname: ClusterJobFailed}
+      - eval_time: 190m
+        alertname: ClusterJobOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, service: import}
+            exp_annotations: {summary: Job import has been due for 3h 10m 0s without a successful run}
+
+  - name: a volume that has failed over and lost its replica, beside a healthy one, and a pool that fills up
+    interval: 1m
+    input_series:
+      - {series: 'cluster_raft_is_leader{instance="m1"}', values: 1x70}
+      - {series: 'cluster_volume_replica_stale{instance="m1",volume="db",node="w1",replica="w2"}', values: 1x70}
+      - {series: 'cluster_volume_replica_stale{instance="m1",volume="files",node="w1",replica="w3"}', values: 0x10 1 1 0x57}
+      - {series: 'cluster_volume_copies_wanted{instance="m1",volume="db",node="w1"}', values: 2x70}
+      - {series: 'cluster_volume_copies_current{instance="m1",volume="db",node="w1"}', values: 1x70}
+      - {series: 'cluster_volume_copies_wanted{instance="m1",volume="files",node="w1"}', values: 2x70}
+      - {series: 'cluster_volume_copies_current{instance="m1",volume="files",node="w1"}', values: 1x10 2x59}
+      - {series: 'cluster_volume_last_failover_timestamp_seconds{instance="m1",volume="db",node="w1"}', values: 0 0 60x68}
+      - {series: 'cluster_volume_last_failover_timestamp_seconds{instance="m1",volume="files",node="w1"}', values: 0x70}
+      - {series: 'cluster_volume_pool_size_bytes{instance="w1"}', values: 100e9x70}
+      - {series: 'cluster_volume_pool_free_bytes{instance="w1"}', values: 20e9x10 5e9x59}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: ClusterVolumeReplicaStale
+        exp_alerts:
+          - exp_labels: {severity: warning, volume: db, node: w1, replica: w2}
+            exp_annotations: {summary: The replica of volume db on w2 is stale, description: "'cluster volume inspect --node w1 db' shows why."}
+      - {eval_time: 10m, alertname: ClusterVolumeUnderReplicated}
+      - eval_time: 35m
+        alertname: ClusterVolumeUnderReplicated
+        exp_alerts: [{exp_labels: {severity: warning, volume: db, node: w1}, exp_annotations: {summary: Volume db is missing 1 of its copies}}]
+      - eval_time: 3m
+        alertname: ClusterVolumeFailedOver
+        exp_alerts:
+          - exp_labels: {severity: warning, volume: db, node: w1}
+            exp_annotations:
+              summary: Volume db has failed over, and lacks its last writes
+              description: "'cluster volume inspect --node w1 db' shows which, and where they are kept."
+      - {eval_time: 65m, alertname: ClusterVolumeFailedOver}
+      - {eval_time: 10m, alertname: ClusterVolumePoolNearlyFull}
+      - eval_time: 20m
+        alertname: ClusterVolumePoolNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: w1}
+            exp_annotations:
+              summary: The volume pool of node w1 is nearly full
+              description: Writes and replication fail when it is full. Remove snapshots, free disk space, or move a volume to another node.

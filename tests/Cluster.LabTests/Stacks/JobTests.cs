@@ -42,6 +42,27 @@ public sealed class JobTests(SmallLabFixture fixture, ITestOutputHelper output)
         (await lab.ClusterAsync(["service", "rm", "--wait", Job], ct)).OrThrow();
     });
 
+    [Fact]
+    public async Task A_scheduled_run_that_fails_shows_in_lists_events_and_metrics() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        const string Labels = $$"""{service="{{Job}}",backup="",volume=""}""";
+        await CreateAsync(lab, "exit 3", ["--schedule", "0 0 29 2 *", "--restart-condition", "none"], ct);
+        Assert.Contains("(not due yet)", await OutputAsync("service", "ls"), StringComparison.Ordinal);
+        Assert.Equal(1, (await lab.ClusterAsync(["service", "update", "--force", Job], ct)).ExitCode);
+
+        Assert.Contains("(last run failed)", await OutputAsync("service", "ls"), StringComparison.Ordinal);
+        Assert.Contains("last successful run: none", await OutputAsync("explain", Job), StringComparison.Ordinal);
+        string events = await OutputAsync("events", "--since", "1h", "--until", "0s", "--filter", $"service={Job}");
+        Assert.Contains("run.new=failed, reason=task: non-zero exit (3)", events, StringComparison.Ordinal);
+        var metrics = await Metrics.Scrape.ReadAsync(lab, lab.Managers[0], ct);
+        Assert.Equal(1, metrics["cluster_job_failing" + Labels]);
+        Assert.Equal(0, metrics["cluster_job_last_success_timestamp_seconds" + Labels]);
+        Assert.True(metrics["cluster_job_last_failure_timestamp_seconds" + Labels] > 0);
+        (await lab.ClusterAsync(["service", "rm", "--wait", Job], ct)).OrThrow();
+
+        async Task<string> OutputAsync(params string[] command) => (await lab.ClusterAsync(command, ct)).OrThrow().Output;
+    });
+
     private static string[] Create(string command, string[] flags) =>
         ["service", "create", "--name", Job, "--mode", "replicated-job", .. flags, "--entrypoint", "sh", "lab/web:1", "-c", command];
 

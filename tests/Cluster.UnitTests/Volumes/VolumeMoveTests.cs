@@ -142,7 +142,7 @@ public sealed class VolumeMoveTests
         Assert.Equal(version, _scene.State.Version);
         Assert.Equal(
             "wants 2 copies, every 1m0s: written on a; b has a copy that is 1s old",
-            VolumeTexts.Copies(_scene.State, _leader.WithCopies(Volume), _scene.Now));
+            VolumeTexts.Copies(_scene.State, _leader.HealthOf(_scene.State, Volume, _scene.Now)));
     }
 
     [Fact]

@@ -1,0 +1,41 @@
+using Cluster.Model.Volumes;
+
+namespace Cluster.Api.Calls;
+
+/// <summary>Applies <see cref="VolumeSplit"/> with the network shares that the nodes report.</summary>
+public static class VolumeSplitCheck
+{
+    /// <summary>Returns the names of the service's volumes whose data splits.</summary>
+    public static async Task<IReadOnlyList<string>> FindAsync(
+        ClusterConnection daemon,
+        ServiceSpec spec,
+        CancellationToken ct
+    )
+    {
+        // Most services need no list of nodes.
+        if (VolumeSplit.Find(spec, shares: []).Count == 0)
+        {
+            return [];
+        }
+
+        List<V1.Node> nodes = await daemon.ListNodesAsync(ct);
+        return VolumeSplit.Find(spec, nodes.SelectMany(static node => node.Description?.SharedVolumes ?? []));
+    }
+
+    /// <summary>Returns a warning for each volume of the services whose data splits.</summary>
+    public static async Task<IReadOnlyList<string>> WarningsAsync(
+        ClusterConnection daemon,
+        IEnumerable<ServiceSpec> specs,
+        CancellationToken ct
+    )
+    {
+        List<string> warnings = [];
+        foreach (ServiceSpec spec in specs)
+        {
+            IReadOnlyList<string> volumes = await FindAsync(daemon, spec, ct);
+            warnings.AddRange(volumes.Select(volume => VolumeSplit.Describe(spec, volume)));
+        }
+
+        return warnings;
+    }
+}

@@ -47,6 +47,7 @@ public sealed class ControlLoops
             new(new JobScheduleLoop(_caches), 0.25),
             new(_scaling, 0.28),
             new(new VolumeClaimLoop(), 0.3),
+            new(new VolumeIdentityLoop(), 0.35),
             new(new Volumes.VolumeLoop(_caches), 0.4),
             new(new ServiceOrchestrator(_caches), 0.5),
             new(new Updater(_caches), 0.6),

@@ -103,7 +103,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
                 "backup", "Back up volumes with restic, to a directory, an NFS share or S3", new VolumeBackupCreateCommand(context),
                 new VolumeBackupListCommand(context), new VolumeBackupRestoreCommand(context)),
             new VolumeRemoveCommand(context), new VolumePruneCommand(context),
-            new VolumeUpdateCommand(context), new VolumeMoveCommand(context),
+            new VolumeUpdateCommand(context), new VolumeMoveCommand(context), new VolumeAdoptCommand(context),
         ]),
         Noun("registry", "Manage registry logins and certificates", () =>
             [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),

@@ -153,6 +153,7 @@ internal static class VolumeText
         string place = claim switch
         {
             { NodeId: "" } => "none yet" + before,
+            { Problem: not "" } => claim.Problem,
             { Node: "" } => $"on {claim.FormerNode}, which was removed; {task} waits until the machine rejoins as {claim.FormerNode}",
             _ => $"on {claim.Node}; {task} runs where its data is" + before,
         };

@@ -25,10 +25,11 @@ public static class RecoveryCommands
         // A restored machine keeps the labels of its name, or constraints would keep services from their data.
         if (transaction.FindNodeByName(survivor.Spec.Name) is { } former && former.Id != survivor.Id)
             survivor = survivor with { Spec = survivor.Spec with { Labels = former.Spec.Labels } };
-        if (transaction.FindNodeByName(survivor.Spec.Name) is { } before && before.Id != survivor.Id)
-            TakeOver(transaction, before.Id, survivor);
+        NodeId replaced = transaction.FindNodeByName(survivor.Spec.Name) is { } before && before.Id != survivor.Id ? before.Id : default;
+        if (!replaced.IsNone) TakeOver(transaction, replaced, survivor);
         NodeNames.Vacate(transaction, survivor.Spec.Name);
         transaction.Put(survivor with { Spec = survivor.Spec with { Role = NodeRole.Manager } });
+        VolumeRecovery.Begin(transaction, survivor, replaced);
     }
 
     /// <summary>
@@ -39,6 +40,8 @@ public static class RecoveryCommands
     {
         if (!transaction.VolumeClaimsOfNode(before).Any(IsHere)) return;
         VolumeClaims.MoveNode(transaction, before, survivor.Id, IsHere);
+        foreach (VolumeRecord volume in transaction.VolumesOfNode(before).Where(one => survivor.Description.Volumes.Contains(one.Name)).ToList())
+            transaction.Put(volume with { NodeId = survivor.Id });
         foreach (TaskRecord task in transaction.TasksOfNode(before).Where(static task => task.IsLive()).ToList())
         {
             TaskClaims.Release(transaction, task, new TransactionWriter(transaction));

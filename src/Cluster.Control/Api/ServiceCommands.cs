@@ -53,7 +53,7 @@ public static class ServiceCommands
         Result<IReadOnlyList<VolumeClaim>> released = VolumeRelease.Find(transaction, found.Value);
         if (released.Error is { } error) return error;
         Result<ServiceRecord> updated = Update(transaction, id, version, spec);
-        if (updated.IsOk) foreach (VolumeClaim claim in released.Value) transaction.Put(claim);
+        if (updated.IsOk) VolumeRelease.Apply(transaction, released.Value);
         return updated;
     }
 

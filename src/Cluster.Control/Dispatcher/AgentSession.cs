@@ -21,7 +21,7 @@ public sealed class AgentSession(NodeId nodeId, string id, ulong epoch, IAgentSt
     public IAgentStream Stream => stream;
 
     /// <summary>
-    /// Whether the node's description has parts that the first feature level drops. The session then ends when the
+    /// Whether the node's description has parts that lower feature levels drop. The session then ends when the
     /// level rises, so that the agent describes its node again.
     /// </summary>
     public bool EndsWithLevel { get; set; }

@@ -60,8 +60,7 @@ public sealed partial class AgentSessions
         foreach (Change change in changes)
         {
             rootsChanged |= change is { After: ClusterRecord cluster } && cluster.RootGeneration != (change.Before as ClusterRecord)?.RootGeneration;
-            if (change is { Before: ClusterRecord { FeatureLevel: FeatureLevels.First },
-                After: ClusterRecord { FeatureLevel: > FeatureLevels.First } })
+            if (change is { Before: ClusterRecord lower, After: ClusterRecord higher } && higher.FeatureLevel > lower.FeatureLevel)
                 foreach (AgentSession session in _sessions.Values.Where(static one => one.EndsWithLevel).ToArray())
                     End(session);
             if (change.Row is not NodeRecord node) continue;

@@ -95,6 +95,10 @@ public static class NodeStatusUpdates
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
         };
 
+    private static bool IsValid(HeldVolume volume) => !volume.Identity.IsNone && IsFileName(volume.Name) && IsFileName(volume.Snapshot);
+
+    private static bool IsFileName(string name) => name.Length <= byte.MaxValue && !TextRules.IsObeyedByTerminals(name);
+
     /// <summary>Validates a node's description, which is untrusted both before and after the node joins.</summary>
     internal static ClusterError? Check(NodeDescription description, string address)
     {
@@ -114,6 +118,8 @@ public static class NodeStatusUpdates
         if (texts.Any(TextRules.IsObeyedByTerminals))
             return ClusterError.Invalid(
                 "the node's description contains control characters: check its labels, or join with another --name");
+        if (description.HeldVolumes.Count > NodeDescription.MaxHeldVolumes || !description.HeldVolumes.All(IsValid))
+            return ClusterError.Invalid($"a node may report at most {NodeDescription.MaxHeldVolumes} volumes, each with a valid name and an id");
         Subnet bridge = description.BridgeSubnet;
         if (!bridge.IsNone && (!bridge.First.IsV4 || bridge.PrefixLength < NodeDescription.ShortestBridgePrefix))
             return ClusterError.Invalid(

@@ -71,6 +71,17 @@ internal static class TaskReplacement
     }
 
     /// <summary>
+    /// Returns a task that has not started to the scheduler. This is no restart, so the restart policy does not apply.
+    /// </summary>
+    public static void BeforeStart(StoreView view, TaskRecord old, string reason, ReconcileContext context)
+    {
+        Retire(old, context);
+        ServiceRecord service = view.GetService(old.ServiceId)!;
+        if (service.Spec.Mode.IsJob() && !JobRuns.IsOfPresent(service, old)) return;
+        Make(service, old, old.Template, old.StartAfter, TaskState.Ready, reason, context, ends: (old.EndedBefore, old.FirstEndedAt));
+    }
+
+    /// <summary>
     /// Creates a replacement while the old task keeps running. <see cref="DrainLoop"/> stops the old task when the
     /// replacement is ready.
     /// </summary>

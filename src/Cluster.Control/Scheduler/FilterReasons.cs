@@ -76,6 +76,10 @@ internal static class FilterReasons
             $"cluster volume move {volume} {node.Spec.Name}; or create it there, with separate data");
     }
 
+    public static FilterReason OfUnusableData(string volume) => new(
+        $"current data in volume {volume}", "its volume is missing, stale or not yet confirmed",
+        "run 'cluster explain' for the service that has its data there");
+
     /// <param name="node">The name of the node that has the data.</param>
     public static FilterReason OfData(string volume, string node, string service) => new(
         $"data of volume {volume}", $"the data is on {node}",

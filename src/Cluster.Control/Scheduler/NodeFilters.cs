@@ -158,6 +158,7 @@ internal sealed class NodeFilters
         if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
         if (Data.FindElsewhere(node.Id) is { } data) yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName);
+        foreach (string name in Volumes.All.Where(name => VolumeProblems.Block(view, node, name))) yield return FilterReasons.OfUnusableData(name);
         if (Csi.FindObstacle(view, node) is { } obstacle) yield return obstacle;
         if (FindNeighbour(load) is { } neighbour) yield return FilterReasons.OfNeighbour(neighbour, ServiceName);
         if (HostPortClaims.Choose(view, node.Id, _ports, out PortSpec? taken) is null) yield return FilterReasons.OfPort(view, node, taken!);
@@ -190,11 +191,13 @@ internal sealed class NodeFilters
     }
 
     /// <summary>
-    /// A node takes no task while one of the task's volumes is closed there. A drained node still takes the task of a
-    /// volume that has yet to leave it.
+    /// A node takes no task while one of the task's volumes is closed, missing or stale there. A drained node still takes
+    /// the task of a volume that has yet to leave it.
     /// </summary>
     private bool IsOpen(StoreView view, NodeInfo node)
     {
+        foreach (string name in Volumes.All)
+            if (node.Node is { } record && VolumeProblems.Block(view, record, name)) return false;
         bool isKept = false;
         foreach (string name in view.CountOf(Table.Volumes) > 0 ? Volumes.All : [])
         {

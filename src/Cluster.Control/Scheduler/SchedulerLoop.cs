@@ -57,7 +57,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 break;
             case Table.VolumeClaims:
                 foreach (PlacementGroup group in _groups.Values)
-                    if (group.Filters is { Data.IsBound: true }) queue.Services.Add(group.Key.ServiceId);
+                    if (group.Filters is { Volumes.All.Count: > 0 }) queue.Services.Add(group.Key.ServiceId);
                 break;
         }
     }
@@ -179,6 +179,11 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     /// <summary>Reruns the filters on a changed node for all waiting tasks.</summary>
     private void Ask(StoreView view, NodeId id)
     {
+        if (view.GetNode(id) is null)
+        {
+            foreach (PlacementGroup group in _groups.Values.Where(g => g.Filters?.Data.DependsOn(id) == true)) OnService(group.Key.ServiceId);
+        }
+
         if (caches.Load.Find(id) is { Node: not null } node)
         {
             int ordinal = _ordinals.GetOrAdd(id);
@@ -189,9 +194,10 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 bool isNewToVolumes = group.Filters.Data is { IsBound: true, IsOfClaims: false };
                 if (group.Filters.Data.IsBound) group.ForgetReasons();
 
-                // The nodes' volumes decide where the task first starts.
-                if (isNewToVolumes) group.Filters = null;
-                if (isNewToVolumes || result == FilterResult.Fits) group.Wake();
+                // The nodes' volumes decide where the task first starts, and whether its data can be used.
+                bool isOutdated = isNewToVolumes || group.Filters.Data.DependsOn(id);
+                if (isOutdated) group.Filters = null;
+                if (isOutdated || result == FilterResult.Fits) group.Wake();
             }
         }
         else if (_ordinals.TryGet(id, out int ordinal))
@@ -257,7 +263,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             PendingTask next = group.Queue.Min;
             group.Queue.Remove(next);
             TaskRecord task = transaction.GetTask(next.Id)!;
-            Assign(task, task with { NodeId = node.Id, HostPorts = ports, Generic = filters.TakeGeneric(node), Status = assigned }, context);
+            ValueList<ExpectedVolume> data = VolumeExpectations.Of(transaction, node.Id, filters.Volumes.All);
+            Assign(task, task with { NodeId = node.Id, HostPorts = ports, Generic = filters.TakeGeneric(node), Volumes = data, Status = assigned },
+                context);
             filters.Csi.Take(transaction, next.Id, node.Node!, context);
             source.Return(node);
         }

@@ -55,6 +55,12 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
                 if (volume is { Phase: VolumePhase.Asking } or { Phase: VolumePhase.Returning, IsDone: true })
                     Save(Settle(volume.Phase == VolumePhase.Returning ? volume with { SealedEpoch = 0 } : volume));
         }
+        else if (group.FindMissing(view) is { } missing)
+        {
+            // A fenced volume fails over, to the wanted node if there is one.
+            foreach (VolumeRecord volume in _volumes.Where(static volume => !volume.WantedNode.IsNone && !volume.IsGuarded))
+                Save(Tell(volume with { WantedNode = default }, VolumeEvent.Failed, $"cannot move: {HomeName} lacks the data of {missing}"));
+        }
         else if (_home is { Status.State: NodeState.Ready })
         {
             Begin(_home);
@@ -141,6 +147,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         if (phase != VolumePhase.Arriving)
         {
             if (!IsHomeUp) return $"{HomeName} is down";
+            if (group.FindMissing(view) is { } missing) return $"{HomeName} lacks the data of {missing}";
             if (Array.Find(_volumes, static volume => volume.Error.Length > 0) is { } failed)
                 return $"{HomeName}: {failed.Error}";
         }
@@ -251,9 +258,18 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
     private void Commit(VolumeMove move)
     {
         string from = HomeName, to = NameOf(move.Target);
+        NodeRecord target = view.GetNode(move.Target)!;
+
+        // Until the target has described the new volumes, they would count as missing.
+        bool describesAll = target.Description is { IdentifiesVolumes: true, HasMoreVolumes: false };
+        if (describesAll && group.Names.Any(name => target.LiveVolume(name) is null)) return;
+        VolumeIdentity IdentityOf(string name) => target.LiveVolume(name)?.Identity ?? default;
         foreach (VolumeClaim claim in view.VolumeClaimsOfNode(group.Home)
             .Where(claim => group.Names.Contains(claim.Key.Volume)))
-            context.Put(claim, claim with { NodeId = move.Target, Since = context.Now, FormerNode = from });
+        {
+            context.Put(claim, claim with { NodeId = move.Target, Since = context.Now, FormerNode = from, Identity = IdentityOf(claim.Key.Volume) });
+        }
+
         Change(volume =>
         {
             VolumeCopy copy = volume.Move!.Snapshot!;
@@ -267,6 +283,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
                 Name = volume.Name,
                 NodeId = move.Target,
                 NodeName = to,
+                Identity = IdentityOf(volume.Name),
                 Epoch = volume.Epoch + 1,
                 Since = context.Now,
                 Asked = volume.Asked,

@@ -32,6 +32,9 @@ internal sealed class VolumeAffinity
     /// <summary>What happens to one of the volumes, and whether it is on its way. Null if nothing does.</summary>
     private (string Text, bool IsUnderWay)? Move { get; init; }
 
+    /// <summary>Why the claimed data cannot be used, or empty. It depends on the reports of all nodes.</summary>
+    public string Problem { get; private init; } = "";
+
     /// <param name="view">Contains the claims and nodes.</param>
     /// <param name="service">The service whose task is being placed.</param>
     /// <param name="volumes">The task's volumes.</param>
@@ -48,18 +51,51 @@ internal sealed class VolumeAffinity
                 .. own.Where(static claim => !claim.NodeId.IsNone)
                     .Select(claim => new Place(claim.Key.Volume, claim.NodeId, VolumeClaims.LastNodeOf(view, claim))),
             ];
+            if (places.Length > 0)
+            {
+                IEnumerable<string> unclaimed = volumes.All.Except(own.Select(static claim => claim.Key.Volume));
+                places = [.. places, .. PreparedElsewhere(view, service, unclaimed, places[0].NodeId)];
+            }
+
             NodeId[] nodes = [.. places.Select(static place => place.NodeId).Distinct()];
             return places.Length == 0 ? None : new(places, nodes.Length == 1 ? nodes : [], isOfClaims: true)
             {
                 Move = places.Select(place => Volumes.VolumeTexts.OfWaiting(view, place.NodeId, place.Volume))
                     .FirstOrDefault(static text => text is not null),
+                Problem = own.Select(claim => VolumeProblems.Of(view, claim)).FirstOrDefault(static text => text.Length > 0) ?? "",
             };
         }
 
-        bool isNew = !view.TasksOfService(service.Id).Any(static task => !task.NodeId.IsNone)
-            && !view.VolumeClaimsOfService(service.Spec.Name).Any();
-        return isNew ? OfNodes(view, PlacementConstraints.Of(service.Spec.Placement), volumes.All) : None;
+        return HasUsed(view, service, volumes) ? None : OfNodes(view, PlacementConstraints.Of(service.Spec.Placement), volumes.All);
     }
+
+    /// <summary>Whether a task of the service was placed with one of the volumes. Its former mounts do not count.</summary>
+    private static bool HasUsed(StoreView view, ServiceRecord service, ServiceVolumes volumes)
+    {
+        if (view.VolumeClaimsOfService(service.Spec.Name).Any(claim => volumes.All.Contains(claim.Key.Volume))) return true;
+        return view.TasksOfService(service.Id).Where(static task => !task.NodeId.IsNone && !task.IsPrePull())
+            .DistinctBy(static task => task.Template)
+            .Any(task => VolumeGroup.NamesOf(view, service, task.Template, volumes.Slot).Any(volumes.All.Contains));
+    }
+
+    /// <summary>
+    /// Returns newly mounted volumes that exist only on other nodes than the slot's data, and that nothing else uses. They
+    /// were restored or filled for the service, which must not get empty ones instead.
+    /// </summary>
+    private static IEnumerable<Place> PreparedElsewhere(StoreView view, ServiceRecord service, IEnumerable<string> unclaimed, NodeId home)
+    {
+        foreach (string name in service.Spec.Replicas == 1 ? unclaimed : [])
+        {
+            NodeRecord[] nodes = [.. view.Nodes.Where(node => node.IsMember() && node.LiveVolume(name) is not null)];
+            if (nodes is not [var only] || only.Id == home) continue;
+            bool isUsed = ClaimedVolume.Find(view, only.Id, name) is { Claims.Count: > 0 } || view.Services.Any(
+                other => other.Spec.Mode.IsGlobal() && VolumeGroup.NamesOf(view, other, other.Template, 0).Contains(name));
+            if (!isUsed) yield return new Place(name, only.Id, only.Name);
+        }
+    }
+
+    /// <summary>Whether a change of the node may outdate this affinity, although the claims stay the same.</summary>
+    public bool DependsOn(NodeId node) => IsOfClaims && (Problem.Length > 0 || Nodes.Count == 0 || Nodes.Contains(node));
 
     public bool Allows(NodeId node) => !IsBound || Nodes.Contains(node);
 
@@ -77,6 +113,7 @@ internal sealed class VolumeAffinity
     public string Explain(NodeSet load, string service, string others, Func<NodeRecord, IEnumerable<string>> unmetOn) =>
         Move switch
     {
+        _ when Problem.Length > 0 => $"no suitable node ({Problem})",
         null => ExplainPlace(load, service, others, unmetOn),
         (var text, true) => $"{Model.Objects.TaskStatus.AwaitingVolume}: {text}",
         var (text, _) => $"{ExplainPlace(load, service, others, unmetOn)}; {text}",
@@ -90,7 +127,7 @@ internal sealed class VolumeAffinity
         {
             string places = string.Join(", ", _places.Select(place => $"{place.Volume} on {place.NodeName}").Distinct());
             return Nodes.Count == 0
-                ? $"no suitable node (its volumes are on different nodes: {places}); {release}"
+                ? $"no suitable node (its volumes are on different nodes: {places}); 'cluster volume move' brings them together, {release}"
                 : $"no suitable node (its volumes are on nodes that cannot run it: {places}); {release}";
         }
 

@@ -52,7 +52,7 @@ internal static class VolumeClaims
 
     /// <summary>Returns the claim without a node, so that no task waits for it.</summary>
     public static VolumeClaim Released(StoreView view, VolumeClaim claim, ClusterTime now) =>
-        claim with { NodeId = default, Since = now, FormerNode = LastNodeOf(view, claim) };
+        new(claim.Key, default, now, LastNodeOf(view, claim));
 
     /// <summary>
     /// Records the name of a removed node in its claims. The machine keeps the data, so services wait for a node of
@@ -89,9 +89,9 @@ internal static class VolumeClaims
     }
 
     /// <summary>
-    /// Updates the claims when a node reports a changed volume list. A volume that disappeared counts as removed by the
-    /// user, unless a task uses it: then the disk may only be missing. A volume with remote storage is available on
-    /// every node.
+    /// Updates the claims when a node reports a changed volume list. A volume with remote storage is available on every
+    /// node. An older agent does not report removals, so a volume that disappeared there counts as removed by the user,
+    /// unless a task uses it: then the disk may only be missing.
     /// </summary>
     public static void Review(WorkingTransaction transaction, NodeRecord before, NodeRecord after)
     {
@@ -101,6 +101,8 @@ internal static class VolumeClaims
         {
             string volume = claim.Key.Volume;
             bool isGone = was.Volumes.Contains(volume) && !now.Volumes.Contains(volume) && now.TellsAllVolumesUpTo(volume) && !IsInUse(claim);
+
+            isGone &= !now.IdentifiesVolumes && !claim.IsUnconfirmed;
 
             // A move takes the volume off its node for a while, and a volume with copies outlives the loss of its
             // files.

@@ -41,6 +41,7 @@ public static class VolumeCommands
         VolumeTargets targets = new(transaction, NodeSet.Of(transaction), group);
         string? obstacle = volume switch
         {
+            _ when group.IsUnconfirmed(transaction) => "the restored cluster has yet to find its newest data",
             { Move: { } move } => $"it is moving to {VolumeTexts.NameOf(transaction, move.Target)}",
             { IsGuarded: false } when transaction.GetNode(group.Home) is not { Status.State: NodeState.Ready } =>
                 $"{volume.NodeName} is down, and no other node has a copy",

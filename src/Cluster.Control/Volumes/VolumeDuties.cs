@@ -26,8 +26,8 @@ internal static class VolumeDuties
                 IsLeased = volume.IsLeased,
                 Snapshot = new(volume.SealedEpoch, 0),
                 KeepAs = volume.Phase == VolumePhase.Returning ? replaced : "",
-                MustExist = volume is { HasCopies: true, SealedEpoch: 0, Phase: not VolumePhase.Removing }
-                    && volume.Holders.Any(static holder => holder.Copy is not null),
+                MustExist = volume is { HasHadData: true, SealedEpoch: 0, Phase: not VolumePhase.Removing },
+                Identity = volume.Identity,
             };
         }
 
@@ -40,16 +40,24 @@ internal static class VolumeDuties
 
         if (volume is { Phase: VolumePhase.Arriving, Move: { } move } && move.Target == node)
             return duty with { Duty = VolumeDuty.Arrive, Source = move.Source, Snapshot = move.Snapshot!.Stamp,
-                KeepAs = replaced };
-        if (volume.Phase == VolumePhase.Asking || volume.Move is { IsFailover: true })
+                KeepAs = replaced, Identity = volume.Identity, NextGeneration = NextGenerationOf(volume) };
+        if (volume.Phase == VolumePhase.Asking || volume.Move is { IsFailover: true } || IsSuspended(volume))
             return duty with { Duty = VolumeDuty.Answer };
         return holder.IsLeaving
             ? duty with { Duty = VolumeDuty.Drop }
             : duty with { Duty = VolumeDuty.Follow, Source = volume.NodeId, Images = volume.Images };
     }
 
+    /// <summary>A failover may restore an older generation than the last one that was written.</summary>
+    private static long NextGenerationOf(VolumeRecord volume) =>
+        volume.Identity.IsNone ? 0 : volume.Identity.Next(VolumeIdentity.GenerationAt(volume.Since.ToUtc())).Generation;
+
+    /// <summary>No replica is made or pruned before a recovered cluster knows which data is the newest.</summary>
+    private static bool IsSuspended(VolumeRecord volume) => volume is { IsUnconfirmed: true, Phase: not VolumePhase.Removing };
+
     private static VolumeDuty OfHome(VolumeRecord volume) => volume.Phase switch
     {
+        _ when IsSuspended(volume) => VolumeDuty.Hold,
         VolumePhase.Settled when volume is { HasCopies: false, Holders.IsEmpty: true } => VolumeDuty.Clean,
         VolumePhase.Settled or VolumePhase.Copying => VolumeDuty.Write,
         VolumePhase.Sealing => VolumeDuty.Seal,

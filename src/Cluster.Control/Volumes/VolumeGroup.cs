@@ -106,6 +106,13 @@ internal sealed class VolumeGroup(NodeId home)
         Slots.Select(static slot => slot.ServiceId).Distinct().Select(view.GetService).OfType<ServiceRecord>()
             .Where(static service => !service.Removing);
 
+    /// <summary>Whether a recovered cluster has yet to find the newest data of one of the volumes.</summary>
+    public bool IsUnconfirmed(StoreView view) => Names.Any(name => ClaimedVolume.Find(view, home, name) is { IsUnconfirmed: true });
+
+    /// <summary>Returns a volume whose data the home is not known to have, or null.</summary>
+    public string? FindMissing(StoreView view) =>
+        Names.FirstOrDefault(name => ClaimedVolume.Find(view, home, name) is { } volume && VolumeProblems.Exists(view, volume));
+
     /// <summary>Returns the existing records of the volumes.</summary>
     public VolumeRecord[] Records(StoreView view) =>
         [.. Names.Select(name => view.FindVolume(home, name)).OfType<VolumeRecord>()];
@@ -114,8 +121,11 @@ internal sealed class VolumeGroup(NodeId home)
     public VolumeRecord RecordOf(WorkingTransaction transaction, string name)
     {
         if (transaction.FindVolume(home, name) is { } known) return known;
+        ClaimedVolume? claimed = ClaimedVolume.Find(transaction, home, name);
         return new()
         {
+            Identity = claimed?.Identity ?? default,
+            IsUnconfirmed = claimed?.IsUnconfirmed ?? false,
             Id = VolumeRecord.IdOf(home, name, transaction.Incarnation, transaction.NextVersion),
             Name = name,
             NodeId = home,

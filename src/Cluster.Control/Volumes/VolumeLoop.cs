@@ -173,6 +173,7 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
         foreach (VolumeGroup group in VolumeGroup.OfNode(transaction, id))
         {
             context.Examined(group.Slots.Count);
+            if (group.IsUnconfirmed(transaction)) continue;
             if (!context.HasRoom(
                 (group.Names.Count * (2 + group.Slots.Count)) + (group.Tasks.Count * TaskReplacement.Rows)))
                 return false;
@@ -224,7 +225,7 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
     private static void ApplyPolicy(WorkingTransaction transaction, VolumeGroup group, string name,
         ReconcileContext context)
     {
-        if (group.PolicyFor(transaction, name, default, default).Copies > 1
+        if (group.PolicyFor(transaction, name, default, default).Copies > 1 && group.FindMissing(transaction) is null
             && transaction.GetNode(group.Home) is { Status.State: NodeState.Ready, Description.CopiesVolumes: true })
             Save(transaction, group.RecordOf(transaction, name), context);
         if (transaction.FindVolume(group.Home, name) is not { } volume) return;

@@ -131,7 +131,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         {
             case { Duty: VolumeDuty.Drop, IsDone: true }:
                 return volume.Without(node);
-            case { Duty: VolumeDuty.Retire, IsDone: true }:
+            case { Duty: VolumeDuty.Retire, IsDone: true } when !StaleVolumes.IsStillReported(transaction, volume, node):
                 if (volume.Loss is { } loss && loss.NodeId == node && loss.Snapshot == holder.RetireAs)
                 {
                     loss = status.IsMissing ? loss with { Snapshot = "" } : loss with { IsKept = true };

@@ -153,7 +153,7 @@ internal sealed class VolumeTargets
     private static IEnumerable<ServiceRecord> UsersOf(StoreView view, VolumeGroup group) =>
         group.Services(view).Where(static service => !IsBackup(service));
 
-    private static bool IsBackup(ServiceRecord? service) => service is { Spec.Mode: ServiceMode.ReplicatedJob }
+    public static bool IsBackup(ServiceRecord? service) => service is { Spec.Mode: ServiceMode.ReplicatedJob }
         && service.Spec.Labels.Get(VolumeSnapshotNames.BackupLabel) is not null;
 
     /// <summary>Counts the service's tasks on a node, and those that follow other volumes there.</summary>

@@ -115,6 +115,8 @@ internal sealed partial class ControlService
                         Node = view.GetNode(claim.NodeId)?.Spec.Name ?? "",
                         SinceTicks = claim.Since.Ticks,
                         FormerNode = claim.FormerNode,
+                        VolumeId = claim.Identity.IdText,
+                        Problem = Cluster.Control.Volumes.VolumeProblems.Of(view, claim),
                         IsServiceThere = view.FindServiceByName(claim.Key.Service) is not null,
                     }),
                 },

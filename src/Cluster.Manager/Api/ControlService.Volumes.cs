@@ -13,6 +13,10 @@ namespace Cluster.Manager.Api;
 /// <summary>The calls for local volumes that have copies or are moving.</summary>
 internal sealed partial class ControlService
 {
+    private const int ReportAttempts = 20;
+
+    private static readonly TimeSpan ReportPollPeriod = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Knows what the leader has heard from the nodes.</summary>
     public required Dispatcher.NodeReports Reports { private get; init; }
 
@@ -63,6 +67,25 @@ internal sealed partial class ControlService
         {
             await ChangeVolumeAsync(request.Node, context, (tx, node) => VolumeCommands.Remove(tx, request.Name, node));
             return new RemoveManagedVolumeResponse();
+        });
+
+    public override Task<AdoptVolumeResponse> AdoptVolume(AdoptVolumeRequest request, ServerCallContext context) =>
+        Replies.Of(async () =>
+        {
+            CancellationToken ct = context.CancellationToken;
+            StoreSnapshot view = await control.ReadForUserAsync(ct);
+            NodeId node = Lookup.Node(view, request.Node, self).OrThrow().Id;
+
+            // The caller may have just restored the volume.
+            for (int attempt = 0; attempt < ReportAttempts && !VolumeAdoption.IsReported(view, request.Name, node); attempt++)
+            {
+                await System.Threading.Tasks.Task.Delay(ReportPollPeriod, timeProvider, ct);
+                view = await control.ReadForUserAsync(ct);
+            }
+
+            Result<IReadOnlyList<string>> services =
+                await control.SubmitAsync(ActorOf(context), tx => VolumeAdoption.Adopt(tx, request.Name, node, request.FormerNode), ct);
+            return new AdoptVolumeResponse { Services = { services.OrThrow() } };
         });
 
     private async Task<ManagedVolume> ChangeVolumeAsync(

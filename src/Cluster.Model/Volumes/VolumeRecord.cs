@@ -113,6 +113,9 @@ public sealed record VolumeRecord
 
     public bool HasCopies => Policy.Copies > 1;
 
+    /// <summary>Whether the volume is known to have existed, so that its home must not create an empty one.</summary>
+    public bool HasHadData => !Identity.IsNone || (HasCopies && Holders.Any(static holder => holder.Copy is not null));
+
     /// <summary>
     /// Whether tasks may run only while the leader renews a lease, because another node could take over.
     /// </summary>
@@ -243,4 +246,5 @@ public sealed record VolumeEvent(string Action, string Message, ClusterTime At)
     public const string Moving = "move", Moved = "moved", Failed = "move-failed", Blocked = "blocked";
     public const string Failover = "failover", Kept = "kept";
     public const string Stale = "replica-stale", Recovered = "replica-recovered";
+    public const string Adopted = "adopted", Superseded = "superseded";
 }

@@ -1,0 +1,54 @@
+namespace Cluster.Control.Volumes;
+
+/// <summary>Tells tasks which data they must find, and notices when that changes before they have started.</summary>
+internal static class VolumeExpectations
+{
+    /// <summary>Returns the data that a task with these volumes must find on the node.</summary>
+    public static ValueList<ExpectedVolume> Of(StoreView view, NodeId node, IReadOnlyList<string> volumes)
+    {
+        if (volumes.Count == 0 || !ClaimedVolume.AreIdentified(view))
+        {
+            return [];
+        }
+
+        return volumes
+            .Select(name => ClaimedVolume.Find(view, node, name))
+            .OfType<ClaimedVolume>()
+            .Where(static volume => !volume.IsNew)
+            .Select(static volume => new ExpectedVolume(volume.Name, volume.Identity))
+            .ToValueList();
+    }
+
+    /// <summary>Whether a task has yet to start on its node, and the scheduler would no longer assign it like this.</summary>
+    public static bool AreOutdated(StoreView view, TaskRecord task)
+    {
+        bool hasYetToStart = task.IsCurrent() && task.Status.State < TaskState.Starting && !task.IsPrePull();
+        if (!hasYetToStart || view.GetService(task.ServiceId) is not { Removing: false } service)
+        {
+            return false;
+        }
+
+        foreach (string name in VolumeGroup.NamesOf(view, service, task.Template, task.Slot))
+        {
+            VolumeClaim? claim = view.GetVolumeClaim(new(service.Spec.Name, task.Slot, name));
+            if (task.SlotNode.IsNone && claim is { NodeId.IsNone: false } && claim.NodeId != task.NodeId)
+            {
+                return true;
+            }
+
+            ClaimedVolume? volume = ClaimedVolume.Find(view, task.NodeId, name);
+            if (volume is not null && VolumeProblems.Exists(view, volume))
+            {
+                return true;
+            }
+
+            ExpectedVolume? expected = task.Volumes.FirstOrDefault(one => one.Name == name);
+            if (expected is not null && (volume is null || !volume.Identity.Satisfies(expected.Identity)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

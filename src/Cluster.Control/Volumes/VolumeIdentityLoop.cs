@@ -1,0 +1,222 @@
+using Cluster.Control.Orchestrator;
+
+namespace Cluster.Control.Volumes;
+
+/// <summary>
+/// Compares the claims and records of each node with the volumes that nodes report: learns identities, follows data to
+/// other nodes, ends the claims of volumes that users have removed, retires stale volumes, and replaces tasks that
+/// would wait for the wrong data. Its keys are nodes. It runs before the loops that move volumes and place tasks.
+/// </summary>
+internal sealed class VolumeIdentityLoop : IControlLoop
+{
+    /// <summary>The nodes with missing, unconfirmed or stale data. Any node's report may resolve that.</summary>
+    private readonly SortedSet<NodeId> _unsettled = [];
+
+    public void Reset() => _unsettled.Clear();
+
+    public void OnEvent(Change change, WorkQueue queue)
+    {
+        switch (change.Row)
+        {
+            case NodeRecord node when ChangesData(change.Before as NodeRecord, change.After as NodeRecord):
+                queue.Nodes.Add(node.Id);
+                break;
+            case VolumeClaim claim:
+                queue.Nodes.Add(claim.NodeId);
+                queue.Nodes.Add((change.Before as VolumeClaim ?? claim).NodeId);
+                break;
+            case VolumeRecord volume:
+                queue.Nodes.Add(volume.NodeId);
+                queue.Nodes.Add((change.Before as VolumeRecord ?? volume).NodeId);
+                break;
+            default:
+                return;
+        }
+
+        queue.Nodes.UnionWith(_unsettled);
+    }
+
+    public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
+    {
+        if (!ClaimedVolume.AreIdentified(transaction))
+        {
+            queue.Nodes.Clear();
+        }
+
+        while (queue.Nodes.Count > 0 && context.MayStart(0))
+        {
+            // The loop's own writes queue the node again, until no step is left.
+            NodeId node = queue.Nodes.Min;
+            queue.Nodes.Remove(node);
+            if (!node.IsNone && !Reconcile(transaction, node, queue, context))
+            {
+                queue.Nodes.Add(node);
+                break;
+            }
+        }
+
+        return ReconcileResult.Done with
+        {
+            MoreWork = !queue.IsEmpty,
+        };
+    }
+
+    private static bool ChangesData(NodeRecord? before, NodeRecord? after)
+    {
+        if (before is null || after is null)
+        {
+            return true;
+        }
+
+        return before.Status.State != after.Status.State
+            || before.Status.HasLeft != after.Status.HasLeft
+            || before.Status.IsUnheard != after.Status.IsUnheard
+            || before.Description.HeldVolumes != after.Description.HeldVolumes
+            || before.Description.HasMoreVolumes != after.Description.HasMoreVolumes
+            || before.Description.IdentifiesVolumes != after.Description.IdentifiesVolumes
+            || before.Description.Volumes != after.Description.Volumes;
+    }
+
+    /// <returns>False if the budget ran out.</returns>
+    private bool Reconcile(WorkingTransaction transaction, NodeId id, WorkQueue queue, ReconcileContext context)
+    {
+        _unsettled.Remove(id);
+        foreach (string name in ClaimedVolume.NamesOn(transaction, id))
+        {
+            context.Examined(1);
+            if (ClaimedVolume.Find(transaction, id, name) is not { } volume)
+            {
+                continue;
+            }
+
+            if (!context.HasRoom(volume.Rows))
+            {
+                return false;
+            }
+
+            Review(transaction, volume, queue, context);
+        }
+
+        if (transaction.GetNode(id) is not { Status.HasLeft: false } node)
+        {
+            return true;
+        }
+
+        return RetireStaleVolumes(transaction, node, context) && ReplaceOutdatedTasks(transaction, id, context);
+    }
+
+    private void Review(WorkingTransaction transaction, ClaimedVolume volume, WorkQueue queue, ReconcileContext context)
+    {
+        DataState state = ReportedVolumes.StateOf(transaction, volume);
+        if (volume.IsUnconfirmed)
+        {
+            _unsettled.Add(volume.NodeId);
+            VolumeRecovery.Reconcile(transaction, volume, context);
+        }
+        else if (state is DataState.Present or DataState.Unknown)
+        {
+            HeldVolume? live =
+                state == DataState.Present ? transaction.GetNode(volume.NodeId)!.LiveVolume(volume.Name) : null;
+            volume.Write(transaction, live?.Identity ?? volume.Identity, isUnconfirmed: false, context);
+        }
+        else if (WasRemovedByUser(transaction, volume))
+        {
+            EndClaims(transaction, volume, context);
+        }
+        else
+        {
+            _unsettled.Add(volume.NodeId);
+            if (!volume.IsInTransit && VolumeSuccession.FindNode(transaction, volume) is { } successor)
+            {
+                volume.Reassign(transaction, successor, successor.LiveVolume(volume.Name)!.Identity, context);
+            }
+        }
+
+        // Other nodes' volumes with a newly known id are stale from now on.
+        VolumeIdentity identity = ClaimedVolume.Find(transaction, volume.NodeId, volume.Name)?.Identity ?? default;
+        if (identity.Id != volume.Identity.Id)
+        {
+            IEnumerable<NodeRecord> others = transaction.Nodes.Where(node => node.LiveVolume(volume.Name) is not null);
+            queue.Nodes.UnionWith(others.Select(static node => node.Id));
+        }
+    }
+
+    /// <summary>Only the managers remove a replicated volume, so a node's word does not count for one.</summary>
+    private static bool WasRemovedByUser(StoreView view, ClaimedVolume volume) =>
+        volume.Record is not ({ HasCopies: true } or { Move: not null } or { IsClosed: true })
+        && view.GetNode(volume.NodeId)?.EntryFor(volume.Name, volume.Identity) is { Kind: HeldVolumeKind.Removed } entry
+        && entry.Identity.Satisfies(volume.Identity);
+
+    private static void EndClaims(WorkingTransaction transaction, ClaimedVolume volume, ReconcileContext context)
+    {
+        // A task may have created the volume anew before the removal was reported.
+        HeldVolume? successor = transaction.GetNode(volume.NodeId)!.LiveVolume(volume.Name);
+        if (successor is not null)
+        {
+            volume.Write(transaction, successor.Identity, isUnconfirmed: false, context);
+            return;
+        }
+
+        foreach (VolumeClaim claim in volume.Claims)
+        {
+            context.Delete(claim);
+        }
+
+        // The record stays until the other nodes have done their duties.
+        if (volume.Record is { } record)
+        {
+            VolumeLoop.Save(transaction, record with { Identity = default }, context);
+        }
+    }
+
+    private bool RetireStaleVolumes(WorkingTransaction transaction, NodeRecord node, ReconcileContext context)
+    {
+        foreach (HeldVolume held in node.Description.HeldVolumes)
+        {
+            bool isUnclaimed =
+                held.Kind == HeldVolumeKind.Live && ClaimedVolume.Find(transaction, node.Id, held.Name) is null;
+            if (!isUnclaimed)
+            {
+                continue;
+            }
+
+            context.Examined(transaction.CountOf(Table.VolumeClaims));
+            if (StaleVolumes.FindOriginal(transaction, held) is not { } original)
+            {
+                continue;
+            }
+
+            if (!context.HasRoom(1))
+            {
+                return false;
+            }
+
+            _unsettled.Add(node.Id);
+            StaleVolumes.Retire(transaction, node, original, context);
+        }
+
+        return true;
+    }
+
+    private static bool ReplaceOutdatedTasks(WorkingTransaction transaction, NodeId id, ReconcileContext context)
+    {
+        IEnumerable<TaskRecord> tasks = transaction.TasksOfNode(id);
+        foreach (TaskRecord task in tasks.Where(static task => task.Status.State < TaskState.Starting).ToList())
+        {
+            context.Examined(1);
+            if (!VolumeExpectations.AreOutdated(transaction, task))
+            {
+                continue;
+            }
+
+            if (!context.HasRoom(TaskReplacement.Rows))
+            {
+                return false;
+            }
+
+            TaskReplacement.BeforeStart(transaction, task, $"the volumes of {task.Id} have changed", context);
+        }
+
+        return true;
+    }
+}

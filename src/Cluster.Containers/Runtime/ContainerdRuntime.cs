@@ -63,19 +63,16 @@ internal sealed partial class ContainerdRuntime(
     public Task<int> StartAsync(TaskId taskId, CancellationToken ct) => GuardAsync("start a container", async () =>
     {
         string id = taskId.ToString();
-        Process process = await tasks.GetAsync(id, ct)
+
+        // While a snapshot of its volume pauses a prepared container, it neither looks prepared nor starts.
+        Process process = await cgroups.Gate.StartAsync(id, () => tasks.GetAsync(id, ct), ct)
             ?? throw new RuntimeException("the prepared container is gone: it must be prepared again", IsTemporary: false);
         if (process.Status == Status.Unknown) throw new RuntimeException("the container's shim does not respond", IsTemporary: true);
         if (process.Status != Status.Created) return (int)process.Pid;
         await _starts.WaitAsync(ct);
         try
         {
-            uint pid = 0;
-            await ContainerTimeout.StartAsync(async token =>
-            {
-                using GraceCancellation lingering = new(timeProvider, token);
-                pid = (await client.Tasks.StartAsync(new StartRequest { ContainerId = id }, cancellationToken: lingering.Token)).Pid;
-            }, timeProvider, ct);
+            uint pid = await cgroups.Gate.StartAsync(id, () => StartProcessAsync(id, ct), ct);
             streams.Started(taskId);
             cgroups.SumReservations();
             return (int)pid;
@@ -85,6 +82,17 @@ internal sealed partial class ContainerdRuntime(
             _starts.Release();
         }
     }, ct);
+
+    private async Task<uint> StartProcessAsync(string id, CancellationToken ct)
+    {
+        uint pid = 0;
+        await ContainerTimeout.StartAsync(async token =>
+        {
+            using GraceCancellation lingering = new(timeProvider, token);
+            pid = (await client.Tasks.StartAsync(new StartRequest { ContainerId = id }, cancellationToken: lingering.Token)).Pid;
+        }, timeProvider, ct);
+        return pid;
+    }
 
     /// <summary>Keeps waiting while containerd restarts.</summary>
     public async Task<ContainerExit> WaitAsync(TaskId taskId, CancellationToken ct)

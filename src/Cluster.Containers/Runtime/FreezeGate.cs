@@ -1,8 +1,8 @@
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Keeps the pauses for snapshots apart from the starts of health checks and execs, which runc refuses in a frozen
-/// container. Thread-safe.
+/// Keeps the pauses for snapshots apart from the starts of containers, health checks and execs, which runc refuses in a
+/// frozen container. Thread-safe.
 /// </summary>
 internal sealed class FreezeGate
 {

@@ -20,7 +20,7 @@ internal static class FailoverRules
 
     /// <summary>Whether a replica lacks far more than its interval allows for.</summary>
     /// <param name="writtenUntil">When the primary could still write, by the primary's clock.</param>
-    public static bool IsStale(VolumeRecord volume, VolumeCopy replica, ClusterTime writtenUntil) =>
+    public static bool IsTooOld(VolumeRecord volume, VolumeCopy replica, ClusterTime writtenUntil) =>
         writtenUntil > replica.TakenAt + (2 * volume.Policy.Every) + ToleratedLag;
 
     /// <summary>Says why a user must allow the failover to this replica, or returns null.</summary>
@@ -28,7 +28,7 @@ internal static class FailoverRules
     public static string? FindStaleness(VolumeRecord volume, VolumeCopy replica, string target)
     {
         bool isAccepted = !volume.WantedNode.IsNone;
-        if (isAccepted || replica.Stamp == volume.FinalSnapshot || !IsStale(volume, replica, volume.ActiveAt))
+        if (isAccepted || replica.Stamp == volume.FinalSnapshot || !IsTooOld(volume, replica, volume.ActiveAt))
         {
             return null;
         }

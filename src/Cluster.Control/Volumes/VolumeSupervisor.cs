@@ -94,8 +94,8 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         bool isDue = now > volume.ActiveAt + StoredEvery;
         bool isNews = volume.Holders
             .Select(holder => StatusOf(volume.Id, holder.NodeId)?.Copy ?? holder.Copy).OfType<VolumeCopy>()
-            .Where(replica => FailoverRules.IsStale(volume, replica, now))
-            .Any(replica => isDue || !FailoverRules.IsStale(volume, replica, volume.ActiveAt));
+            .Where(replica => FailoverRules.IsTooOld(volume, replica, now))
+            .Any(replica => isDue || !FailoverRules.IsTooOld(volume, replica, volume.ActiveAt));
         return volume with { FinalSnapshot = status.FinalSnapshot, ActiveAt = isNews ? now : volume.ActiveAt };
     }
 

@@ -69,7 +69,7 @@ public sealed record VolumeRecord
     public CopyStamp FinalSnapshot { get; init; }
 
     /// <summary>
-    /// A time, by the primary's clock, at which the primary held a lease. Written only while a replica is stale and
+    /// A time, by the primary's clock, at which the primary held a lease. Written only while a replica is too old to promote, and
     /// when the primary is lost, so it may be long ago or none.
     /// </summary>
     public ClusterTime ActiveAt { get; init; }

@@ -29,7 +29,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
             if (transaction.GetVolume(status.Id) is not { } before || VolumeDuties.Of(before, node) is not { } duty)
                 continue;
             if (!_volumes.TryGetValue(status.Id, out Heard? heard))
-                _volumes[status.Id] = heard = new(new(ledSince ?? transaction.Now, PrimaryLease.LongestOf(transaction, before)));
+                _volumes[status.Id] = heard = new(new(ledSince ?? transaction.Now, PrimaryLease.LongestOf(transaction, before)), transaction.Now);
             bool isCurrent = status.Epoch == duty.Epoch && status.Duty == duty.Duty;
             if (isCurrent) heard.Statuses[node] = status;
             if (isCurrent) heard.Replicas.Hear(transaction, before, node, status);
@@ -186,7 +186,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         : stored.Length > 0 ? stored
         : TextRules.Printable(status.Error[..Math.Min(MaxError, status.Error.Length)]);
 
-    private sealed class Heard(PrimaryLease lease)
+    private sealed class Heard(PrimaryLease lease, ClusterTime now)
     {
         public PrimaryLease Lease => lease;
 

@@ -135,6 +135,13 @@ groups:
 
   - name: volumes
     rules:
+      - alert: ClusterVolumeDataMissing
+        expr: max by (volume, service) (cluster_volume_data_missing and on (instance) cluster_raft_is_leader == 1) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The data of service {{ $labels.service }} in volume {{ $labels.volume }} is missing
+          description: "'cluster explain {{ $labels.service }}' shows how to recover it."
       - alert: ClusterVolumeReplicaStale
         expr: max by (volume, node, replica) (cluster_volume_replica_stale) == 1
         for: 5m
@@ -153,8 +160,8 @@ groups:
         expr: time() - max by (volume, node) (cluster_volume_last_failover_timestamp_seconds > 0) < 3600
         labels: {severity: warning}
         annotations:
-          summary: Volume {{ $labels.volume }} has failed over, and lacks its last writes
-          description: "'cluster volume inspect --node {{ $labels.node }} {{ $labels.volume }}' shows which, and where they are kept."
+          summary: Volume {{ $labels.volume }} has failed over to {{ $labels.node }}
+          description: "'cluster volume inspect --node {{ $labels.node }} {{ $labels.volume }}' shows whether writes were lost."
       - alert: ClusterVolumePoolNearlyFull
         expr: cluster_volume_pool_free_bytes < 0.1 * cluster_volume_pool_size_bytes
         for: 5m

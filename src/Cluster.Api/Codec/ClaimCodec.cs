@@ -57,6 +57,7 @@ internal static class ClaimCodec
         proto.NodeId = claim.NodeId.ToString();
         proto.SinceTicks = claim.Since.Ticks;
         proto.FormerNode = claim.FormerNode;
+        proto.MissingOn = claim.MissingOn;
         proto.Identity = claim.Identity.ToProto();
         proto.Unconfirmed = claim.IsUnconfirmed;
         return proto;
@@ -68,6 +69,7 @@ internal static class ClaimCodec
     {
         Identity = proto.Identity.ToModel(),
         IsUnconfirmed = proto.Unconfirmed,
+        MissingOn = proto.MissingOn,
     };
 
     public static Storage.VolumeClaim KeyToProto(VolumeClaimKey key) =>

@@ -16,6 +16,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
 
     private NodeHeartbeats? _liveness;
     private ClockSkews _skews = new();
+    private Volumes.MissingDataMonitor _missingData = new();
 
     /// <summary>
     /// What this leadership has heard of volumes. Commands run only on a leader, so they may always use it.
@@ -25,6 +26,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     public void LeadershipChanged(bool leads, StoreView committed, ClusterTime now)
     {
         (_liveness, _skews, Volumes) = (null, new(), new(now));
+        _missingData = new();
         if (!leads) return;
         _liveness = new NodeHeartbeats(PeriodOf(committed));
         _liveness.Begin(committed, now);
@@ -40,7 +42,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         }
     }
 
-    /// <summary>Marks silent nodes as down. Must be called several times in each heartbeat period.</summary>
+    /// <summary>Marks silent nodes as down, and data as missing. Must be called several times in each heartbeat period.</summary>
     public void Tick(StoreView committed, ClusterTime now)
     {
         if (_liveness is null) return;
@@ -51,6 +53,9 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
             warn($"These nodes sent no heartbeat, and are marked as down: {names}");
             submit("liveness", tx => MarkDown(tx, silent));
         }
+
+        if (_missingData.Scan(committed, now) is { Length: > 0 } claims)
+            submit("volumes", tx => Control.Volumes.MissingDataMonitor.Mark(tx, claims));
     }
 
     /// <summary>Under heavy write load this may run late, so it checks liveness again.</summary>

@@ -75,6 +75,12 @@ internal sealed class ReplicaMonitor(ClusterTime since)
             return Stale(health, holder.Error);
         }
 
+        // Nodes do not report snapshots that have failed their checksums.
+        if (age is null && holder.Copy is not null)
+        {
+            return Stale(health, "its data is damaged or gone");
+        }
+
         if (age is null)
         {
             return health with { State = ReplicaState.Syncing };

@@ -26,21 +26,13 @@ internal sealed class WatchEvents
     {
         foreach (Change change in batch.Changes)
         {
-            if (_withVolumes && OfReplica(change) is { } ofReplica) yield return ofReplica;
+            if (_withVolumes && VolumeWatchEvents.Of(change, batch.Time) is { } news) yield return new() { Volume = news };
             if (!Wants(change.Row) || (IsBookkeeping(change) && !IsNameGone(batch, change))) continue;
             WatchEvent watchEvent = new() { Deleted = change.IsDeletion || change.Row is SecretRecord { IsReplaced: true } };
             SetObject(watchEvent, change.Row);
             if (_withPrevious && Previous(batch, change) is { } before) SetPrevious(watchEvent, before);
             yield return watchEvent;
         }
-    }
-
-    /// <summary>Presents a replica that became stale or recovered as its volume's event, which all watchers know.</summary>
-    private static WatchEvent? OfReplica(Change change)
-    {
-        if (change.After is not Model.Volumes.VolumeRecord { ReplicaEvent: { } news } volume) return null;
-        if (news == (change.Before as Model.Volumes.VolumeRecord)?.ReplicaEvent) return null;
-        return new() { Volume = (volume with { Event = news }).ToProto() };
     }
 
     private bool Wants(object row) => row switch

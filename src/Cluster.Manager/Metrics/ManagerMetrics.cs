@@ -46,6 +46,7 @@ internal sealed class ManagerMetrics(
         JobMetrics.Write(text, committed, time);
         VolumeMetrics.WriteReplicas(text, volumes);
         VolumeMetrics.WriteFailovers(text, committed, failovers);
+        VolumeMetrics.WriteMissingData(text, committed);
     }
 
     /// <summary>Runs on the event loop.</summary>

@@ -5,7 +5,7 @@ using Cluster.Store;
 
 namespace Cluster.Manager.Metrics;
 
-/// <summary>Metrics of replicated volumes. A volume is identified by its name and the node of its primary.</summary>
+/// <summary>Metrics of local volumes. A replicated one is identified by its name and the node of its primary.</summary>
 internal static class VolumeMetrics
 {
     /// <summary>Returns the records that have metrics. Two nodes of one name must not give two equal series.</summary>
@@ -76,8 +76,19 @@ internal static class VolumeMetrics
         );
     }
 
+    public static void WriteMissingData(MetricsText text, StoreView committed) =>
+        text.Gauge(
+            "cluster_volume_data_missing",
+            "Number of a service's slots whose data in a volume is missing, older or different.",
+            from claim in committed.VolumeClaims
+            where committed.FindServiceByName(claim.Key.Service) is not null
+            group claim by (claim.Key.Volume, claim.Key.Service) into slots
+            let missing = slots.Count(static one => one.MissingOn.Length > 0)
+            select new Sample(missing, ("volume", slots.Key.Volume), ("service", slots.Key.Service))
+        );
+
     private static double LostSeconds(VolumeLoss? loss) =>
-        loss is null ? 0 : Math.Max(0, (loss.Until - loss.From).TotalSeconds);
+        loss is null or { IsNothingLost: true } ? 0 : Math.Max(0, (loss.Until - loss.From).TotalSeconds);
 
     private static (string Name, string Value)[] LabelsOf(VolumeRecord volume) =>
         [("volume", volume.Name), ("node", volume.NodeName)];

@@ -18,6 +18,12 @@ public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime 
 
     /// <summary>Whether the cluster was recovered from an older state, so that the data may be elsewhere by now.</summary>
     public bool IsUnconfirmed { get; init; }
+
+    /// <summary>
+    /// The name of the node that should have the data and does not, or empty. It follows the nodes' reports with a delay,
+    /// and serves only events and metrics. Stored from <see cref="FeatureLevels.Third"/> on.
+    /// </summary>
+    public string MissingOn { get; init; } = "";
 }
 
 /// <param name="Service">The service's name.</param>

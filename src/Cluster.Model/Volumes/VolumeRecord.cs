@@ -246,5 +246,6 @@ public sealed record VolumeEvent(string Action, string Message, ClusterTime At)
     public const string Moving = "move", Moved = "moved", Failed = "move-failed", Blocked = "blocked";
     public const string Failover = "failover", Kept = "kept";
     public const string Stale = "replica-stale", Recovered = "replica-recovered";
+    public const string DataMissing = "data-missing", DataResolved = "data-resolved";
     public const string Adopted = "adopted", Superseded = "superseded";
 }

@@ -63,7 +63,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
             await OpenAsync(browser, "Services", Name, ct);
             await browser.TypeAsync("//input[@name='replicas']", "2", ct);
             await browser.ActAsync(["//main//button[.='Scale']"], $"//dialog[contains(., 'The data in {Name} will split')]", ct);
-            Assert.Equal(1, (await lab.ServicesAsync(ct)).Single(service => service.Name == Name).Replicas);
+            Assert.Single(await lab.TasksAsync(Name, ct));
             await browser.ClickAsync("//dialog//button[.='Cancel']", ct);
             await ConfirmAsync(browser, "Scale", "//*[@class='meter tasks'][.='2/2']", ct);
         }

@@ -160,7 +160,7 @@ tests:
           - exp_labels: {severity: warning, service: import}
             exp_annotations: {summary: Job import has been due for 3h 10m 0s without a successful run}
 
-  - name: a volume that has failed over and lost its replica, beside a healthy one, and a pool that fills up
+  - name: a volume that has failed over and lost its replica, beside a healthy one, missing data, and a pool that fills up
     interval: 1m
     input_series:
       - {series: 'cluster_raft_is_leader{instance="m1"}', values: 1x70}
@@ -174,7 +174,16 @@ tests:
       - {series: 'cluster_volume_last_failover_timestamp_seconds{instance="m1",volume="files",node="w1"}', values: 0x70}
       - {series: 'cluster_volume_pool_size_bytes{instance="w1"}', values: 100e9x70}
       - {series: 'cluster_volume_pool_free_bytes{instance="w1"}', values: 20e9x10 5e9x59}
+      - {series: 'cluster_volume_data_missing{instance="m1",volume="mail",service="imap"}', values: 0x10 1x59}
     alert_rule_test:
+      - {eval_time: 10m, alertname: ClusterVolumeDataMissing}
+      - eval_time: 13m
+        alertname: ClusterVolumeDataMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, volume: mail, service: imap}
+            exp_annotations:
+              summary: The data of service imap in volume mail is missing
+              description: "'cluster explain imap' shows how to recover it."
       - eval_time: 12m
         alertname: ClusterVolumeReplicaStale
         exp_alerts:
@@ -189,8 +198,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, volume: db, node: w1}
             exp_annotations:
-              summary: Volume db has failed over, and lacks its last writes
-              description: "'cluster volume inspect --node w1 db' shows which, and where they are kept."
+              summary: Volume db has failed over to w1
+              description: "'cluster volume inspect --node w1 db' shows whether writes were lost."
       - {eval_time: 65m, alertname: ClusterVolumeFailedOver}
       - {eval_time: 10m, alertname: ClusterVolumePoolNearlyFull}
       - eval_time: 20m

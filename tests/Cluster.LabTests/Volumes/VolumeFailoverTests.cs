@@ -58,6 +58,9 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
             Assert.Equal(Manager, await database.HostAsync(ct));
             int[] missing = await ReplicaChecks.CheckLossAsync(database, explanation, ct);
             output.WriteLine($"{missing.Length} rows are missing:\n{explanation}");
+            Metrics.Scrape metrics = await Metrics.Scrape.ReadAsync(lab, Manager, ct);
+            string labels = $$"""{volume="{{CopiedDatabase.Name}}",node="{{Manager}}"}""";
+            Assert.Equal(1, metrics["cluster_volume_failovers_total" + labels]);
 
             await lab.RebootAsync(Worker, ct);
             await CheckSnapshotAsync(lab, database, missing, ct);

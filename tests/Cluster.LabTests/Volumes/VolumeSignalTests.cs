@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Volumes;
 
-/// <summary>Lists, metrics and events agree on the state of a replicated volume.</summary>
+/// <summary>Lists, metrics and events agree on the state of a volume.</summary>
 [Collection(VolumeLabCollection.Name)]
 public sealed class VolumeSignalTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
@@ -47,6 +47,40 @@ public sealed class VolumeSignalTests(TwoMachinesFixture fixture, ITestOutputHel
 
                 await OkAsync(lab, $"service rm --wait {Name}", ct);
                 await OkAsync(lab, $"volume rm {Name}", ct);
+            },
+            more: Eventually.Patience
+        );
+
+    [Fact]
+    public Task Data_that_vanishes_from_its_node_is_reported_until_it_is_back() =>
+        fixture.RunAsync(
+            output,
+            async (lab, ct) =>
+            {
+                const string Plain = "vanishing";
+                const string Missing = $"cluster_volume_data_missing{{volume=\"{Plain}\",service=\"{Plain}\"}}";
+                string onManager = $"--constraint node.hostname=={Manager}";
+                await OkAsync(
+                    lab,
+                    $"service create --name {Plain} {onManager} --mount source={Plain},target=/data lab/web:1",
+                    ct
+                );
+                await OkAsync(lab, $"service scale {Plain}=0", ct);
+                CommandResult path = await lab.ClusterAsync(["volume", "inspect", "-f", "{{.Mountpoint}}", Plain], ct);
+                string directory = Path.GetDirectoryName(path.OrThrow().Output.Trim())!;
+                Assert.EndsWith($"/volumes/{Plain}", directory, StringComparison.Ordinal);
+                string aside = Path.GetFullPath($"{directory}/../../aside");
+
+                (await lab.ExecuteAsync(Manager, ["mv", directory, aside], ct)).OrThrow();
+                await HasEventAsync(lab, $"state=data-missing, message=lacks the data of {Plain}.1", ct);
+                Assert.Equal(1, (await Scrape.ReadAsync(lab, Manager, ct))[Missing]);
+
+                (await lab.ExecuteAsync(Manager, ["mv", aside, directory], ct)).OrThrow();
+                await HasEventAsync(lab, $"is available to {Plain}.1 again", ct);
+                Assert.Equal(0, (await Scrape.ReadAsync(lab, Manager, ct))[Missing]);
+
+                await OkAsync(lab, $"service rm --wait {Plain}", ct);
+                await OkAsync(lab, $"volume rm {Plain}", ct);
             },
             more: Eventually.Patience
         );

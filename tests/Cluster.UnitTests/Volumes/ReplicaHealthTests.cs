@@ -65,6 +65,22 @@ public sealed class ReplicaHealthTests
     }
 
     [Fact]
+    public void A_replica_without_a_sound_snapshot_is_stale_until_it_has_a_new_one()
+    {
+        Replication replication = new();
+        replication.Run(20);
+        replication.IsTransferring = false;
+        replication.Received = null;
+        replication.Run(1);
+        Assert.Equal("its data is damaged or gone", Assert.Single(replication.Health.Replicas).Reason);
+
+        replication.IsTransferring = true;
+        replication.Run(2);
+        Assert.Equal(2, replication.Health.CurrentCopies);
+        Assert.Equal(2, replication.Events.Count);
+    }
+
+    [Fact]
     public void A_replica_on_a_node_that_is_down_is_stale_until_it_is_replaced()
     {
         Replication replication = new();

@@ -142,7 +142,9 @@ function copiesOf(managed) {
 
 /** One line for each scheduled job that backs up the volume, alone or with the whole cluster. */
 function backupsOf(volume, backupJobs) {
-  const jobs = backupJobs.filter(({backup}) => backup.kind === 'cluster' ? !volume.storage : backup.volume === volume.name);
+  const isInClusterBackups = !volume.storage && volume.services.length > 0;
+  const jobs = backupJobs.filter(
+    ({backup}) => backup.kind === 'cluster' ? isInClusterBackups : backup.volume === volume.name);
   if (jobs.length === 0) return quiet(t('not scheduled'));
   return lines(jobs.map(({id, name, backup, job: {lastSuccess, isFailing}}) => {
     // A cluster backup cannot have a volume that was created after it.

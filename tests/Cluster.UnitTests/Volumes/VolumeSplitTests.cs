@@ -44,7 +44,10 @@ public sealed class VolumeSplitTests : IAsyncLifetime
     [InlineData("", false)]
     [InlineData("share", false)]
     public void Only_a_volume_that_all_replicas_name_splits(string source, bool splits) =>
-        Assert.Equal(splits, VolumeSplit.Find(Database(replicas: 2, Data with { Source = source }), ["share"]).Any());
+        Assert.Equal(
+            splits,
+            VolumeSplit.Find(Database(replicas: 2, Data with { Source = source }), ["share"]).Count > 0
+        );
 
     [Fact]
     public void Other_mounts_and_modes_do_not_split()

@@ -119,7 +119,7 @@ public sealed class ContainerEngine : IDisposable
     /// </summary>
     public Func<IEnumerable<ContainerNeeds>> Needs { internal get; set; } = static () => [];
 
-    /// <summary>Raised when a volume is added to <see cref="VolumesOfServices"/>.</summary>
+    /// <summary>Raised when a named volume appears, disappears or gets another identity.</summary>
     public event Action? VolumesChanged
     {
         add => _volumes.Changed += value;

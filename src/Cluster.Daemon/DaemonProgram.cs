@@ -125,11 +125,13 @@ internal static partial class DaemonProgram
             node,
             roles,
             [
-                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(volumes.Store, containers), StandaloneContainers.Bind(containers),
+                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(volumes.Store, containers, volumes.Services),
+                StandaloneContainers.Bind(containers),
                 StandaloneContainers.BindNetworks(containers), BuildServices.Bind(BuildEngine.Create(engine, time), containers),
                 new VolumeRequests(volumes.Store, volumes.Snapshots, containers).Bind(),
             ],
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), time, loggers);
+        volumes.Services.IsInCluster = () => host.IsInCluster;
 
         DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket, roles, time, loggers);
         DashboardServers dashboard = new(node.LocalSocketPath, roles, time, loggers);

@@ -51,6 +51,9 @@ public sealed partial class NodeHost
         });
     }
 
+    /// <summary>Whether this machine is a node, even one that is locked or cannot start. Thread-safe.</summary>
+    public bool IsInCluster => _lifecycle.Status.State != LifecycleState.Inactive;
+
     /// <summary>
     /// Runs until it is cancelled, or throws when the manager role fails. The roles then stop, and containers keep
     /// running.

@@ -29,6 +29,7 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
             withSize ? SizeOf(volume) : null)
         {
             Settings = SettingsOf(volume),
+            Identity = IdentityOf(volume),
         };
     }
 
@@ -48,10 +49,11 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
             throw new RuntimeException($"volume {name} is in use by {string.Join(", ", users)}: remove its service first", IsTemporary: false);
     }
 
-    public async Task<IReadOnlyList<string>> PruneAsync(Func<Labels, bool> isMeant, CancellationToken ct)
+    public async Task<IReadOnlyList<string>> PruneAsync(Func<string, Labels, bool> isMeant, CancellationToken ct)
     {
         List<string> removed = [];
-        foreach (DirectoryInfo volume in All().Where(volume => isMeant(SettingsOf(volume).Labels) && Snapshots?.HasAny(volume.Name) != true).ToList())
+        IEnumerable<DirectoryInfo> meant = All().Where(volume => isMeant(NameOf(volume), SettingsOf(volume).Labels));
+        foreach (DirectoryInfo volume in meant.Where(volume => Snapshots?.HasAny(volume.Name) != true).ToList())
             if ((await store.RemoveAsync(volume.Name, path => UsersAsync(path, ct), ct)).Count == 0) removed.Add(NameOf(volume));
         return removed;
     }
@@ -66,6 +68,18 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
 
     private VolumeSettings SettingsOf(DirectoryInfo volume) =>
         VolumeStore.IsName(volume.Name) ? store.SettingsOf(volume.Name) : new VolumeSettings(AnonymousVolume.Labels, null);
+
+    private VolumeIdentity IdentityOf(DirectoryInfo volume)
+    {
+        try
+        {
+            return AnonymousVolume.Is(SettingsOf(volume).Labels) ? default : store.IdentityOf(volume.Name).Identity;
+        }
+        catch (IOException)
+        {
+            return default; // on a full disk, users need the list to make room
+        }
+    }
 
     private async Task<IReadOnlyList<string>> UsersAsync(string path, CancellationToken ct)
     {

@@ -1,4 +1,6 @@
 using Cluster.Containers.Volumes;
+using Cluster.Model.Objects;
+using Cluster.Model.Volumes;
 using Cluster.Volumes.Backups;
 using Cluster.Volumes.Fencing;
 using Cluster.Volumes.Pool;
@@ -17,6 +19,7 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     private readonly VolumeWatchdog _watchdog;
     private readonly VolumePool _pool;
     private readonly VolumeSnapshots _snapshots;
+    private readonly VolumeInventory _inventory;
 
     public VolumeEngine(ContainerEngine containers, TimeProvider timeProvider, ILoggerFactory loggers)
     {
@@ -35,6 +38,8 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
         );
         _snapshots.IsPinned = volume => containers.Needs().Any(need => need.Volumes.Contains(volume));
         _snapshots.Resume();
+        _inventory = new VolumeInventory(parts.Volumes, _snapshots);
+        Services = new ClusterServiceLookup(timeProvider);
 
         Store = new NamedVolumes(parts.Volumes, parts.Client, () => containers.Needs()) { Snapshots = _snapshots };
         Runtime = new VolumeRuntime(_snapshots, _watchdog, parts.Volumes.Has, parts.Images.EnsureAsync);
@@ -58,6 +63,19 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     {
         set => _snapshots.Source = value;
     }
+
+    /// <summary>Returns this node's duties for volumes, or null while they are not known.</summary>
+    public Func<IReadOnlyList<VolumeAssignment>?> Assignments
+    {
+        set => _snapshots.Assignments = value;
+    }
+
+    /// <summary>Tells which volumes the cluster's services name, so that they are not pruned.</summary>
+    public ClusterServiceLookup Services { get; }
+
+    /// <summary>Adds the identities of this node's volumes, replicas and recent removals.</summary>
+    public async Task<NodeDescription> DescribeAsync(NodeDescription description, CancellationToken ct) =>
+        (await _inventory.ListAsync(ct)).AddTo(description);
 
     /// <summary>Grows and cleans the pool until cancelled. It must run for as long as the container engine.</summary>
     public Task RunAsync(CancellationToken ct) => _snapshots.RunAsync(ct);

@@ -30,10 +30,14 @@ public sealed partial class AgentHost(AgentHostOptions options)
     private readonly Channel<LoopInput> _inputs = Channel.CreateBounded<LoopInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
     private readonly FinalSyncRunner _finalSync = new(options);
     private volatile SessionRunner? _sessions;
+    private volatile IReadOnlyList<Model.Volumes.VolumeAssignment>? _volumeAssignments;
     private volatile bool _isMovingVolumes;
 
     /// <summary>Whether this node is leaving, and a volume has yet to move away from it. Thread-safe.</summary>
     public bool IsMovingVolumes => _isMovingVolumes;
+
+    /// <summary>This node's duties for volumes. Null until a manager has confirmed them. Thread-safe.</summary>
+    public IReadOnlyList<Model.Volumes.VolumeAssignment>? VolumeAssignments => _volumeAssignments;
 
     /// <summary>The address of the manager that this node has a session with. Null if there is none.</summary>
     public string? ConnectedManager => _sessions?.Manager;
@@ -66,9 +70,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
         options.Insight?.Timelines.KeepOnly(file.Loaded.Statuses.Select(static stored => stored.TaskId));
         LogStarted(options.Logger, options.NodeId, file.Loaded.Statuses.Length, file.Loaded.Version);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        OperationRunner operations = new(options, PostAsync, stopping.Token);
-        VolumeRunner volumes = new(options, PostAsync, stopping.Token);
         SessionRunner sessions = new(options, PostAsync, HelloAsync, ListAssignedAsync);
+        OperationRunner operations = new(options, PostAsync, stopping.Token) { ReportNodeAsync = sessions.ReportNodeAsync };
+        VolumeRunner volumes = new(options, PostAsync, stopping.Token) { ReportNodeAsync = sessions.ReportNodeAsync };
         _sessions = sessions;
         List<Task> parts =
         [
@@ -180,6 +184,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
                 Take(core.Handle(happened, clock.Now()), changes, effects);
             }
 
+            _volumeAssignments = core.VolumeAssignments;
             await StoreAsync(file, changes, ct);
             options.Insight?.Timelines.Record(changes, effects);
             foreach (AgentEffect effect in effects)

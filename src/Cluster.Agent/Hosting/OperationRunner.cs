@@ -1,6 +1,7 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
+using Cluster.Model.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Hosting;
@@ -15,6 +16,9 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
     private readonly NetworkApplier _tables = new(options, stopping);
     private readonly List<TaskCompletionSource<IReadOnlyList<string>>> _comparisons = [];
     private Task _reconciling = Task.CompletedTask;
+
+    /// <summary>Queues a changed node description for the manager, ahead of whatever is reported later.</summary>
+    public required Func<CancellationToken, Task> ReportNodeAsync { private get; init; }
 
     public void Start(AgentEffect.StartOperation start)
     {
@@ -89,7 +93,14 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
                 NetworkSandbox network = await options.Networks.AttachAsync(prepare.Network, ct);
                 ContainerPlan plan = prepare.Plan.In(network);
                 plan = options.Csi?.Prepare(plan, prepare.Plan.CsiMounts) ?? plan;
-                return new OperationOutcome.Prepared(await options.Runtime.PrepareAsync(plan, ct));
+                HealthCheckConfig? health = await options.Runtime.PrepareAsync(plan, ct);
+
+                // The managers learn the identity of a new or arrived volume before the task can write to it.
+                if (plan.Container.Mounts.Any(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 }))
+                    await ReportNodeAsync(ct);
+                return new OperationOutcome.Prepared(health);
+            case TaskOperation.FindVolumes wanted:
+                return await Task.Run(() => FindVolumes(wanted.Names), ct).WaitAsync(ct);
             case TaskOperation.Start start:
                 int pid = await options.Runtime.StartAsync(taskId, ct);
                 return new OperationOutcome.Started(pid, await options.Networks.IsOpenAsync(taskId, start.Ports, ct));
@@ -121,6 +132,12 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         }
 
         return OperationOutcome.Succeeded.Instance;
+    }
+
+    private OperationOutcome FindVolumes(ValueList<string> names)
+    {
+        IEnumerable<HeldVolume> volumes = names.Select(name => new HeldVolume(name, options.Volumes?.Snapshots.IdentityOf(name) ?? default));
+        return new OperationOutcome.VolumesFound([.. volumes.Where(static volume => !volume.Identity.IsNone)]);
     }
 
     /// <summary>

@@ -26,6 +26,9 @@ internal sealed partial class SessionRunner(
     private volatile Live? _live;
     private readonly NodeStatusReporter _announcer = new();
     private readonly SemaphoreSlim _describing = new(0);
+
+    /// <summary>Keeps an older description from overtaking a newer one.</summary>
+    private readonly SemaphoreSlim _reporting = new(1, 1);
     private bool _hasLeft;
     private long _lastNumber;
 
@@ -37,13 +40,43 @@ internal sealed partial class SessionRunner(
     {
         while (!_hasLeft)
         {
-            NodeDescription description = await options.DescribeAsync(ct);
-            SessionHello presented = await hello(description, ct);
-            IDispatcherSession session = await options.Dispatcher.OpenAsync(presented, ct);
+            IDispatcherSession session = await options.Dispatcher.OpenAsync(PresentAsync, ct);
             await using (session)
             {
-                await CarryAsync(session, description, ct);
+                await CarryAsync(session, ct);
             }
+        }
+    }
+
+    /// <summary>Queues a node status update if the status differs from the last one sent. Thread-safe.</summary>
+    public async Task ReportNodeAsync(CancellationToken ct)
+    {
+        await _reporting.WaitAsync(ct);
+        try
+        {
+            if (_live is not { } live || _announcer.Next(await options.DescribeAsync(ct)) is not { } news) return;
+            LogNews(options.Logger, news.Leave);
+            Send(live.Number, news);
+        }
+        finally
+        {
+            _reporting.Release();
+        }
+    }
+
+    /// <summary>Describes the node anew for each attempt, since the managers act on the volumes in a hello.</summary>
+    private async Task<SessionHello> PresentAsync(CancellationToken ct)
+    {
+        await _reporting.WaitAsync(ct);
+        try
+        {
+            NodeDescription description = await options.DescribeAsync(ct);
+            _announcer.Begin(description);
+            return await hello(description, ct);
+        }
+        finally
+        {
+            _reporting.Release();
         }
     }
 
@@ -72,7 +105,7 @@ internal sealed partial class SessionRunner(
         if (_announcer.Depart(isIdle)) _describing.Release();
     }
 
-    private async Task CarryAsync(IDispatcherSession session, NodeDescription description, CancellationToken ct)
+    private async Task CarryAsync(IDispatcherSession session, CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Live live = new(++_lastNumber, session, Channel.CreateBounded<AgentMessage>(OutboundLimit), new TaskCompletionSource(
@@ -86,7 +119,6 @@ internal sealed partial class SessionRunner(
         };
         LoadReporter load = new(options, assigned, message => Send(live.Number, message));
         _live = live;
-        _announcer.Begin(description);
         LogOpened(options.Logger, session.Manager, session.Welcome.SessionId);
         await post(new AgentEvent.SessionOpened(live.Number, session.Welcome), ct);
         Task[] parts =
@@ -95,7 +127,7 @@ internal sealed partial class SessionRunner(
             GuardAsync(session.Manager, () => WriteAsync(live, ending.Token)),
             GuardAsync(session.Manager, () => ReadAsync(live, logs, commands, load, ending.Token)),
             GuardAsync(session.Manager, () => load.RunAsync(ending.Token)),
-            GuardAsync(session.Manager, () => WatchNodeAsync(live, ending.Token)),
+            GuardAsync(session.Manager, () => WatchNodeAsync(ending.Token)),
         ];
         await Task.WhenAny(parts);
         _live = null;
@@ -168,17 +200,12 @@ internal sealed partial class SessionRunner(
     }
 
     /// <summary>Sends a node status update whenever the status differs from the last one sent.</summary>
-    private async Task WatchNodeAsync(Live live, CancellationToken ct)
+    private async Task WatchNodeAsync(CancellationToken ct)
     {
         Task asked = _describing.WaitAsync(ct);
         while (!ct.IsCancellationRequested)
         {
-            if (_announcer.Next(await options.DescribeAsync(ct)) is { } news)
-            {
-                LogNews(options.Logger, news.Leave);
-                Send(live.Number, news);
-            }
-
+            await ReportNodeAsync(ct);
             await Task.WhenAny(asked, Task.Delay(options.DescribePeriod, options.TimeProvider, ct));
             if (asked.IsCompletedSuccessfully) asked = _describing.WaitAsync(ct);
         }

@@ -29,6 +29,9 @@ public sealed record ContainerPlan
     /// </summary>
     public ValueList<Mount> SharedMounts { get; init; } = [];
 
+    /// <summary>The data that the local volumes of these names must have. They are never created.</summary>
+    public ValueList<Model.Volumes.ExpectedVolume> ExpectedVolumes { get; init; } = [];
+
     public LogDriver? LogDriver { get; init; }
 
     /// <summary>The cluster volumes of type block, which the container gets as devices.</summary>

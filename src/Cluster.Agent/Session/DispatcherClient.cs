@@ -24,7 +24,10 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
     /// <summary>The managers that would be tried now.</summary>
     public ValueList<string> Managers => Ask(ring => ring.Addresses);
 
-    public async Task<IDispatcherSession> OpenAsync(SessionHello hello, CancellationToken ct)
+    /// <summary>Opens a session for a node whose description does not change.</summary>
+    public Task<IDispatcherSession> OpenAsync(SessionHello hello, CancellationToken ct) => OpenAsync(_ => Task.FromResult(hello), ct);
+
+    public async Task<IDispatcherSession> OpenAsync(Func<CancellationToken, Task<SessionHello>> helloAsync, CancellationToken ct)
     {
         TimeSpan delay = _openedAt is { } openedAt ? Ask(ring => ring.Ended(options.TimeProvider.GetElapsedTime(openedAt))) : TimeSpan.Zero;
         _openedAt = null;
@@ -32,6 +35,7 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
         {
             await Task.Delay(delay, options.TimeProvider, ct);
             string manager = Ask(ring => ring.Current);
+            SessionHello hello = await helloAsync(ct);
             try
             {
                 IDispatcherSession session = await TryOpenAsync(manager, hello, ct);

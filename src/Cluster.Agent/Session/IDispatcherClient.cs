@@ -6,9 +6,11 @@ public interface IDispatcherClient
     /// <summary>
     /// Tries the known managers in turn, with back-off, until one accepts this node or the token is cancelled.
     /// </summary>
+    /// <param name="helloAsync">Is called before each attempt.</param>
+    /// <param name="ct">Ends the attempts, and the session.</param>
     /// <exception cref="NodeRefusedException">The managers report that this node is not a member of the cluster;
     /// retrying is pointless.</exception>
-    Task<IDispatcherSession> OpenAsync(SessionHello hello, CancellationToken ct);
+    Task<IDispatcherSession> OpenAsync(Func<CancellationToken, Task<SessionHello>> helloAsync, CancellationToken ct);
 }
 
 /// <summary>A session that a manager has accepted. Disposing it ends the session.</summary>

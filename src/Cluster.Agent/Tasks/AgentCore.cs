@@ -25,6 +25,7 @@ public sealed class AgentCore
     private readonly TaskAdopter _adopter;
     private readonly NetworkReconciler _networks;
     private readonly VolumeController _volumes;
+    private IReadOnlyList<Model.Volumes.VolumeAssignment> _volumeAssignments = [];
 
     /// <param name="state">The stored state. If it was lost, it is empty, and the machine's containers are adopted as
     /// assignments arrive.</param>
@@ -35,7 +36,7 @@ public sealed class AgentCore
         _volumes = new VolumeController(options, _store, _step);
         _machine = new TaskController(options, _secrets, _store, _step) { Volumes = _volumes };
         _assignments = new AssignmentStore(state);
-        _volumes.Assign(_assignments.Volumes());
+        AssignVolumes();
         _adopter = new TaskAdopter(_store, _machine, state);
         _networks = new NetworkReconciler(_store, _machine, _step);
         foreach (StoredStatus stored in state.Statuses)
@@ -85,6 +86,9 @@ public sealed class AgentCore
 
     /// <summary>Whether a manager's digest has confirmed the assignments since this agent started.</summary>
     public bool IsVerified => _adopter.IsVerified;
+
+    /// <summary>This node's duties for volumes. Null unless <see cref="IsVerified"/>.</summary>
+    public IReadOnlyList<Model.Volumes.VolumeAssignment>? VolumeAssignments => IsVerified ? _volumeAssignments : null;
 
     /// <summary>Returns the hello for the next session.</summary>
     public SessionHello Hello(NodeDescription description) => new(
@@ -142,6 +146,12 @@ public sealed class AgentCore
         KeepSession(now);
         if (_volumes.TakeReport(_session.IsOpen && _machine.IsAdopted, now) is { } report) Send(report);
         return _step.Take();
+    }
+
+    private void AssignVolumes()
+    {
+        _volumeAssignments = _assignments.Volumes();
+        _volumes.Assign(_volumeAssignments);
     }
 
     private void EndSession()
@@ -231,7 +241,7 @@ public sealed class AgentCore
         foreach (AssignmentKey removed in change.Removed) _step.Persist(new AgentStateChange.RemoveItem(removed));
         foreach (PackedItem put in change.Put) _step.Persist(new AgentStateChange.PutItem(put));
         TakeSecrets(change);
-        if (change.HasOtherVolumes) _volumes.Assign(_assignments.Volumes());
+        if (change.HasOtherVolumes) AssignVolumes();
         if (change.HasOtherNetworks || !_areNetworksTold) TellNetworks();
         foreach (AssignmentKey removed in change.Removed.Where(key => key.Kind == AssignmentKind.Task)) _adopter.Leave(new TaskId(removed.Id), now);
         foreach (TaskAssignment task in change.Tasks) _adopter.Assign(task, _reporter, now);

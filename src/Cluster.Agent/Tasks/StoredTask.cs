@@ -78,6 +78,9 @@ internal sealed class StoredTask(TaskId id, TaskAssignment? assignment, TaskStat
     /// <summary>The names of the task's local volumes. Null until <see cref="VolumeController"/> needs them.</summary>
     public string[]? VolumeNames { get; set; }
 
+    /// <summary>The expected volumes that the node was just found to have. Valid for one preparation or start.</summary>
+    public ValueList<Model.Volumes.ExpectedVolume> VerifiedVolumes { get; set; } = [];
+
     /// <summary>The number of consecutive failures of the same operation.</summary>
     public int Failures { get; set; }
 

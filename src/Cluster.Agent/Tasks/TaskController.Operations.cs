@@ -30,11 +30,16 @@ internal sealed partial class TaskController
         if (task.Operation is not { } operation || operation.Id != operationId) return;
         task.Operation = null;
         LeaveGate(operation.Kind);
-        if (outcome is not OperationOutcome.Failed) task.Failures = 0;
+
+        // The volumes are checked before every attempt, which must not reset the back-off.
+        if (outcome is not (OperationOutcome.Failed or OperationOutcome.VolumesFound)) task.Failures = 0;
         switch (operation.Kind)
         {
             case TaskOperation.Prepare:
                 Prepared(task, outcome, now);
+                break;
+            case TaskOperation.FindVolumes:
+                VolumesFound(task, outcome, now);
                 break;
             case TaskOperation.Start:
                 Started(task, outcome, now);
@@ -62,6 +67,7 @@ internal sealed partial class TaskController
     private void Begin(StoredTask task, TaskOperation operation)
     {
         task.Operation = new RunningOperation(++_lastOperationId, operation);
+        task.VerifiedVolumes = [];
         switch (operation)
         {
             case TaskOperation.Prepare:

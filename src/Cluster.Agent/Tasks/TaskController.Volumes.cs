@@ -1,15 +1,20 @@
 using Cluster.Agent.Volumes;
+using Cluster.Model.Volumes;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Holds tasks back while their volumes are not ready, and stops them when the lease of a volume ends.
+/// Holds tasks back while their volumes are not ready or are not the assigned data, and stops them when the lease of a
+/// volume ends.
 /// </summary>
 internal sealed partial class TaskController
 {
     private const string LeaseEnded = "stopped to protect its volume";
     private const string MachineStopped = "stopped because the machine shut down";
+
+    /// <summary>How often a task that lacks its data looks for it again.</summary>
+    private static readonly TimeSpan DataPollPeriod = TimeSpan.FromSeconds(2);
 
     private readonly SortedSet<TaskId> _waitingForVolumes = [];
 
@@ -44,10 +49,38 @@ internal sealed partial class TaskController
 
     private bool WaitsForVolume(StoredTask task, ClusterTime now)
     {
-        if (Volumes.FindWait(task, now) is not var (volume, error)) return false;
+        if (Volumes.FindWait(task, now) is not var (volume, error)) return WaitsForData(task);
+        task.VerifiedVolumes = [];
         _waitingForVolumes.Add(task.Id);
         store.Explain(task, $"waiting for volume {volume}", error);
         return true;
+    }
+
+    /// <summary>Looks for the task's data, unless it was just found. A process that may run already is past that.</summary>
+    private bool WaitsForData(StoredTask task)
+    {
+        ValueList<ExpectedVolume> expected = task.Assignment!.Volumes;
+        if (expected.IsEmpty || expected == task.VerifiedVolumes || task.MayRun) return false;
+        Begin(task, new TaskOperation.FindVolumes([.. expected.Select(static volume => volume.Name)]));
+        return true;
+    }
+
+    private void VolumesFound(StoredTask task, OperationOutcome outcome, ClusterTime now)
+    {
+        if (task.IsEnding) return;
+        if (outcome is OperationOutcome.Failed failed) RetryLater(task, "checking the volumes", failed.Error, now);
+        if (outcome is not OperationOutcome.VolumesFound found) return;
+        foreach (ExpectedVolume expected in task.Assignment!.Volumes)
+        {
+            HeldVolume? held = found.Volumes.FirstOrDefault(volume => volume.Name == expected.Name);
+            if (VolumeProblems.Find(expected, held?.Identity) is not { } problem) continue;
+            store.Explain(task, $"waiting for volume {expected.Name}", problem);
+            task.NotBefore = now + DataPollPeriod;
+            _timers.Set(task.Id, task.NotBefore);
+            return;
+        }
+
+        task.VerifiedVolumes = task.Assignment.Volumes;
     }
 
     /// <summary>

@@ -67,7 +67,8 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
         if (task.IsTerminal) EndDraining(task);
         if (task.Operation is { } operation)
         {
-            bool isInTheWay = operation.Kind is TaskOperation.Prepare || (operation.Kind is TaskOperation.Start or TaskOperation.Wait && task.MayRun);
+            bool isInTheWay = operation.Kind is TaskOperation.Prepare or TaskOperation.FindVolumes
+                || (operation.Kind is TaskOperation.Start or TaskOperation.Wait && task.MayRun);
             if (task.IsEnding && isInTheWay && task.Drain is null) Cancel(task, operation);
             return;
         }

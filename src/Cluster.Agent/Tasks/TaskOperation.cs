@@ -1,5 +1,6 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Tasks;
 
@@ -13,6 +14,9 @@ public abstract record TaskOperation
     /// Attaches the network, then creates the container in it. Succeeds with <see cref="OperationOutcome.Prepared"/>.
     /// </summary>
     public sealed record Prepare(NetworkRequest Network, TaskPlan Plan) : TaskOperation;
+
+    /// <summary>Reads the identities of local volumes. Succeeds with <see cref="OperationOutcome.VolumesFound"/>.</summary>
+    public sealed record FindVolumes(ValueList<string> Names) : TaskOperation;
 
     /// <summary>Succeeds with <see cref="OperationOutcome.Started"/>.</summary>
     /// <param name="Ports">The task's host ports.</param>
@@ -61,6 +65,9 @@ public abstract record OperationOutcome
 
     /// <param name="IsOpen">See <see cref="INetworkDriver.IsOpenAsync"/>.</param>
     public sealed record Started(int Pid, bool IsOpen) : OperationOutcome;
+
+    /// <param name="Volumes">Those of the volumes that the node has.</param>
+    public sealed record VolumesFound(ValueList<HeldVolume> Volumes) : OperationOutcome;
 
     public sealed record Checked(HealthResult Result) : OperationOutcome;
 

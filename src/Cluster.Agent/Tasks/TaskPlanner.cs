@@ -36,6 +36,7 @@ internal static class TaskPlanner
         return new TaskPlan(task.TaskId, task.ServiceId, placeholders.TaskName, spec, task.Template.Resources, task.Template.LogDriver)
         {
             CsiMounts = task.CsiMounts,
+            ExpectedVolumes = task.Volumes,
         };
     }
 
@@ -102,6 +103,9 @@ public sealed record TaskPlan(
     /// <summary>The volumes behind the mounts of type cluster.</summary>
     public ValueList<Model.Csi.CsiMount> CsiMounts { get; init; } = [];
 
+    /// <summary>The data that the container's local volumes must have.</summary>
+    public ValueList<ExpectedVolume> ExpectedVolumes { get; init; } = [];
+
     public ContainerPlan In(NetworkSandbox network) => new()
     {
         TaskId = TaskId,
@@ -112,5 +116,6 @@ public sealed record TaskPlan(
         LogDriver = LogDriver,
         Network = network,
         Secrets = Secrets,
+        ExpectedVolumes = ExpectedVolumes,
     };
 }

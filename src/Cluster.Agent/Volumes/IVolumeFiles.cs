@@ -8,8 +8,10 @@ namespace Cluster.Agent.Volumes;
 /// </summary>
 public interface IVolumeFiles : IVolumeSnapshots
 {
-    /// <summary>Whether this node has managers, which direct the copies of volumes.</summary>
-    bool IsInCluster { get; }
+    /// <summary>
+    /// Whether a snapshot belongs to a replication or move that the managers direct, so that only they may remove it.
+    /// </summary>
+    bool IsManaged(string volume, string snapshot);
 
     /// <summary>Creates a new volume with the content of a snapshot.</summary>
     Task RestoreAsNewAsync(string volume, string snapshot, string newVolume, CancellationToken ct);

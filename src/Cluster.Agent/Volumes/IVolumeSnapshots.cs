@@ -1,4 +1,5 @@
 using Cluster.Agent.Runtime;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Volumes;
 
@@ -18,6 +19,9 @@ public interface IVolumeSnapshots
     /// </summary>
     string? Lack { get; }
 
+    /// <summary>Returns none if this node lacks the volume. Reads the disk.</summary>
+    VolumeIdentity IdentityOf(string volume);
+
     /// <summary>Creates the volume where snapshots are cheap, or moves an unused volume there.</summary>
     Task PrepareAsync(string volume, CancellationToken ct);
 
@@ -33,13 +37,26 @@ public interface IVolumeSnapshots
 
     /// <summary>
     /// Gives the volume the content of a snapshot, and creates it if necessary. No container may use it. The former
-    /// content becomes the snapshot <paramref name="keepAs"/>, or is deleted if that is null.
+    /// content becomes the snapshot <paramref name="keepAs"/>, or is deleted if that is null. This is a user's restore:
+    /// an existing volume keeps its id, a missing one takes the snapshot's, and the generation is raised.
     /// </summary>
     Task RestoreAsync(string volume, string name, string? keepAs, CancellationToken ct);
 
     /// <summary>
+    /// Like <see cref="RestoreAsync"/>, for a move or failover: the volume takes the snapshot's identity unchanged.
+    /// </summary>
+    /// <param name="volume">The volume.</param>
+    /// <param name="name">The snapshot.</param>
+    /// <param name="keepAs">The snapshot that keeps the former content.</param>
+    /// <param name="assumed">The identity of a snapshot that has none, as from an older release.</param>
+    /// <param name="nextGeneration">If not 0, the generation is raised to at least this at the first use.</param>
+    /// <param name="ct">Cancels the operation.</param>
+    Task RestoreReplicaAsync(
+        string volume, string name, string? keepAs, VolumeIdentity assumed, long nextGeneration, CancellationToken ct);
+
+    /// <summary>
     /// Removes an unused volume from this node, but not its snapshots. Its content becomes the snapshot
-    /// <paramref name="keepAs"/>, or is deleted if that is null.
+    /// <paramref name="keepAs"/>. Null means that a user has removed the volume: it is deleted, and leaves a tombstone.
     /// </summary>
     Task RetireAsync(string volume, string? keepAs, CancellationToken ct);
 
@@ -54,4 +71,7 @@ public sealed record VolumeSnapshot(string Volume, string Name, DateTimeOffset T
     /// snapshots are cheap. Such a snapshot is a good base for the next one, but no service can go on with it.
     /// </summary>
     public bool IsConsistent { get; init; } = true;
+
+    /// <summary>The volume's identity when the snapshot was taken. None if an older release took it.</summary>
+    public VolumeIdentity Identity { get; init; }
 }

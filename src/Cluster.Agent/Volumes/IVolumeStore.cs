@@ -19,9 +19,9 @@ public interface IVolumeStore
     Task RemoveAsync(string name, CancellationToken ct);
 
     /// <summary>Removes all unused volumes, and returns their names.</summary>
-    /// <param name="isMeant">Selects volumes by their labels; the others are kept.</param>
+    /// <param name="isMeant">Selects volumes by their name and labels; the others are kept.</param>
     /// <param name="ct">Cancels the operation.</param>
-    Task<IReadOnlyList<string>> PruneAsync(Func<Labels, bool> isMeant, CancellationToken ct);
+    Task<IReadOnlyList<string>> PruneAsync(Func<string, Labels, bool> isMeant, CancellationToken ct);
 }
 
 /// <param name="Name">The name that mounts use.</param>
@@ -32,6 +32,9 @@ public interface IVolumeStore
 public sealed record VolumeInfo(string Name, string Path, DateTimeOffset CreatedAt, IReadOnlyList<string> Containers, long? SizeBytes)
 {
     public VolumeSettings Settings { get; init; } = VolumeSettings.None;
+
+    /// <summary>None for an anonymous volume, or if it cannot be read.</summary>
+    public VolumeIdentity Identity { get; init; }
 }
 
 /// <summary>The settings that a volume was created with. They never change.</summary>

@@ -9,6 +9,15 @@ public sealed record VolumeOperation(VolumeAction Action, string Volume, string 
     /// <summary>The snapshot that keeps the content which is replaced or retired. Null deletes that content.</summary>
     public string? KeepAs { get; init; }
 
+    /// <summary>
+    /// For a restore, the identity of a snapshot that has none. Otherwise the operation fails unless the volume satisfies
+    /// this, because it may have been replaced since the last listing.
+    /// </summary>
+    public VolumeIdentity Identity { get; init; }
+
+    /// <summary>If not 0, the restored volume gets at least this generation when a container first uses it.</summary>
+    public long NextGeneration { get; init; }
+
     public NodeId Source { get; init; }
 
     /// <summary>Whether the snapshot is taken after the volume's tasks have stopped for a shutdown.</summary>
@@ -35,7 +44,11 @@ public enum VolumeAction
 /// <summary>What a node has of one volume.</summary>
 /// <param name="Exists">Whether it has the volume itself.</param>
 /// <param name="CanSnapshot">Whether it can take snapshots of prepared volumes that are in use.</param>
-public sealed record VolumeListing(bool Exists, bool CanSnapshot, IReadOnlyList<VolumeSnapshot> Snapshots);
+public sealed record VolumeListing(bool Exists, bool CanSnapshot, IReadOnlyList<VolumeSnapshot> Snapshots)
+{
+    /// <summary>The identity of the volume, if it exists.</summary>
+    public VolumeIdentity Identity { get; init; }
+}
 
 /// <summary>A task that the watchdog kills when the lease of its volumes ends.</summary>
 /// <param name="Report">The lease counts from the time at which the report of this number was sent. 0 keeps the end

@@ -26,8 +26,10 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
     {
         VolumeRequest request = VolumeRequest.Parser.ParseFrom(message.Span);
         (string volume, string? snapshot) = (request.Volume, request.Snapshot.Length > 0 ? request.Snapshot : null);
-        if (request.Action is V1.VolumeAction.Take or V1.VolumeAction.RemoveSnapshot
-            && VolumeSnapshotNames.IsCopy(request.Snapshot))
+        if (request.Action == V1.VolumeAction.RemoveSnapshot && files.IsManaged(volume, request.Snapshot))
+            throw new RuntimeException(
+                $"snapshot {snapshot} is reserved for copies and moves of volume {volume}: the managers remove it", IsTemporary: false);
+        if (request.Action == V1.VolumeAction.Take && VolumeSnapshotNames.IsCopy(request.Snapshot))
             throw new RuntimeException(
                 "snapshots whose names begin with copy- are reserved for copies and moves", IsTemporary: false);
         await (request.Action switch
@@ -85,7 +87,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
 
         // In a cluster, a copy may be all that is left of another node's volume.
         foreach (VolumeSnapshot snapshot in (await files.ListAsync(ct)).Where(one => one.Volume == volume))
-            if (!files.IsInCluster || !VolumeSnapshotNames.IsCopy(snapshot.Name))
+            if (!files.IsManaged(volume, snapshot.Name))
                 await files.RemoveAsync(volume, snapshot.Name, ct);
     }
 

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
+using Cluster.Model.Volumes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Agent.Volumes;
@@ -19,6 +21,12 @@ internal sealed partial class VolumeRunner(
 
     private readonly Dictionary<VolumeId, (CancellationTokenSource Ending, Task Work)> _running = [];
     private readonly Dictionary<long, TimeSpan> _sentAt = [];
+
+    /// <summary>What the node's description last had to say about the snapshots of each volume.</summary>
+    private readonly ConcurrentDictionary<VolumeId, ValueList<HeldVolume>> _replicas = [];
+
+    /// <summary>Queues a changed node description for the manager, ahead of whatever is reported later.</summary>
+    public required Func<CancellationToken, Task> ReportNodeAsync { private get; init; }
 
     private VolumeRuntime Runtime =>
         options.Volumes ?? throw new RuntimeException("this node cannot copy volumes", IsTemporary: false);
@@ -90,12 +98,20 @@ internal sealed partial class VolumeRunner(
         string? error = null;
         VolumeListing? listing = null;
         long began = options.TimeProvider.GetTimestamp();
-        await TryAsync(() => CallAsync(id, operation, ct));
+        await TryAsync(() =>
+        {
+            RequireIdentity(operation);
+            return CallAsync(id, operation, ct);
+        });
         await TryAsync(async () =>
         {
             IReadOnlyList<VolumeSnapshot> all = await Runtime.Snapshots.ListAsync(stopping);
             listing = new(Runtime.Exists(operation.Volume), Runtime.Snapshots.Lack is null,
-                [.. all.Where(one => one.Volume == operation.Volume)]);
+                [.. all.Where(one => one.Volume == operation.Volume)])
+            {
+                Identity = Runtime.Snapshots.IdentityOf(operation.Volume),
+            };
+            await ReportChangesAsync(id, operation, listing);
         });
         if (stopping.IsCancellationRequested) return;
         if (error is not null) LogFailed(options.Logger, operation.Action, operation.Volume, operation.Snapshot, error);
@@ -116,13 +132,31 @@ internal sealed partial class VolumeRunner(
         }
     }
 
+    private void RequireIdentity(VolumeOperation operation)
+    {
+        if (operation.Identity.IsNone || operation.Action == VolumeAction.Restore) return;
+        VolumeIdentity found = Runtime.Snapshots.IdentityOf(operation.Volume);
+        if (VolumeProblems.Find(new ExpectedVolume(operation.Volume, operation.Identity), found.IsNone ? null : found) is { } problem)
+            throw new RuntimeException(problem, IsTemporary: true);
+    }
+
+    /// <summary>The managers learn what the node holds before they learn that a duty is done.</summary>
+    private async Task ReportChangesAsync(VolumeId id, VolumeOperation operation, VolumeListing listing)
+    {
+        ValueList<HeldVolume> replicas = [.. new VolumeHoldings([], listing.Snapshots, []).Replicas()];
+        bool hasOtherReplicas = replicas != _replicas.GetValueOrDefault(id);
+        _replicas[id] = replicas;
+        if (hasOtherReplicas || operation.Action is VolumeAction.Prepare or VolumeAction.Restore or VolumeAction.Retire)
+            await ReportNodeAsync(stopping);
+    }
+
     private Task CallAsync(VolumeId id, VolumeOperation operation, CancellationToken ct) => operation.Action switch
     {
         VolumeAction.Prepare => Runtime.Snapshots.PrepareAsync(operation.Volume, ct),
         VolumeAction.Take => Runtime.Snapshots.TakeAsync(operation.Volume, operation.Snapshot, ct),
         VolumeAction.Fetch => FetchAsync(id, operation, ct),
-        VolumeAction.Restore =>
-            Runtime.Snapshots.RestoreAsync(operation.Volume, operation.Snapshot, operation.KeepAs, ct),
+        VolumeAction.Restore => Runtime.Snapshots.RestoreReplicaAsync(
+            operation.Volume, operation.Snapshot, operation.KeepAs, operation.Identity, operation.NextGeneration, ct),
         VolumeAction.Retire => Runtime.Snapshots.RetireAsync(operation.Volume, operation.KeepAs, ct),
         VolumeAction.Remove => Runtime.Snapshots.RemoveAsync(operation.Volume, operation.Snapshot, ct),
         VolumeAction.Pull => PullAsync(operation, ct),

@@ -13,10 +13,11 @@ public static class VolumeServices
 {
     /// <param name="volumes">The node's volume store.</param>
     /// <param name="containers">Owns the event stream, which also carries volume events.</param>
-    public static ServerServiceDefinition Bind(IVolumeStore volumes, Standalone.StandaloneContainers containers) =>
-        Api.V1.Volumes.BindService(new VolumeService(volumes, containers.Events));
+    /// <param name="services">Keeps the volumes of services from being pruned. Null if there can be no services.</param>
+    public static ServerServiceDefinition Bind(IVolumeStore volumes, Standalone.StandaloneContainers containers, IServiceLookup? services = null) =>
+        Api.V1.Volumes.BindService(new VolumeService(volumes, new VolumePruner(volumes, services), containers.Events));
 
-    private sealed class VolumeService(IVolumeStore volumes, LocalEvents events) : Api.V1.Volumes.VolumesBase
+    private sealed class VolumeService(IVolumeStore volumes, VolumePruner pruner, LocalEvents events) : Api.V1.Volumes.VolumesBase
     {
         public override Task<ListVolumesResponse> ListVolumes(ListVolumesRequest request, ServerCallContext context) => GuardAsync(async () =>
         {
@@ -44,18 +45,15 @@ public static class VolumeServices
 
         public override Task<PruneVolumesResponse> PruneVolumes(PruneVolumesRequest request, ServerCallContext context) => GuardAsync(async () =>
         {
-            IReadOnlyList<string> names = await volumes.PruneAsync(labels => IsMeant(request, labels), context.CancellationToken);
-            TellGone([.. names]);
-            return new PruneVolumesResponse { Names = { names } };
+            PruneVolumesResponse response = await pruner.PruneAsync(request, context.CancellationToken);
+            TellGone([.. response.Names]);
+            return response;
         });
 
         private void TellGone(params string[] names)
         {
             foreach (string name in names) events.Tell(ObjectEvent.OfVolume("destroy", name, Labels.Empty));
         }
-
-        private static bool IsMeant(PruneVolumesRequest request, Labels labels) =>
-            request.Labels.All(labels.Match) && !request.WithoutLabels.Any(labels.Match);
     }
 
     internal static Volume ToProto(VolumeInfo volume)
@@ -68,6 +66,7 @@ public static class VolumeServices
             Containers = { volume.Containers },
             Labels = { volume.Settings.Labels.Items },
             Storage = volume.Settings.Storage?.ToProto(),
+            Identity = volume.Identity.ToProto(),
         };
         if (volume.SizeBytes is { } size) proto.SizeBytes = size;
         return proto;

@@ -20,6 +20,9 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1), LongestRetry = TimeSpan.FromSeconds(15);
 
     private VolumeListing? _listing;
+
+    /// <summary>The assigned identity when the running operation began, and when the one that gave the listing did.</summary>
+    private VolumeIdentity _begunFor, _listedFor;
     private VolumeCopy[] _copies = [];
     private VolumeAdvice? _advice;
     private ValueList<string> _pulled = [];
@@ -78,9 +81,32 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private CopyStamp NextStamp => new(Assignment.Epoch, Newest.Epoch == Assignment.Epoch ? Newest.Number + 1 : 1);
 
     private VolumeCopy? Complete => Array.FindLast(_copies, copy => !copy.Stamp.IsDraft
-        && _listing!.Snapshots.Any(one => one.IsConsistent && one.Name == NameOf(copy.Stamp)));
+        && _listing!.Snapshots.Any(one => one.IsConsistent && one.Name == NameOf(copy.Stamp) && !IsOfOtherVolume(one)));
 
-    private bool IsMissing => Assignment.MustExist && _listing is { Exists: false };
+    /// <summary>Whether the primary has neither the assigned data nor the snapshot into which it has sealed it.</summary>
+    private bool IsMissing
+    {
+        get
+        {
+            bool needsData = Assignment.Duty is VolumeDuty.Write or VolumeDuty.Clean or VolumeDuty.Hold or VolumeDuty.Seal
+                or VolumeDuty.Return or VolumeDuty.Prepare;
+            if (!needsData || _listing is null || IsSealed) return false;
+            if (Assignment.MustExist && !_listing.Exists) return true;
+
+            // The managers may have learned of a higher generation after the listing was made.
+            return _isListed && !Holds(Assignment.Identity) && !Holds(_listedFor);
+        }
+    }
+
+    private bool IsSealed => Assignment.Duty is VolumeDuty.Seal or VolumeDuty.Hold or VolumeDuty.Return
+        && !Assignment.Snapshot.IsNone && Has(NameOf(Assignment.Snapshot));
+
+    private string Problem =>
+        VolumeProblems.Find(new(Assignment.Name, Assignment.Identity), _listing is { Exists: true } ? _listing.Identity : null) ?? "";
+
+    /// <summary>A move cannot go on without the data. A replicated volume that is in use fails over instead.</summary>
+    private bool IsStuck => IsMissing && (Assignment.Duty is VolumeDuty.Seal or VolumeDuty.Prepare
+        || (Assignment.Duty == VolumeDuty.Write && Assignment.Every == TimeSpan.Zero));
 
     private bool WantsPreparation => Assignment.Every > TimeSpan.Zero && !_isPrepared
         && _listing is { CanSnapshot: true };
@@ -111,7 +137,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     public string? FindWait(ClusterTime now)
     {
         bool isHome = Assignment.Duty == VolumeDuty.Write;
-        if (isHome && IsMissing) return "this node has lost the volume";
+        if (isHome && IsMissing) return Problem;
         bool isChanging = Operation is { Action: VolumeAction.Prepare or VolumeAction.Restore or VolumeAction.Retire };
         bool isUnready = isHome && Assignment.Every > TimeSpan.Zero
             && (_listing is null || (WantsPreparation && !_hasTriedToPrepare));
@@ -127,6 +153,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     {
         if (Operation is not null || NotBefore > now) return null;
         (Operation, Progress, NotBefore, _beganAt) = (Next(isInUse, now), default, default, now);
+        _begunFor = Assignment.Identity;
         if (Operation is null) _failures = 0;
         return Operation;
     }
@@ -172,17 +199,31 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
             ? CopyStamp.Parse(Assignment.Id, fetch.Snapshot) : default,
         FetchedBytes = Progress.Done,
         TotalBytes = Progress.Total,
-        Error = _failures >= Attempts && !(_needsRestart && Assignment.Duty == VolumeDuty.Write) ? _error : "",
+        Error = FindError(),
         HasLease = Lease is not null,
         IsMissing = Assignment.Duty == VolumeDuty.Retire ? !Has(Assignment.KeepAs) : IsMissing,
         NeedsRestart = _needsRestart && WantsPreparation,
     };
+
+    private string FindError()
+    {
+        if (IsStuck) return Problem;
+        return _failures >= Attempts && !(_needsRestart && Assignment.Duty == VolumeDuty.Write) ? _error : "";
+    }
+
+    private bool Holds(VolumeIdentity expected) =>
+        expected.IsNone || (_listing is { Exists: true } && _listing.Identity.Satisfies(expected));
+
+    /// <summary>After a user has adopted another volume, the replicas of the former one must not replace it.</summary>
+    private bool IsOfOtherVolume(VolumeSnapshot snapshot) =>
+        !snapshot.Identity.IsNone && !Assignment.Identity.IsNone && snapshot.Identity.Id != Assignment.Identity.Id;
 
     private void Take(VolumeListing? listing)
     {
         _isListed = listing is not null;
         if (listing is null) return;
         _listing = listing;
+        _listedFor = _begunFor;
         _isPrepared &= listing.Exists;
         _copies =
         [
@@ -194,9 +235,17 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 
     private VolumeOperation? Next(bool isInUse, ClusterTime now)
     {
-        if (!_isListed) return Do(VolumeAction.List);
+        if (!_isListed || _listedFor != Assignment.Identity) return Do(VolumeAction.List);
         VolumeAssignment duty = Assignment;
-        bool exists = _listing!.Exists, hasSnapshot = Has(NameOf(duty.Snapshot));
+        if (IsMissing)
+        {
+            // There is nothing to return, so the move can end. The data may still appear.
+            _isDone |= duty.Duty == VolumeDuty.Return;
+            return _advice is null ? null : Consumed(Do(VolumeAction.List));
+        }
+
+        bool isOwn = _listing!.Exists && Holds(duty.Identity);
+        bool exists = _listing.Exists, hasSnapshot = Has(NameOf(duty.Snapshot));
         if (duty.Duty == VolumeDuty.Write) return Write(now);
         if (duty.Duty == VolumeDuty.Follow) return Follow();
         if (duty.Duty == VolumeDuty.Hold || _isDone) return null;
@@ -204,16 +253,23 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         if (duty.IsClosed && isInUse) return null;
         VolumeOperation? next = duty.Duty switch
         {
-            VolumeDuty.Seal when exists => Do(VolumeAction.Retire) with { KeepAs = NameOf(duty.Snapshot) },
+            VolumeDuty.Seal when isOwn => DoOnOwn(VolumeAction.Retire) with { KeepAs = NameOf(duty.Snapshot) },
             VolumeDuty.Arrive or VolumeDuty.Return when hasSnapshot =>
-                Do(VolumeAction.Restore, duty.Snapshot) with { KeepAs = duty.KeepAs },
-            VolumeDuty.Prepare when WantsPreparation => Do(VolumeAction.Prepare),
+                Do(VolumeAction.Restore, duty.Snapshot) with
+                {
+                    KeepAs = duty.KeepAs,
+                    Identity = duty.Identity,
+
+                    // Leaders below feature level 3 send no generation, but the former primary's data is outdated anyway.
+                    NextGeneration = duty.Duty == VolumeDuty.Arrive ? Math.Max(duty.NextGeneration, 1) : 0,
+                },
+            VolumeDuty.Prepare when WantsPreparation => DoOnOwn(VolumeAction.Prepare),
             VolumeDuty.Retire when exists => Do(VolumeAction.Retire) with { KeepAs = duty.KeepAs },
 
             // The node had sealed the volume for a move when it was lost.
             VolumeDuty.Retire when duty.MustExist && !Has(duty.KeepAs) && Complete is { } last =>
                 Do(VolumeAction.Restore, last.Stamp),
-            VolumeDuty.Delete when exists => Do(VolumeAction.Retire),
+            VolumeDuty.Delete when isOwn => DoOnOwn(VolumeAction.Retire),
             VolumeDuty.Delete or VolumeDuty.Clean or VolumeDuty.Drop when _copies.Length > 0 =>
                 Do(VolumeAction.Remove, _copies[0].Stamp),
             _ => null,
@@ -224,15 +280,14 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 
     private VolumeOperation? Write(ClusterTime now)
     {
-        if (IsMissing) return _advice is null ? null : Consumed(Do(VolumeAction.List));
         if (!FinalSnapshot.IsNone) return null;
-        if (WantsFinalSnapshot) return Do(VolumeAction.Take, NextStamp) with { IsFinal = true };
+        if (WantsFinalSnapshot) return DoOnOwn(VolumeAction.Take, NextStamp) with { IsFinal = true };
         bool isWanted = _advice is { WantsSnapshot: true } && _advice.Newest == Newest;
-        if (WantsPreparation && !(_hasTriedToPrepare && isWanted && _advice!.IsUrgent)) return Do(VolumeAction.Prepare);
+        if (WantsPreparation && !(_hasTriedToPrepare && isWanted && _advice!.IsUrgent)) return DoOnOwn(VolumeAction.Prepare);
         if (Prune() is { } surplus) return surplus;
         bool isSound = _isPrepared && _listing!.CanSnapshot;
         if (!isWanted || !(_advice!.IsUrgent || (isSound && now >= _takenAt + Assignment.Every))) return null;
-        return Do(VolumeAction.Take, NextStamp with { IsDraft = !isSound });
+        return DoOnOwn(VolumeAction.Take, NextStamp with { IsDraft = !isSound });
     }
 
     private VolumeOperation? Follow()
@@ -255,6 +310,10 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 
     private VolumeOperation Do(VolumeAction action, CopyStamp stamp = default) =>
         new(action, Assignment.Name, stamp.IsNone ? "" : NameOf(stamp)) { Source = Assignment.Source };
+
+    /// <summary>Returns an operation that must not touch another volume of the same name.</summary>
+    private VolumeOperation DoOnOwn(VolumeAction action, CopyStamp stamp = default) =>
+        Do(action, stamp) with { Identity = Assignment.Identity };
 
     private string NameOf(CopyStamp stamp) => stamp.NameFor(Assignment.Id);
 

@@ -65,7 +65,7 @@ internal sealed class VolumeLoadCommand : VolumeCommand
                 "cannot read an archive from a terminal: name a file with -i, or redirect standard input");
         await using Stream input = flags.GetValue(_input) is { } path ? File.OpenRead(path) : Context.OpenInput();
         List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, volume, withSize: false, ct);
-        VolumeNode node = VolumeNode.Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null)
+        VolumeNode node = VolumeNode.ChooseFor(volume, nodes, $"volume {volume}", one => one.Find(volume) is not null)
             ?? (nodes is [var only] ? only : nodes.Find(static one => one.IsHere))
             ?? throw new CliException($"there is no volume {volume} yet: use --node to specify where to create it");
         await node.RunAsync(new VolumeRequest { Action = VolumeAction.Load, Volume = volume }, input, null, ct);

@@ -125,7 +125,7 @@ internal sealed class VolumeInspectCommand : VolumeCommand
 
             List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, name, withSize: true, ct);
             VolumeNode node = nodes.Find(one => one.IsHere && one.Find(name) is not null)
-                ?? VolumeNode.Choose(nodes, $"volume {name}", one => one.Find(name) is not null)
+                ?? VolumeNode.ChooseFor(name, nodes, $"volume {name}", one => one.Find(name) is not null)
                 ?? throw VolumeNode.NoVolume(nodes, name);
             ManagedVolumeState? state = (await VolumeNode.StatesAsync([node], ct)).GetValueOrDefault((node.Found.NodeId, name));
             wanted.Add(Describe(node, node.Find(name)!, state));

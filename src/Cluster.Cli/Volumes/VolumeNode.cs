@@ -58,6 +58,7 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
             NodeVolumes own = (await HereAsync(daemon, request, ct)).Found;
             (own.NodeId, own.NodeName) = (silent.NodeId, silent.NodeName);
             own.Managed.Add(silent.Managed);
+            own.Claimed.Add(silent.Claimed);
             nodes[nodes.IndexOf(silent)] = own;
         }
 
@@ -100,6 +101,21 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
                     + "with --node"),
         };
 
+    /// <summary>
+    /// Like <see cref="Choose"/>, but among several nodes it takes the one on which the cluster has the volume's data,
+    /// since the others have leftovers.
+    /// </summary>
+    public static VolumeNode? ChooseFor(string volume, IEnumerable<VolumeNode> nodes, string what, Func<VolumeNode, bool> has)
+    {
+        List<VolumeNode> candidates = [.. nodes.Where(has)];
+        List<VolumeNode> current = candidates.FindAll(node => node.IsCurrent(volume));
+        return Choose(current.Count == 1 ? current : candidates, what, static _ => true);
+    }
+
+    /// <summary>Whether a claim, a record or a task of the cluster names this node for the volume.</summary>
+    public bool IsCurrent(string volume) => Found.Managed.Contains(volume) || Found.Claimed.Contains(volume)
+        || (Found.Services.TryGetValue(volume, out string? services) && services.Length > 0);
+
     public static CliException NoVolume(IReadOnlyList<VolumeNode> asked, string volume) => new(asked switch
     {
         [{ IsHere: true }] => $"No such volume on this node: {volume}",
@@ -117,10 +133,10 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
             throw new CliException(
                 $"volume {volume} belongs to the CSI driver {csi.Spec.Driver}: only a service that mounts it can access its files");
         if (snapshot is null)
-            return Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null)
+            return ChooseFor(volume, nodes, $"volume {volume}", one => one.Find(volume) is not null)
                 ?? throw NoVolume(nodes, volume);
-        return Choose(
-            nodes, $"snapshot {snapshot}", one => one.SnapshotsOf(volume).Any(found => found.Name == snapshot))
+        return ChooseFor(
+            volume, nodes, $"snapshot {snapshot}", one => one.SnapshotsOf(volume).Any(found => found.Name == snapshot))
             ?? throw new CliException(
                 $"volume {volume} has no snapshot {snapshot}{Silent(nodes)}: 'cluster volume snapshot ls {volume}' "
                     + "lists them");

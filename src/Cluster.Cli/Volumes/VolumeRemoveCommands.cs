@@ -1,3 +1,4 @@
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Cli.Csi;
 using Cluster.Model.Specs;
@@ -51,6 +52,10 @@ internal sealed class VolumeRemoveCommand : VolumeCommand
             keepers.RemoveAll(static node => !node.IsHere);
         }
 
+        // Among several nodes the user chooses: the cluster's own volume is the one that must not go by accident.
+        List<VolumeNode> leftovers = owners.FindAll(node => !node.IsHere && !node.IsCurrent(name));
+        if (leftovers.Count > 0 && owners.Exists(node => node.IsCurrent(name)))
+            await Context.Error.WriteLineAsync(Elsewhere(name, "has a leftover that no service uses", leftovers));
         VolumeNode? owner = owners.Find(static node => node.IsHere)
             ?? (owners is [{ Found.Managed.Count: > 0 } only]
                 ? only
@@ -85,7 +90,10 @@ internal static class VolumeRemoval
             while ((node = (await VolumeNode.ListAsync(daemon, list, ct))[0])
                 .Found is { Error: "", Managed.Count: > 0 })
                 await Task.Delay(VolumeMoves.Period, daemon.Clock, ct);
-            if (node.Found.Error.Length > 0 || !node.SnapshotsOf(name).Any()) return;
+
+            // The managers delete only their own data, not another volume that has taken its name.
+            bool hasRemains = node.Find(name) is not null || node.SnapshotsOf(name).Any();
+            if (node.Found.Error.Length > 0 || !hasRemains) return;
         }
 
         if (node.IsHere && !node.SnapshotsOf(name).Any())
@@ -97,8 +105,8 @@ internal static class VolumeRemoval
 }
 
 /// <summary>
-/// <c>volume prune</c>: removes unused volumes. A service may return to a named volume, so those are kept unless the
-/// user asks for all. On a node it stays on that machine unless told otherwise, since scripts rely on that.
+/// <c>volume prune</c>: removes unused volumes. Named ones are kept unless the user asks for all, and those that a
+/// service names always are. On a node it stays on that machine unless told otherwise, since scripts rely on that.
 /// </summary>
 internal sealed class VolumePruneCommand : VolumeCommand
 {
@@ -109,7 +117,7 @@ internal sealed class VolumePruneCommand : VolumeCommand
         : base(context, "prune", "Remove anonymous volumes that no container uses, including their data; those with "
             + "snapshots or copies stay")
     {
-        _all = Switch("--all", "Also remove named volumes, even if services may use them again", "-a");
+        _all = Switch("--all", "Also remove named volumes, except those that a service names", "-a");
         _allNodes = Switch("--all-nodes", "On all nodes, instead of this machine; the default with a context");
         _force = Switch("--force", "Do not prompt for confirmation", "-f");
         _filter = Texts("--filter", "Only volumes with label=KEY or label=KEY=VALUE, or without (label!=...)");
@@ -130,21 +138,25 @@ internal sealed class VolumePruneCommand : VolumeCommand
         if (!flags.GetValue(_force))
             await Confirmation.AskAsync(
                 Context, $"This removes {which} that no container {where} uses, including their data. Continue?", ct);
-        IReadOnlyList<string> names = isHere
-            ? (await daemon.CallAsync(() => daemon.Volumes.PruneVolumesAsync(request, cancellationToken: ct))).Names
+        PruneVolumesResponse result = isHere
+            ? await daemon.CallAsync(() => daemon.Volumes.PruneVolumesAsync(request, cancellationToken: ct))
             : await PruneNodesAsync(flags, daemon, request, ct);
-        if (names.Count > 0) await Output.WriteLineAsync("Deleted Volumes:");
-        foreach (string name in names) await Output.WriteLineAsync(name);
+        if (result.Names.Count > 0) await Output.WriteLineAsync("Deleted Volumes:");
+        foreach (string name in result.Names) await Output.WriteLineAsync(name);
+        foreach ((string volume, string services) in result.Kept.OrderBy(static kept => kept.Key, StringComparer.Ordinal))
+            await Context.Error.WriteLineAsync($"Kept {volume}: it is a volume of service {services.Replace(",", ", ", StringComparison.Ordinal)}");
+        if (result.Error.Length > 0) throw new CliException(result.Error);
     }
 
-    private async Task<IReadOnlyList<string>> PruneNodesAsync(
+    private async Task<PruneVolumesResponse> PruneNodesAsync(
         ParseResult flags, DaemonConnection daemon, PruneVolumesRequest request, CancellationToken ct)
     {
         List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, "", withSize: false, ct);
         if (nodes is [{ IsInCluster: false }])
             throw new CliException("--all-nodes needs a manager, and this machine is not one");
         await VolumeNode.WarnAsync(Context, nodes);
-        List<string> removed = [];
+        ServiceVolumeNames named = new((await daemon.ListServicesAsync(ct)).Select(static row => row.Service.ToModel()));
+        PruneVolumesResponse result = new();
         foreach (VolumeNode node in nodes.Where(static node => node.Found.Error.Length == 0))
         {
             IEnumerable<Volume> unused = node.Found.Volumes.Where(volume =>
@@ -154,11 +166,17 @@ internal sealed class VolumePruneCommand : VolumeCommand
                 && request.Labels.All(labels.Match) && !request.WithoutLabels.Any(labels.Match));
             await ForEachAsync(unused.Select(static volume => volume.Name), async name =>
             {
+                if (named.ServicesOf(name) is { Length: > 0 } services)
+                {
+                    result.Kept[$"{name} on {node.Name}"] = services;
+                    return;
+                }
+
                 await node.AskAsync(new VolumeRequest { Action = VolumeAction.Remove, Volume = name }, ct);
-                removed.Add($"{name} on {node.Name}");
+                result.Names.Add($"{name} on {node.Name}");
             }, ct);
         }
 
-        return removed;
+        return result;
     }
 }

@@ -18,6 +18,9 @@ internal sealed record VolumeUse(string Name, string Target, bool IsReadOnly, bo
     /// <summary>The volume must already exist, and is not created here.</summary>
     public bool IsExternal { get; init; }
 
+    /// <summary>The data that the volume must have. Null if any will do, also a new volume.</summary>
+    public ExpectedVolume? Expected { get; init; }
+
     /// <summary>The labels to apply if the volume is new, or if its own stack has changed them.</summary>
     public Labels Labels { get; init; } = Labels.Empty;
 
@@ -47,7 +50,13 @@ internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<V
     /// </summary>
     public IReadOnlyList<(string Directory, string Target)> Filled { get; init; } = [];
 
-    public static MountPlan Of(ContainerPlan plan, ImageConfig image) => Of(plan.TaskId, plan.Container, image, Path.Exists, plan.SharedMounts);
+    public static MountPlan Of(ContainerPlan plan, ImageConfig image)
+    {
+        MountPlan mounts = Of(plan.TaskId, plan.Container, image, Path.Exists, plan.SharedMounts);
+        return mounts with { Volumes = [.. mounts.Volumes.Select(WithExpected)] };
+
+        VolumeUse WithExpected(VolumeUse use) => use with { Expected = plan.ExpectedVolumes.FirstOrDefault(expected => expected.Name == use.Name) };
+    }
 
     /// <summary>Returns the mounts that other containers can share.</summary>
     public static ValueList<Mount> SharedOf(ContainerPlan plan, ImageConfig image) =>

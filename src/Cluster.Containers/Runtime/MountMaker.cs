@@ -30,6 +30,10 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
         parts.Remove(taskId);
         foreach ((string directory, string target) in plan.Filled)
             await volumes.FillAsync(directory, target, root, files.MountPoint(taskId), ct);
+
+        // All are checked first, so that a task which has to wait creates none of its other volumes.
+        foreach (ExpectedVolume expected in plan.Volumes.Select(static volume => volume.Expected).OfType<ExpectedVolume>())
+            await volumes.VerifyAsync(expected, ct);
         List<OciMount> mounts = [.. plan.Mounts];
         foreach (VolumeUse volume in plan.Volumes) mounts.Add(await MakeAsync(taskId, volume, root, ct));
         for (int i = 0; i < plan.Images.Count; i++) mounts.Add(await MakeAsync(taskId, plan.Images[i], $"{taskId}-{i}", ct));

@@ -17,7 +17,25 @@ internal sealed class VolumeNotes(string directory)
 
     /// <exception cref="RuntimeException">The file is unreadable. Continuing without it would give containers a
     /// different volume.</exception>
-    public VolumeSettings Read(string name)
+    public VolumeSettings Read(string name) => WithoutIdentity(ReadStored(name));
+
+    /// <summary>Returns the identity that an older release has kept as a label when it restored a snapshot, or none.</summary>
+    public StoredIdentity ReadIdentity(string name)
+    {
+        try
+        {
+            return StoredIdentity.FromLabels(name, ReadStored(name).Labels);
+        }
+        catch (RuntimeException)
+        {
+            return default; // reported when the volume is mounted
+        }
+    }
+
+    private static VolumeSettings WithoutIdentity(VolumeSettings settings) =>
+        settings with { Labels = settings.Labels.Without(StoredIdentity.Label) };
+
+    private VolumeSettings ReadStored(string name)
     {
         string path = PathOf(name);
         if (!File.Exists(path)) return VolumeSettings.None;
@@ -48,6 +66,7 @@ internal sealed class VolumeNotes(string directory)
     /// </summary>
     public void Write(string name, VolumeSettings settings)
     {
+        settings = WithoutIdentity(settings);
         if (settings == VolumeSettings.None)
         {
             Remove(name);

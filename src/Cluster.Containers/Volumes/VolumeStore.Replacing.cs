@@ -42,27 +42,31 @@ internal sealed partial class VolumeStore
     /// <param name="name">The volume, which is created with the labels if it does not exist.</param>
     /// <param name="spare">A durable tree from <see cref="CreateSpare"/>.</param>
     /// <param name="labels">The labels of a new volume.</param>
+    /// <param name="identity">The volume's identity from now on.</param>
     /// <param name="checkAsync">Throws if the volume must not be replaced.</param>
     /// <param name="ct">Cancels the operation.</param>
     public async Task ReplaceAsync(
-        string name, string spare, Labels labels, Func<Task> checkAsync, CancellationToken ct)
+        string name, string spare, Labels labels, StoredIdentity identity, Func<Task> checkAsync, CancellationToken ct)
     {
         await _making.WaitAsync(ct);
         try
         {
             await checkAsync();
             FileTrees.Delete(PathOf(ComingPrefix + name));
-            if (Has(name))
+            bool exists = Has(name);
+            if (!exists)
             {
-                Interop.Exchange(spare, PathOf(name));
-            }
-            else
-            {
+                MakeWayFor(name);
                 _notes.Write(name, new VolumeSettings(labels, null));
-                Interop.Rename(spare, PathOf(name));
             }
 
-            Interop.Sync(directory);
+            _tombstones.Remove(name, identity.Identity);
+            _identities.Replace(name, spare, identity, () =>
+            {
+                if (exists) Interop.Exchange(spare, PathOf(name));
+                else Interop.Rename(spare, PathOf(name));
+                Interop.Sync(directory);
+            });
             Changed?.Invoke();
         }
         finally
@@ -85,8 +89,12 @@ internal sealed partial class VolumeStore
         if (tree is not null) File.Delete(path);
     }
 
+    /// <summary>Whether a link leads into a pool that is available, but lacks the tree.</summary>
+    public static bool IsLostLink(string path) =>
+        TreeOf(path) is { } tree && !Directory.Exists(tree) && Directory.Exists(Path.GetDirectoryName(tree));
+
     /// <summary>Null for a directory, and for a link that an administrator has made to some other place.</summary>
-    private static string? TreeOf(string path) =>
+    public static string? TreeOf(string path) =>
         new FileInfo(path).LinkTarget is { } target
             && target.StartsWith(PoolName + "/", StringComparison.Ordinal)
             ? Path.Combine(Path.GetDirectoryName(path)!, target)

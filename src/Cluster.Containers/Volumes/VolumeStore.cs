@@ -31,6 +31,8 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
     private const int MaxNameLength = 128;
 
     private readonly VolumeNotes _notes = new(directory);
+    private readonly VolumeIdentities _identities = new(directory, new VolumeNotes(directory).ReadIdentity);
+    private readonly VolumeTombstones _tombstones = new(directory);
     private readonly SemaphoreSlim _making = new(1, 1);
 
     /// <summary>One lock per external directory, since any of them may be on an unresponsive server.</summary>
@@ -45,11 +47,13 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
 
     /// <summary>
     /// Returns the volume's directory. While it is empty, it is filled with the image's content at the target, unless
-    /// copying is disabled.
+    /// copying is disabled. A volume whose data the task expects is never created.
     /// </summary>
     public async Task<string> EnsureAsync(VolumeUse volume, OverlayMount overlay, string mountPoint, CancellationToken ct)
     {
         string path = Path.Combine(directory, volume.Name);
+        if (volume.Expected is { } expected) RequireExpected(expected);
+        if (_identities.BeginUse(volume.Name)) Changed?.Invoke();
         if (IsReady(volume) && !_notes.IsOutdated(volume)) return path;
         await _making.WaitAsync(ct);
         try
@@ -63,6 +67,62 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         {
             _making.Release();
         }
+    }
+
+    /// <summary>
+    /// Checks that the volume is the data that a task expects. The caller holds the volume, and this waits for a removal
+    /// or replacement that began earlier, so the result stays true.
+    /// </summary>
+    /// <exception cref="RuntimeException">The data is missing, older or different. It may still appear.</exception>
+    public async Task VerifyAsync(ExpectedVolume expected, CancellationToken ct)
+    {
+        await _making.WaitAsync(ct);
+        try
+        {
+            RequireExpected(expected);
+        }
+        finally
+        {
+            _making.Release();
+        }
+    }
+
+    /// <summary>
+    /// Returns none if the node lacks the volume. A volume without an identity, as from an older release, gets one now.
+    /// </summary>
+    /// <exception cref="IOException">The identity cannot be read or stored.</exception>
+    public StoredIdentity IdentityOf(string name) => IsName(name) ? _identities.Of(name) : default;
+
+    /// <summary>The volumes that users have recently removed, the newest first.</summary>
+    public IReadOnlyList<HeldVolume> Tombstones() => _tombstones.List();
+
+    /// <summary>Must be called at startup: it finds out which volumes were lost or copied meanwhile.</summary>
+    public void ReviewIdentities() => _identities.ReviewAll();
+
+    private void RequireExpected(ExpectedVolume expected)
+    {
+        StoredIdentity stored = IdentityOf(expected.Name);
+        if (VolumeProblems.Find(expected, stored.IsNone ? null : stored.Identity) is { } problem)
+            throw new RuntimeException(problem, IsTemporary: true);
+        RequireReachable(expected.Name);
+    }
+
+    /// <summary>Refuses a volume whose link leads into a pool that is unavailable, because its data may still be there.</summary>
+    public void RequireReachable(string name)
+    {
+        if (Has(name) || !IsLinked(name) || IsLostLink(PathOf(name))) return;
+        throw new RuntimeException(
+            $"volume {name} is in the volume pool, which is not mounted or has failed: see clusterd's log. "
+                + $"If the pool is lost for good, delete the link {PathOf(name)}",
+            IsTemporary: true);
+    }
+
+    /// <summary>Frees the name of a volume that does not exist, for a new one.</summary>
+    private void MakeWayFor(string name)
+    {
+        RequireReachable(name);
+        _identities.NoteAbsence(name);
+        if (IsLostLink(PathOf(name))) File.Delete(PathOf(name));
     }
 
     private bool IsReady(VolumeUse volume) => Has(volume.Name) && !Has(ComingPrefix + volume.Name)
@@ -85,6 +145,8 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
             if (Directory.Exists(unfinished) && !IsEmpty(unfinished)) await Task.Run(() => Interop.SyncFileSystem(unfinished), ct);
             if (!Directory.Exists(path))
             {
+                if (volume.Expected is { } expected) RequireExpected(expected);
+                MakeWayFor(name);
                 Directory.CreateDirectory(unfinished);
                 if (IsName(name)) _notes.Write(name, new VolumeSettings(volume.Labels, null));
                 Directory.Move(unfinished, path);
@@ -116,7 +178,7 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         FileTrees.Delete(coming);
     }
 
-    /// <summary>Raised when a named volume is created.</summary>
+    /// <summary>Raised when a named volume is created, replaced or removed, or its generation is raised.</summary>
     public event Action? Changed;
 
     /// <summary>Returns the named volumes, sorted by name.</summary>
@@ -193,6 +255,7 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
             }
 
             PrivateDirectory.Ensure(directory);
+            MakeWayFor(name);
             _notes.Write(name, settings);
             Directory.CreateDirectory(path);
             Changed?.Invoke();
@@ -222,12 +285,23 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         });
     }
 
-    /// <summary>Removes a volume. It disappears at once, and its contents are deleted soon after.</summary>
+    /// <summary>
+    /// Removes a volume because a user wants that, and leaves a tombstone. It disappears at once, and its contents are
+    /// deleted soon after.
+    /// </summary>
     /// <param name="name">The name of an existing volume.</param>
     /// <param name="usersAsync">Returns the containers that use the directory.</param>
     /// <param name="ct">Cancels the operation.</param>
     /// <returns>The containers that use the volume; if there are any, it is not removed.</returns>
-    public async Task<IReadOnlyList<string>> RemoveAsync(string name, Func<string, Task<IReadOnlyList<string>>> usersAsync, CancellationToken ct)
+    public Task<IReadOnlyList<string>> RemoveAsync(string name, Func<string, Task<IReadOnlyList<string>>> usersAsync, CancellationToken ct) =>
+        RemoveAsync(name, usersAsync, leavesTombstone: true, ct);
+
+    /// <summary>Removes a volume whose data lives on in a snapshot, so it leaves no tombstone.</summary>
+    public Task<IReadOnlyList<string>> RetireAsync(string name, Func<string, Task<IReadOnlyList<string>>> usersAsync, CancellationToken ct) =>
+        RemoveAsync(name, usersAsync, leavesTombstone: false, ct);
+
+    private async Task<IReadOnlyList<string>> RemoveAsync(
+        string name, Func<string, Task<IReadOnlyList<string>>> usersAsync, bool leavesTombstone, CancellationToken ct)
     {
         string path = Path.Combine(directory, name);
         await _making.WaitAsync(ct);
@@ -240,11 +314,20 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
             string removed = Enumerable.Range(0, int.MaxValue).Select(i => Path.Combine(directory, $"{RemovedPrefix}{i}-{name}"))
                 .First(free => !Path.Exists(free));
             foreach (string prefix in new[] { UnfinishedPrefix, ComingPrefix }) FileTrees.Delete(Path.Combine(directory, prefix + name));
-            Interop.Rename(path, removed);
-            Interop.Sync(directory); // a half deleted volume must not come back after a power failure
+            VolumeIdentity identity = leavesTombstone ? FindReportedIdentity(name) : default;
+            _identities.Remove(name, () =>
+            {
+                Interop.Rename(path, removed);
+                Interop.Sync(directory); // a half deleted volume must not come back after a power failure
+            });
             _notes.Remove(name);
             lock (_held) _uses.Remove(name);
+            bool isRecorded = identity.IsNone || _tombstones.TryAdd(name, identity);
+            if (IsName(name)) Changed?.Invoke();
             await Task.Run(() => DeleteRemoved(removed), CancellationToken.None);
+
+            // A full disk has room now.
+            if (!isRecorded && _tombstones.TryAdd(name, identity)) Changed?.Invoke();
             return [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -254,6 +337,20 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         finally
         {
             _making.Release();
+        }
+    }
+
+    /// <summary>Returns none for a volume that the managers do not know by its identity.</summary>
+    private VolumeIdentity FindReportedIdentity(string name)
+    {
+        try
+        {
+            VolumeSettings settings = SettingsOf(name);
+            return AnonymousVolume.Is(settings.Labels) || settings.Storage is not null ? default : IdentityOf(name).Identity;
+        }
+        catch (Exception e) when (e is IOException or RuntimeException)
+        {
+            return default; // a removal must work on a full or damaged disk
         }
     }
 

@@ -94,7 +94,7 @@ internal sealed class RunningAgent : IAgentRole
             {
                 (ValueList<int> tcp, ValueList<int> udp) = OccupiedPorts.Read();
                 (string Name, bool IsShared)[] volumes = [.. engine.VolumesOfServices];
-                NodeDescription machine = NodeDescriber.Describe(version, options.Labels);
+                NodeDescription machine = await volumeEngine.DescribeAsync(NodeDescriber.Describe(version, options.Labels), ct);
                 return machine with
                 {
                     Resources = containers.LeftOf(machine.Resources),
@@ -131,6 +131,8 @@ internal sealed class RunningAgent : IAgentRole
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
         volumeEngine.ClusterSnapshots = new Agent.Volumes.ClusterSnapshots(
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
+        volumeEngine.Assignments = () => _host.VolumeAssignments;
+        volumeEngine.Services.OpenChannel = () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null;
         Completion = RunAsync(settings.DataPathPort, _stopping.Token);
     }
 
@@ -212,6 +214,8 @@ internal sealed class RunningAgent : IAgentRole
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
         _volumeEngine.ClusterSnapshots = null;
+        _volumeEngine.Assignments = static () => null;
+        _volumeEngine.Services.OpenChannel = null;
         await Completion.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 }

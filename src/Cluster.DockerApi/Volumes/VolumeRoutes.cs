@@ -89,6 +89,7 @@ internal sealed class VolumeRoutes(NodeConnection node)
         if (!isForAll) request.Labels.Add(AnonymousVolume.Label);
         ListVolumesResponse before = await node.Volumes.ListVolumesAsync(new ListVolumesRequest { WithSize = true }, cancellationToken: call.Ct);
         PruneVolumesResponse response = await node.Volumes.PruneVolumesAsync(request, node.Soon(call.Ct));
+        if (response.Error.Length > 0) throw new ApiException(503, response.Error); // Docker's response has no warnings
         long bytes = before.Volumes.Where(volume => response.Names.Contains(volume.Name)).Sum(static volume => volume.SizeBytes);
         await call.ReplyAsync(new JsonObject { ["VolumesDeleted"] = JsonText.Of(response.Names), ["SpaceReclaimed"] = bytes });
     }

@@ -43,6 +43,9 @@ internal static class VolumeAccess
     {
         foreach (Volume left in answer.Volumes.Where(volume => IsLeftBehind(view, node, volume.Name)).ToList())
             answer.Volumes.Remove(left);
+        answer.Claimed.Clear();
+        answer.Claimed.Add(view.VolumeClaimsOfNode(node).Select(static claim => claim.Key.Volume)
+            .Where(name => wanted.Length == 0 || name == wanted).Distinct());
         answer.Managed.Clear();
         answer.Managed.Add(
             view.VolumesOfNode(node).Where(one => !one.IsDeleted && (wanted.Length == 0 || one.Name == wanted))

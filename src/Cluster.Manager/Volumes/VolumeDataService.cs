@@ -142,6 +142,15 @@ internal sealed partial class VolumeDataService(
 internal sealed class VolumeRelayService(NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer)
     : VolumeRelay.VolumeRelayBase
 {
+    public override Task<FindVolumeServicesResponse> FindVolumeServices(FindVolumeServicesRequest request, ServerCallContext context)
+    {
+        Model.Volumes.ServiceVolumeNames names = new(committed.Current.Services);
+        FindVolumeServicesResponse response = new();
+        foreach (string volume in request.Volumes)
+            if (names.ServicesOf(volume) is { Length: > 0 } services) response.Services[volume] = services;
+        return Task.FromResult(response);
+    }
+
     public override async Task ReadSnapshot(
         ReadVolumeSnapshotRequest request, IServerStreamWriter<VolumeSnapshotPart> responseStream,
         ServerCallContext context)

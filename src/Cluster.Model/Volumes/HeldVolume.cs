@@ -1,10 +1,13 @@
 namespace Cluster.Model.Volumes;
 
 /// <summary>Data that a node reports. A node has at most one entry for each name and id.</summary>
-/// <param name="Identity">For a replica, that of <see cref="Snapshot"/>.</param>
+/// <param name="Identity">For a replica, that of its newest consistent snapshot.</param>
 public sealed record HeldVolume(string Name, VolumeIdentity Identity, HeldVolumeKind Kind = HeldVolumeKind.Live)
 {
-    /// <summary>The node's newest consistent replication snapshot of this id, or empty.</summary>
+    /// <summary>
+    /// How the name of the node's newest consistent replication snapshot of this id begins (<c>copy-RECORD-</c>), or
+    /// empty if there is none. The rest is left out, because it changes in every round.
+    /// </summary>
     public string Snapshot { get; init; } = "";
 }
 

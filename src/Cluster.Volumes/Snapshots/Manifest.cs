@@ -65,8 +65,7 @@ internal sealed record Manifest(ManifestHead Head, Labels Labels, IReadOnlyList<
     public static Manifest Read(BinaryReader reader)
     {
         ManifestHead head = ReadHead(reader);
-        Labels labels = Labels.From(ReadPairs(reader).Select(static pair => KeyValuePair.Create(
-            Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(pair.Name)), Encoding.UTF8.GetString(pair.Value))));
+        Labels labels = ReadLabels(reader);
         List<TreeEntry> entries = [];
         List<string> directories = [];
         for (int count = reader.ReadInt32(); entries.Count < count;)
@@ -88,6 +87,10 @@ internal sealed record Manifest(ManifestHead Head, Labels Labels, IReadOnlyList<
         Require(entries.Count > 0, "it has no root");
         return new Manifest(head, labels, entries);
     }
+
+    /// <summary>Reads what follows the head.</summary>
+    public static Labels ReadLabels(BinaryReader reader) => Labels.From(ReadPairs(reader).Select(static pair => KeyValuePair.Create(
+        Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(pair.Name)), Encoding.UTF8.GetString(pair.Value))));
 
     public static Guid ReadId(BinaryReader reader) =>
         reader.ReadBytes(16) is { Length: 16 } bytes ? new Guid(bytes) : throw new EndOfStreamException();

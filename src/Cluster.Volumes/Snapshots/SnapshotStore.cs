@@ -41,6 +41,24 @@ internal sealed class SnapshotStore(string directory, TimeProvider time)
 
     public ManifestHead? Find(string name) => List().Find(one => one.Name == name).Head;
 
+    /// <summary>Reads only the start of the manifest. Empty if the snapshot is gone or damaged.</summary>
+    public Labels LabelsOf(string name)
+    {
+        try
+        {
+            return Read(name, static reader =>
+            {
+                Manifest.ReadHead(reader);
+                return Manifest.ReadLabels(reader);
+            });
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException or InvalidDataException
+            or EndOfStreamException or FormatException)
+        {
+            return Labels.Empty;
+        }
+    }
+
     /// <summary>
     /// Keeps a snapshot's content until the hold ends, even if it is removed. Null if it does not exist.
     /// </summary>

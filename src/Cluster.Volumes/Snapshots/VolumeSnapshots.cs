@@ -43,7 +43,8 @@ internal sealed partial class VolumeSnapshots(
     /// <summary>Whether a standalone container, running or not, has a volume, which then must not leave.</summary>
     public Func<string, bool> IsPinned { get; set; } = static _ => false;
 
-    public bool IsInCluster => Source is not null;
+    /// <summary>Returns this node's duties for volumes, or null while no manager has confirmed them.</summary>
+    public Func<IReadOnlyList<VolumeAssignment>?> Assignments { get; set; } = static () => null;
 
     public string? Lack => pool.Lack;
 
@@ -53,6 +54,7 @@ internal sealed partial class VolumeSnapshots(
         Try(freezer.ThawLeftovers);
         Try(pool.Attach);
         Try(store.DeleteSpares);
+        Try(store.ReviewIdentities);
     }
 
     /// <summary>Lets the pool grow before it is full, and removes it when it has been empty for a while.</summary>
@@ -95,8 +97,34 @@ internal sealed partial class VolumeSnapshots(
     public bool HasAny(string volume) => VolumeStore.IsName(volume) && StateOf(volume).Shelf.List().Count > 0;
 
     /// <summary>Whether the managers copy or move a volume, so that only they may remove it.</summary>
-    public bool IsCopied(string volume) => IsInCluster && VolumeStore.IsName(volume)
-        && StateOf(volume).Shelf.List().Any(static one => VolumeSnapshotNames.IsCopy(one.Name));
+    public bool IsCopied(string volume)
+    {
+        if (Source is null || !VolumeStore.IsName(volume)) return false;
+        if (!StateOf(volume).Shelf.List().Any(static one => VolumeSnapshotNames.IsCopy(one.Name))) return false;
+
+        // On a node that only keeps replicas, a volume of the same name is a leftover.
+        return Assignments() is not { } assignments || assignments.Any(
+            one => one.Name == volume && one.Duty is not (VolumeDuty.Follow or VolumeDuty.Answer or VolumeDuty.Drop));
+    }
+
+    public bool IsManaged(string volume, string snapshot)
+    {
+        if (Source is null || !VolumeSnapshotNames.IsCopy(snapshot)) return false;
+        return Assignments() is not { } assignments
+            || assignments.Any(one => one.Name == volume && !CopyStamp.Parse(one.Id, snapshot).IsNone);
+    }
+
+    public VolumeIdentity IdentityOf(string volume)
+    {
+        try
+        {
+            return store.IdentityOf(volume).Identity;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RuntimeException($"cannot identify volume {volume}: {e.Message}", IsTemporary: true, e);
+        }
+    }
 
     public Task<VolumeSnapshot> TakeAsync(string volume, string name, CancellationToken ct) =>
         InTurnAsync(volume, "take a snapshot of", state => TakeAsync(volume, state, Checked(name), ct), ct);
@@ -116,7 +144,7 @@ internal sealed partial class VolumeSnapshots(
         try
         {
             await TakeAsync(volume, state, Preparing, ct);
-            return await RestoreAsync(volume, Preparing, volume, uses, ct);
+            return await RestoreAsync(volume, Preparing, volume, uses, static same => same, ct);
         }
         finally
         {
@@ -125,11 +153,37 @@ internal sealed partial class VolumeSnapshots(
     }, ct);
 
     public Task RestoreAsync(string volume, string name, string? keepAs, CancellationToken ct) =>
+        RestoreInPlaceAsync(volume, name, keepAs, saved => IdentityAfterRestore(volume, saved.Identity), ct);
+
+    public Task RestoreReplicaAsync(
+        string volume, string name, string? keepAs, VolumeIdentity assumed, long nextGeneration, CancellationToken ct) =>
+        RestoreInPlaceAsync(volume, name, keepAs, saved =>
+        {
+            if (saved.IsNone) saved = assumed.IsNone ? StoredIdentity.New() : new StoredIdentity(assumed);
+            return saved with { NextGeneration = Math.Max(saved.NextGeneration, nextGeneration) };
+        }, ct);
+
+    /// <summary>
+    /// Returns the identity that a volume gets when a user replaces its content. An existing volume keeps its id. A new
+    /// one takes that of the origin, if there is one. Either way, all earlier data of the id is outdated.
+    /// </summary>
+    /// <param name="volume">The volume that is replaced or created.</param>
+    /// <param name="origin">The identity in the snapshot or backup, if that is of a volume with this name.</param>
+    private StoredIdentity IdentityAfterRestore(string volume, VolumeIdentity origin)
+    {
+        long generation = VolumeIdentity.GenerationAt(time.GetUtcNow());
+        StoredIdentity current = store.IdentityOf(volume);
+        if (current.IsNone) return origin.IsNone ? StoredIdentity.New() : new StoredIdentity(origin.Next(generation));
+        return current.Raise(origin.Id == current.Identity.Id ? origin.Next(generation).Generation : generation);
+    }
+
+    private Task<bool> RestoreInPlaceAsync(
+        string volume, string name, string? keepAs, Func<StoredIdentity, StoredIdentity> identify, CancellationToken ct) =>
         InTurnAsync(volume, "restore", async state =>
         {
             if (state.Shelf.Find(Checked(name)) is null) throw NoSnapshot(volume, name);
             int uses = await RequireUnusedAsync(volume, ct);
-            return await KeepingAsync(volume, state, keepAs, () => RestoreAsync(volume, name, volume, uses, ct), ct);
+            return await KeepingAsync(volume, state, keepAs, () => RestoreAsync(volume, name, volume, uses, identify, ct), ct);
         }, ct);
 
     public Task RetireAsync(string volume, string? keepAs, CancellationToken ct) =>
@@ -140,14 +194,18 @@ internal sealed partial class VolumeSnapshots(
         RequireUnpinned();
         return await KeepingAsync(volume, state, keepAs, async () =>
         {
-            IReadOnlyList<string> users = await store.RemoveAsync(volume, async _ =>
-            {
-                RequireUnpinned();
-                return store.UsesOf(volume) == uses ? await runningAsync(volume, ct) : ["a new container"];
-            }, ct);
+            IReadOnlyList<string> users = keepAs is null
+                ? await store.RemoveAsync(volume, UsersAsync, ct)
+                : await store.RetireAsync(volume, UsersAsync, ct);
             state.Known = [];
             return users.Count == 0 ? true : throw InUse(volume);
         }, ct);
+
+        async Task<IReadOnlyList<string>> UsersAsync(string _)
+        {
+            RequireUnpinned();
+            return store.UsesOf(volume) == uses ? await runningAsync(volume, ct) : ["a new container"];
+        }
 
         void RequireUnpinned()
         {
@@ -169,6 +227,7 @@ internal sealed partial class VolumeSnapshots(
     {
         if (state.Shelf.Find(name) is { } present) return Describe(volume, name, present);
         string root = PathOf(volume);
+        Labels labels = store.IdentityOf(volume).AddTo(volume, store.SettingsOf(volume).Labels);
         using WorkDirectory work = await OnThreadAsync(pool.Begin);
         using HeldSnapshot? former = state.Shelf.Hold(state.Last)
             ?? state.Shelf.Hold(state.Shelf.List().LastOrDefault().Name);
@@ -178,7 +237,7 @@ internal sealed partial class VolumeSnapshots(
         ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
         await OnThreadAsync(() =>
         {
-            state.Shelf.Commit(name, new Manifest(head, store.SettingsOf(volume).Labels, capture.Entries), work.Path);
+            state.Shelf.Commit(name, new Manifest(head, labels, capture.Entries), work.Path);
             return true;
         });
         (state.Last, state.Known) = (name, capture.Known);
@@ -232,21 +291,30 @@ internal sealed partial class VolumeSnapshots(
         return (at, true, paused);
     }
 
-    private async Task<bool> RestoreAsync(string volume, string name, string target, int uses, CancellationToken ct)
+    /// <summary>Restores a snapshot under another name, where it is another volume.</summary>
+    private Task<bool> RestoreAsync(string volume, string name, string target, int uses, CancellationToken ct) =>
+        RestoreAsync(volume, name, target, uses, saved => IdentityAfterRestore(target, target == volume ? saved.Identity : default), ct);
+
+    private async Task<bool> RestoreAsync(
+        string volume, string name, string target, int uses, Func<StoredIdentity, StoredIdentity> identify, CancellationToken ct)
     {
         SnapshotStore shelf = StateOf(volume).Shelf;
         using HeldSnapshot held = shelf.Hold(name) ?? throw NoSnapshot(volume, name);
         Dictionary<ulong, KnownFile> known = [];
         await ReplaceAsync(
-            target, uses, held.Manifest.Labels,
+            target, uses, held.Manifest.Labels, identify(StoredIdentity.FromLabels(volume, held.Manifest.Labels)),
             tree => OnThreadAsync(() => known = TreeCheckout.Build(held.Manifest, shelf, tree, ct)), ct);
         if (target == volume) (StateOf(volume).Last, StateOf(volume).Known) = (name, known);
         return true;
     }
 
-    /// <summary>Fills a new tree, in the pool if that is in use, and then gives it the volume's name.</summary>
+    /// <summary>Replaces or creates a volume with content that has no identity, such as an archive.</summary>
+    private Task ReplaceAsync(string volume, int uses, Labels labels, Func<string, Task> fillAsync, CancellationToken ct) =>
+        ReplaceAsync(volume, uses, labels, IdentityAfterRestore(volume, origin: default), fillAsync, ct);
+
+    /// <summary>Fills a new tree, in the pool if that is in use, and then gives it the volume's name and the identity.</summary>
     private async Task ReplaceAsync(
-        string volume, int uses, Labels labels, Func<string, Task> fillAsync, CancellationToken ct)
+        string volume, int uses, Labels labels, StoredIdentity identity, Func<string, Task> fillAsync, CancellationToken ct)
     {
         using WorkDirectory? work = pool.IsMounted ? await OnThreadAsync(pool.Begin) : null;
         string spare = store.CreateSpare(work is null ? null : pool.Trees);
@@ -258,7 +326,7 @@ internal sealed partial class VolumeSnapshots(
                 Interop.SyncFileSystem(spare);
                 return true;
             });
-            await store.ReplaceAsync(volume, spare, labels, async () =>
+            await store.ReplaceAsync(volume, spare, labels, identity, async () =>
             {
                 if (await RequireUnusedAsync(volume, ct) != uses) throw InUse(volume);
                 StateOf(volume).Swaps++;
@@ -273,6 +341,7 @@ internal sealed partial class VolumeSnapshots(
     /// <returns>A number that changes when a container is created with the volume.</returns>
     private async Task<int> RequireUnusedAsync(string volume, CancellationToken ct)
     {
+        store.RequireReachable(volume);
         if (store.Has(volume)) PathOf(volume);
         int uses = store.UsesOf(volume);
         return uses >= 0 && (await runningAsync(volume, ct)).Count == 0 ? uses : throw InUse(volume);
@@ -353,8 +422,11 @@ internal sealed partial class VolumeSnapshots(
         $"'{name}' is not a valid name: letters, digits, '_', '.' and '-', the first a letter or digit",
         IsTemporary: false);
 
-    private static VolumeSnapshot Describe(string volume, string name, ManifestHead head) =>
-        new(volume, name, head.TakenAt, head.SizeBytes) { IsConsistent = head.IsConsistent };
+    private VolumeSnapshot Describe(string volume, string name, ManifestHead head) => new(volume, name, head.TakenAt, head.SizeBytes)
+    {
+        IsConsistent = head.IsConsistent,
+        Identity = StoredIdentity.FromLabels(volume, StateOf(volume).Shelf.LabelsOf(name)).Identity,
+    };
 
     private static RuntimeException NoSnapshot(string volume, string name) =>
         new($"volume {volume} has no snapshot {name} on this node", IsTemporary: false) { IsMissing = true };

@@ -34,7 +34,7 @@ public sealed class VolumeTests(EngineFixture fixture)
             Assert.Equal([plan.TaskId.ToString()], (await FindAsync()).Containers);
             RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() => volumes.RemoveAsync(Name, EngineFixture.Ct));
             Assert.Contains($"{Name} is in use by {plan.TaskId}", error.Message, StringComparison.Ordinal);
-            Assert.DoesNotContain(Name, await volumes.PruneAsync(_ => true, EngineFixture.Ct));
+            Assert.DoesNotContain(Name, await volumes.PruneAsync((_, _) => true, EngineFixture.Ct));
             TaskUsage usage = Assert.Single(await fixture.Runtime.ReadUsageAsync(EngineFixture.Ct), usage => usage.TaskId == plan.TaskId);
             Assert.True(usage is { Cpu.Ticks: > 0, MemoryBytes: > 0, Processes: 1 }, usage.ToString());
         }
@@ -73,7 +73,7 @@ public sealed class VolumeTests(EngineFixture fixture)
             VolumeInfo volume = (await volumes.ListAsync(withSize: false, EngineFixture.Ct)).Single(volume => volume.Name == "memory");
             Assert.Equal(settings, volume.Settings);
             Assert.Equal([plan.TaskId.ToString()], volume.Containers);
-            Assert.DoesNotContain("memory", await volumes.PruneAsync(_ => true, EngineFixture.Ct));
+            Assert.DoesNotContain("memory", await volumes.PruneAsync((_, _) => true, EngineFixture.Ct));
             List<ContainerLogLine> lines;
             while ((lines = await fixture.LinesAsync(plan.TaskId, LogQuery.All)).Count == 0) await Task.Delay(20);
             Assert.StartsWith("/memory type tmpfs", EngineFixture.Text(lines, ContainerStream.Stdout), StringComparison.Ordinal);
@@ -83,8 +83,8 @@ public sealed class VolumeTests(EngineFixture fixture)
             await fixture.RemoveAsync(plan.TaskId);
         }
 
-        Assert.Empty(await volumes.PruneAsync(labels => labels.Match("team=db"), EngineFixture.Ct));
-        Assert.Equal(["memory"], await volumes.PruneAsync(labels => labels.Match("team=web"), EngineFixture.Ct));
+        Assert.Empty(await volumes.PruneAsync((_, labels) => labels.Match("team=db"), EngineFixture.Ct));
+        Assert.Equal(["memory"], await volumes.PruneAsync((_, labels) => labels.Match("team=web"), EngineFixture.Ct));
         await volumes.CreateAsync("memory", VolumeSettings.None, EngineFixture.Ct);
         Assert.Equal(VolumeSettings.None, (await volumes.ListAsync(false, EngineFixture.Ct)).Single(volume => volume.Name == "memory").Settings);
         await volumes.RemoveAsync("memory", EngineFixture.Ct);

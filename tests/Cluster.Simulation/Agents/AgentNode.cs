@@ -47,6 +47,7 @@ internal sealed class AgentNode
 
             // The sixth agent is of the last release, and the fourth has no file system for snapshots.
             CopiesVolumes = world.Volumes is not null && number != 5,
+            IdentifiesVolumes = world.Volumes is not null && number != 5,
             SnapshotLack = world.Volumes is not null && number == 3 ? "no XFS" : "",
         };
         _link = new AgentLink(world, this);
@@ -227,7 +228,7 @@ internal sealed class AgentNode
         _agent?.Kill(losesState: true);
         _link.Stop();
         Disk?.AgentEnded();
-        if (Disk is not null) (Disk, Description) = (null, Description with { Volumes = [] });
+        if (Disk is not null) (Disk, Description) = (null, Description with { Volumes = [], HeldVolumes = [] });
         (_agent, Id, _isLeaving) = (null, default, false);
         _lives++;
     }

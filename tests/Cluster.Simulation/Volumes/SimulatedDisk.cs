@@ -27,7 +27,13 @@ internal sealed class Content(Content? before)
 
 /// <param name="IsSound">False for a plain copy of files that were in use.</param>
 /// <param name="ArrivedAt">When this disk had all of it.</param>
-internal sealed record StoredSnapshot(Content Content, bool IsSound, ClusterTime TakenAt, ClusterTime ArrivedAt);
+internal sealed record StoredSnapshot(Content Content, bool IsSound, ClusterTime TakenAt, ClusterTime ArrivedAt)
+{
+    public VolumeIdentity Identity { get; init; }
+
+    /// <summary>The generation that the volume was to get at its first use, or 0.</summary>
+    public long NextGeneration { get; init; }
+}
 
 /// <summary>
 /// The volumes and snapshots of one machine, and its watchdog: the twin of VolumeRunner and what it calls. A running
@@ -46,15 +52,20 @@ internal sealed class SimulatedDisk
     private readonly SortedDictionary<VolumeId, VolumeOperation> _running = [];
     private readonly Dictionary<long, ClusterTime> _sentAt = [];
     private SortedDictionary<TaskId, ClusterTime> _deadlines = [];
+    private readonly Dictionary<string, long> _nextGenerations = [];
+    private readonly List<HeldVolume> _tombstones = [];
+    private uint _created;
     private bool _isWatching;
     private ClusterTime _answeredAt, _silenceEndedAt;
 
     public SimulatedDisk(SimulationWorld world, AgentNode node, SimulatedMachine machine, Random random)
     {
         (_world, _node, _machine, _random) = (world, node, machine, random);
+        machine.FindVolume = name => Identities.TryGetValue(name, out VolumeIdentity identity) ? identity : null;
         machine.Prepared += id =>
         {
             foreach (string name in NamesOf(id)) Create(name);
+            foreach (string name in NamesOf(id)) BeginUse(name);
         };
         machine.Started += id =>
         {
@@ -68,6 +79,8 @@ internal sealed class SimulatedDisk
     }
 
     public SortedDictionary<string, Content> Volumes { get; } = new(StringComparer.Ordinal);
+
+    public SortedDictionary<string, VolumeIdentity> Identities { get; } = new(StringComparer.Ordinal);
 
     public SortedDictionary<string, Dictionary<string,
         StoredSnapshot>> Snapshots { get; } = new(StringComparer.Ordinal);
@@ -184,13 +197,16 @@ internal sealed class SimulatedDisk
             _world.Trace.Line(_node.Name,
                 $"{operation.Action} {operation.Volume} {operation.Snapshot} {operation.KeepAs}: {error ?? "done"}");
         VolumeListing listing = new(
-            Volumes.ContainsKey(operation.Volume), _node.Description.SnapshotLack.Length == 0,
-            [
-                .. SnapshotsOf(operation.Volume).OrderBy(static one => one.Key, StringComparer.Ordinal)
-                    .Select(one => new VolumeSnapshot(operation.Volume, one.Key, one.Value.TakenAt.ToUtc(), 1)),
-            ]);
+            Volumes.ContainsKey(operation.Volume), _node.Description.SnapshotLack.Length == 0, [.. ListSnapshots(operation.Volume)])
+        {
+            Identity = Identities.GetValueOrDefault(operation.Volume),
+        };
         _node.Give(new AgentEvent.VolumeOperationEnded(id, error, listing));
     }
+
+    private IEnumerable<VolumeSnapshot> ListSnapshots(string volume) => SnapshotsOf(volume)
+        .OrderBy(static one => one.Key, StringComparer.Ordinal)
+        .Select(one => new VolumeSnapshot(volume, one.Key, one.Value.TakenAt.ToUtc(), 1) { Identity = one.Value.Identity });
 
     /// <summary>Returns the error, or null.</summary>
     private string? Try(VolumeOperation operation)
@@ -199,6 +215,8 @@ internal sealed class SimulatedDisk
         Dictionary<string, StoredSnapshot> snapshots = SnapshotsOf(volume);
         bool isUsed = _machine.Containers.Any(
             one => one.Value.State != RuntimeTaskState.Absent && NamesOf(one.Key).Contains(volume));
+        if (action != VolumeAction.Restore && !Identities.GetValueOrDefault(volume).Satisfies(operation.Identity))
+            return "the volume is not the assigned one";
         if (action is VolumeAction.List or VolumeAction.Pull
             || (action == VolumeAction.Prepare && _prepared.Contains(volume))) return null;
         if (IsFull && action != VolumeAction.Remove) return "no space left on device";
@@ -227,11 +245,17 @@ internal sealed class SimulatedDisk
                 Checks.Restored(_node, volume, restored);
                 Keep(volume, operation.KeepAs);
                 Volumes[volume] = restored.Content;
+                Identities[volume] = restored.Identity;
+                _nextGenerations[volume] = Math.Max(restored.NextGeneration, operation.NextGeneration);
+                _tombstones.RemoveAll(removed => removed.Name == volume && removed.Identity.Id == restored.Identity.Id);
                 _prepared.Add(volume);
                 break;
             case VolumeAction.Retire:
                 Keep(volume, operation.KeepAs);
                 Volumes.Remove(volume);
+                _nextGenerations.Remove(volume);
+                if (Identities.Remove(volume, out VolumeIdentity retired) && operation.KeepAs is null)
+                    _tombstones.Insert(0, new HeldVolume(volume, retired, HeldVolumeKind.Removed));
                 _prepared.Remove(volume);
                 break;
             default:
@@ -248,7 +272,11 @@ internal sealed class SimulatedDisk
         if (name is null || !Volumes.ContainsKey(volume)) return;
         bool isWritten = IsWritten(volume);
         if (isWritten) Write(volume);
-        SnapshotsOf(volume).TryAdd(name, new(Volumes[volume], !isWritten || _prepared.Contains(volume), Now, Now));
+        SnapshotsOf(volume).TryAdd(name, new(Volumes[volume], !isWritten || _prepared.Contains(volume), Now, Now)
+        {
+            Identity = Identities[volume],
+            NextGeneration = _nextGenerations.GetValueOrDefault(volume),
+        });
         if (isWritten) Write(volume);
     }
 
@@ -257,7 +285,17 @@ internal sealed class SimulatedDisk
 
     private void Create(string volume)
     {
-        if (Volumes.TryAdd(volume, new(null))) Describe();
+        if (!Volumes.TryAdd(volume, new(null))) return;
+        Identities[volume] = new VolumeIdentity(_node.Id.Value ^ ((UInt128)(++_created) << 96), Generation: 1);
+        Describe();
+    }
+
+    /// <summary>A volume that has arrived from another node gets its generation at the first use.</summary>
+    private void BeginUse(string volume)
+    {
+        if (!_nextGenerations.Remove(volume, out long next) || next == 0) return;
+        Identities[volume] = Identities[volume].Next(next);
+        Describe();
     }
 
     private void Write(string volume)
@@ -268,7 +306,11 @@ internal sealed class SimulatedDisk
     /// <summary>Is posted, because the agent may be in the middle of an event.</summary>
     private void Describe() => _world.Queue.Schedule(TimeSpan.Zero, () =>
     {
-        if (_node.Disk == this) _node.Change(_node.Description with { Volumes = Volumes.Keys.ToValueList() });
+        if (_node.Disk != this) return;
+        VolumeHoldings holdings = new(
+            [.. Identities.Select(static one => new HeldVolume(one.Key, one.Value))], [.. Snapshots.Keys.SelectMany(ListSnapshots)], _tombstones);
+        Model.Objects.NodeDescription description = _node.Description with { Volumes = Volumes.Keys.ToValueList() };
+        _node.Change(description.IdentifiesVolumes ? holdings.AddTo(description) : description);
     });
 
     private IEnumerable<string> NamesOf(TaskId id) => _machine.Containers[id].Plan.Container.Mounts

@@ -14,10 +14,10 @@ public sealed class InMemoryDispatcherClient : IDispatcherClient
 
     public SessionWelcome Welcome { get; set; } = new("session", TimeSpan.FromMinutes(1), 1, []);
 
-    public async Task<IDispatcherSession> OpenAsync(SessionHello hello, CancellationToken ct)
+    public async Task<IDispatcherSession> OpenAsync(Func<CancellationToken, Task<SessionHello>> helloAsync, CancellationToken ct)
     {
         if (Refusal is not null) throw Refusal;
-        InMemorySession session = new(hello, Welcome);
+        InMemorySession session = new(await helloAsync(ct), Welcome);
         await _opened.Writer.WriteAsync(session, ct);
         return session;
     }

@@ -152,6 +152,8 @@ public sealed partial class SimulatedAgent
         {
             case TaskOperation.Prepare prepare:
                 return new OperationOutcome.Prepared(Machine.Prepare(prepare.Plan.In(Machine.Attach(prepare.Network))));
+            case TaskOperation.FindVolumes wanted:
+                return new OperationOutcome.VolumesFound([.. Machine.FindVolumes(wanted.Names)]);
             case TaskOperation.Start:
                 return new OperationOutcome.Started(Machine.Start(taskId), Machine.IsOpen(taskId));
             case TaskOperation.FindOpen:

@@ -1,9 +1,11 @@
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Testing.Agent;
 
@@ -33,6 +35,9 @@ public sealed class SimulatedMachine
 
     /// <summary>Told when a line was logged.</summary>
     public event Action<TaskId>? Logged;
+
+    /// <summary>Returns the identity of a local volume, or null if the machine lacks it.</summary>
+    public Func<string, VolumeIdentity?> FindVolume { get; set; } = static _ => null;
 
     public IReadOnlyDictionary<TaskId, SimulatedContainer> Containers => _containers;
 
@@ -102,11 +107,19 @@ public sealed class SimulatedMachine
     {
         if (plan.Container.Image == MissingImage) throw new RuntimeException($"no such image: {plan.Container.Image}", IsTemporary: false);
         if (_containers.TryGetValue(plan.TaskId, out SimulatedContainer? known) && known.State != RuntimeTaskState.Absent) return known.Health;
+        foreach (ExpectedVolume expected in plan.ExpectedVolumes)
+        {
+            if (VolumeProblems.Find(expected, FindVolume(expected.Name)) is { } problem) throw new RuntimeException(problem, IsTemporary: true);
+        }
+
         SimulatedContainer container = _containers[plan.TaskId] = new SimulatedContainer(plan);
         _logs.TryAdd(plan.TaskId, []);
         Prepared?.Invoke(plan.TaskId);
         return container.Health;
     }
+
+    public IEnumerable<HeldVolume> FindVolumes(IEnumerable<string> names) =>
+        names.Select(name => FindVolume(name) is { } identity ? new HeldVolume(name, identity) : null).OfType<HeldVolume>();
 
     public int Start(TaskId taskId)
     {

@@ -41,6 +41,36 @@ public sealed class StoredVolumeTests : IDisposable
     }
 
     [Fact]
+    public void The_primary_gets_an_identity_in_place()
+    {
+        string before = _primary.Picture();
+
+        VolumeIdentity identity = _primary.Snapshots.IdentityOf(Volume);
+        Assert.False(identity.IsNone);
+        Assert.Equal(identity, _primary.Restart().IdentityOf(Volume));
+        Assert.Equal(before, _primary.Picture());
+    }
+
+    [Fact]
+    public async Task A_snapshot_without_an_identity_takes_the_assigned_one()
+    {
+        // A snapshot of the same format, whose files belong to the user who runs the test.
+        using SnapshotNode node = new();
+        node.Run("echo 1 >file");
+        await node.Snapshots.TakeAsync(Volume, "new", CancellationToken.None);
+        SnapshotStore shelf = new(Path.Combine(node.Pool.Snapshots, Volume), TimeProvider.System);
+        using (HeldSnapshot held = shelf.Hold("new")!)
+        {
+            using Cluster.Volumes.Pool.WorkDirectory work = node.Pool.Begin();
+            shelf.Commit("old", held.Manifest with { Labels = Cluster.Model.Specs.Labels.Empty }, work.Path);
+        }
+
+        VolumeIdentity assigned = new(Id: 7, Generation: 20);
+        await node.Snapshots.RestoreReplicaAsync(Volume, "old", null, assigned, 0, CancellationToken.None);
+        Assert.Equal(assigned, node.Snapshots.IdentityOf(Volume));
+    }
+
+    [Fact]
     public void A_snapshot_keeps_the_earlier_contents() => AssertSnapshot(_primary, "before", "first\n");
 
     [Fact]

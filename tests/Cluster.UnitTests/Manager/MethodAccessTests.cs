@@ -45,7 +45,7 @@ public sealed partial class MethodAccessTests
     private static readonly string[] ForNodes =
     [
         "Dispatcher/Session", "ExecRelay/Attach", "ImageRelay/GetRegistry", "ImageRelay/ReadImage", "LogRelay/Publish",
-        "VolumeRelay/ReadSnapshot",
+        "VolumeRelay/FindVolumeServices", "VolumeRelay/ReadSnapshot",
     ];
 
     private static readonly string[] ForLooking =

@@ -101,7 +101,7 @@ public sealed class VolumeSnapshotsTests : IDisposable
         Assert.Equal(["first", "lost", "last"], (await _one.Snapshots.ListAsync(None)).Select(static one => one.Name));
         foreach (string name in (string[])["first", "lost", "last"]) await _one.Snapshots.RemoveAsync("db", name, None);
         _one.Pool.Release();
-        Assert.Empty(Directory.GetFileSystemEntries(_one.Root));
+        Assert.Equal([Path.Combine(_one.Root, ".tombstones")], Directory.GetFileSystemEntries(_one.Root));
     }
 
     [Fact]

@@ -94,6 +94,8 @@ public sealed class VolumeStoreTests : IDisposable
 
         Assert.Empty(await _volumes.RemoveAsync("old", static async _ => [], CancellationToken.None));
         _volumes.RemoveAnonymous(Task);
-        Assert.Equal([_directory.File(VolumeStore.Anonymous(Db, 0))], Directory.GetFileSystemEntries(_directory.Path));
+        Assert.Equal(
+            [_directory.File(VolumeStore.Anonymous(Db, 0)), _directory.File(".tombstones")],
+            Directory.GetFileSystemEntries(_directory.Path).Order(StringComparer.Ordinal));
     }
 }

@@ -66,7 +66,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, volume, withSize: false, ct);
         return On(job, (nodes is [var only]
             ? only
-            : VolumeNode.Choose(nodes, $"volume {volume}", one => one.Find(volume) is not null))
+            : VolumeNode.ChooseFor(volume, nodes, $"volume {volume}", one => one.Find(volume) is not null))
             ?? throw new CliException($"use --node to specify which node has the directory {repository.Address}"));
     }
 

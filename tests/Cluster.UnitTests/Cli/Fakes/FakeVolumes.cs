@@ -27,9 +27,10 @@ internal sealed class FakeVolumes : IVolumeStore
     public Task RemoveAsync(string name, CancellationToken ct) =>
         All.Remove(name) ? Task.CompletedTask : throw new RuntimeException("No such volume on this node: " + name, IsTemporary: false);
 
-    public Task<IReadOnlyList<string>> PruneAsync(Func<Labels, bool> isMeant, CancellationToken ct) => Task.FromResult<IReadOnlyList<string>>(
-        [.. All.Where(volume => volume.Value.Length == 0 && isMeant(SettingsOf(volume.Key).Labels)).Select(volume => volume.Key).ToArray()
-            .Where(All.Remove)]);
+    public Task<IReadOnlyList<string>> PruneAsync(Func<string, Labels, bool> isMeant, CancellationToken ct) =>
+        Task.FromResult<IReadOnlyList<string>>(
+            [.. All.Where(volume => volume.Value.Length == 0 && isMeant(volume.Key, SettingsOf(volume.Key).Labels))
+                .Select(volume => volume.Key).ToArray().Where(All.Remove)]);
 
     private VolumeSettings SettingsOf(string name) => _settings.GetValueOrDefault(name, VolumeSettings.None);
 }

@@ -1,0 +1,121 @@
+using System.Globalization;
+using System.IO.Enumeration;
+using Cluster.Model.Templates;
+using Cluster.Model.Validation;
+
+namespace Cluster.Model.Volumes;
+
+/// <summary>
+/// The local volumes that services name in their mounts, for any slot and on any node. The number of replicas does not
+/// matter, because a service may be scaled up again. A name with a task's id belongs to that task alone. Pure.
+/// </summary>
+public sealed class ServiceVolumeNames
+{
+    private const string Wildcard = "*";
+
+    /// <summary>Stands for every slot in a name, because no real slot has this number.</summary>
+    private const int AnySlot = 1_987_654_321;
+
+    /// <summary>A template may treat the first slots specially, as for a primary and its standbys.</summary>
+    private const int FirstSlots = 9;
+
+    private const int MaxSlotDigits = 7;
+    private const int MaxTemplateWork = 16 * 1024;
+
+    private static readonly string AnySlotText = AnySlot.ToString(CultureInfo.InvariantCulture);
+    private static readonly NodeId AnyNode = new(UInt128.MaxValue);
+    private static readonly TaskId NoTask = new(UInt128.One);
+
+    private readonly List<ServicePattern> _patterns = [];
+
+    public ServiceVolumeNames(IEnumerable<ServiceRecord> services)
+    {
+        foreach (ServiceRecord service in services.Where(static service => !service.Removing))
+        {
+            IEnumerable<string> patterns = service
+                .Spec.Container.Mounts.Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 })
+                .SelectMany(mount => PatternsOf(mount.Source, service))
+                .Distinct(StringComparer.Ordinal);
+            _patterns.AddRange(patterns.Select(pattern => new ServicePattern(service.Spec.Name, pattern)));
+        }
+    }
+
+    /// <summary>Returns the names of the services that name the volume, sorted and joined by commas.</summary>
+    public string ServicesOf(string volume) =>
+        string.Join(
+            ',',
+            _patterns
+                .Where(candidate => Matches(candidate.Pattern, volume))
+                .Select(static candidate => candidate.Service)
+                .Distinct(StringComparer.Ordinal)
+                .Order(StringComparer.Ordinal)
+        );
+
+    private static IEnumerable<string> PatternsOf(string source, ServiceRecord service)
+    {
+        if (!source.Contains(TextRules.Placeholder, StringComparison.Ordinal))
+        {
+            yield return source;
+            yield break;
+        }
+
+        if (GoTemplate.Parse(source) is not { IsOk: true, Value: var template })
+        {
+            yield break;
+        }
+
+        ServiceSpec spec = service.Spec;
+        IEnumerable<int> slots = spec.Mode.IsGlobal() ? [0] : Enumerable.Range(1, FirstSlots).Append(AnySlot);
+        foreach (int slot in slots)
+        {
+            PlaceholderValues values = new(
+                NoTask,
+                slot,
+                service.Id,
+                spec.Name,
+                spec.Labels,
+                AnyNode,
+                NodeName: Wildcard,
+                Os: Wildcard,
+                Architecture: Wildcard
+            );
+            if (template.Render(values.ToData() with { MaxWork = MaxTemplateWork }) is { IsOk: true, Value: var name })
+            {
+                yield return name.Replace(AnyNode.ToString(), Wildcard, StringComparison.Ordinal);
+            }
+        }
+    }
+
+    private static bool Matches(string pattern, string volume)
+    {
+        if (!MatchesWithSlot(pattern, Wildcard, volume))
+        {
+            return false;
+        }
+
+        bool hasSlot = pattern.Contains(AnySlotText, StringComparison.Ordinal);
+        return !hasSlot || NumbersIn(volume).Any(slot => MatchesWithSlot(pattern, slot, volume));
+    }
+
+    private static bool MatchesWithSlot(string pattern, string slot, string volume) =>
+        FileSystemName.MatchesSimpleExpression(
+            pattern.Replace(AnySlotText, slot, StringComparison.Ordinal),
+            volume,
+            ignoreCase: false
+        );
+
+    /// <summary>Returns every sequence of digits, because the text beside a slot may have digits too.</summary>
+    private static IEnumerable<string> NumbersIn(string text)
+    {
+        for (int start = 0; start < text.Length; start++)
+        {
+            int limit = Math.Min(text.Length, start + MaxSlotDigits);
+            for (int end = start; end < limit && char.IsAsciiDigit(text[end]); end++)
+            {
+                yield return text[start..(end + 1)];
+            }
+        }
+    }
+
+    private readonly record struct ServicePattern(string Service, string Pattern);
+}

@@ -77,8 +77,9 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     public async Task<NodeDescription> DescribeAsync(NodeDescription description, CancellationToken ct) =>
         (await _inventory.ListAsync(ct)).AddTo(description);
 
-    /// <summary>Grows and cleans the pool until cancelled. It must run for as long as the container engine.</summary>
-    public Task RunAsync(CancellationToken ct) => _snapshots.RunAsync(ct);
+    /// <summary>Maintains the pool and scrubs replicas until cancelled. It must run for as long as the container engine.</summary>
+    public Task RunAsync(CancellationToken ct) =>
+        Task.WhenAll(_snapshots.RunAsync(ct), _snapshots.ScrubPeriodicallyAsync(ct));
 
     public void Dispose()
     {

@@ -25,6 +25,15 @@ public interface IVolumeFiles : IVolumeSnapshots
     /// <summary>Works on the files of a volume, or on a temporary tree of a snapshot. No path leads outside.</summary>
     Task UseAsync(string volume, string? snapshot, Func<IContainerFiles, Task> work, CancellationToken ct);
 
+    /// <summary>Checks snapshots against their checksums. Damage is a result, not a failure.</summary>
+    Task<IReadOnlyList<SnapshotVerdict>> VerifyAsync(VolumeVerification request, CancellationToken ct);
+
+    /// <summary>Fails if a snapshot's files at or below a path do not match their checksums.</summary>
+    Task RequireSoundAsync(string volume, string snapshot, string path, CancellationToken ct);
+
+    /// <summary>Gives a damaged snapshot the checksums of what is left of it, so that it can be restored.</summary>
+    Task<SnapshotVerdict> AcceptDamageAsync(string volume, string snapshot, CancellationToken ct);
+
     /// <summary>Writes a snapshot for a node that has the snapshots with the given ids.</summary>
     Task SendAsync(string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct);
 }

@@ -61,6 +61,12 @@ public interface IVolumeSnapshots
     Task RetireAsync(string volume, string? keepAs, CancellationToken ct);
 
     Task RemoveAsync(string volume, string name, CancellationToken ct);
+
+    /// <summary>
+    /// While a volume is moving, taking or fetching a snapshot verifies all of it, and the steps for which the tasks
+    /// stop rely on that. Otherwise restoring a snapshot, and keeping a volume as one, read everything first.
+    /// </summary>
+    void SetMoving(string volume, bool isMoving);
 }
 
 /// <summary>The files of a volume at one moment. The time is that of the node that took the snapshot.</summary>
@@ -74,4 +80,7 @@ public sealed record VolumeSnapshot(string Volume, string Name, DateTimeOffset T
 
     /// <summary>The volume's identity when the snapshot was taken. None if an older release took it.</summary>
     public VolumeIdentity Identity { get; init; }
+
+    /// <summary>Whether a check has found damage. The snapshot cannot be restored; fetching it again repairs it.</summary>
+    public bool IsDamaged { get; init; }
 }

@@ -20,6 +20,9 @@ public sealed record VolumeOperation(VolumeAction Action, string Volume, string 
 
     public NodeId Source { get; init; }
 
+    /// <summary>See <see cref="IVolumeSnapshots.SetMoving"/>.</summary>
+    public bool IsMoving { get; init; }
+
     /// <summary>Whether the snapshot is taken after the volume's tasks have stopped for a shutdown.</summary>
     public bool IsFinal { get; init; }
 

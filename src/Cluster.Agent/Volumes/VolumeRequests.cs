@@ -46,12 +46,16 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
             V1.VolumeAction.Find => files.UseAsync(volume, snapshot, tree => tree.Find(request.Path) is { } found
                 ? AnswerAsync(client, StandaloneContainerService.ToProto(found), ct)
                 : Task.CompletedTask, ct),
-            V1.VolumeAction.Read => files.UseAsync(
-                volume, snapshot, tree =>
-                    SendAsync(client, archive => tree.ReadAsync(request.Path, archive, ct), ct), ct),
+            V1.VolumeAction.Read => files.UseAsync(volume, snapshot, async tree =>
+            {
+                if (snapshot is not null) await files.RequireSoundAsync(volume, snapshot, request.Path, ct);
+                await SendAsync(client, archive => tree.ReadAsync(request.Path, archive, ct), ct);
+            }, ct),
             V1.VolumeAction.Write => files.UseAsync(
                 volume, null, tree =>
                     ReceiveAsync(client, archive => tree.WriteAsync(request.Path, archive, ct), ct), ct),
+            V1.VolumeAction.Verify or V1.VolumeAction.AcceptDamage =>
+                AnswerAsync(client, await VerifyRequests.ServeAsync(files, request, ct), ct),
             V1.VolumeAction.Send =>
                 SendAsync(client, output => files.SendAsync(volume, request.Snapshot, request.Bases, output, ct), ct),
             _ => throw new RuntimeException("the node's version of clusterd cannot do this", IsTemporary: false),

@@ -100,6 +100,7 @@ internal sealed partial class VolumeRunner(
         long began = options.TimeProvider.GetTimestamp();
         await TryAsync(() =>
         {
+            Runtime.Snapshots.SetMoving(operation.Volume, operation.IsMoving);
             RequireIdentity(operation);
             return CallAsync(id, operation, ct);
         });

@@ -81,7 +81,8 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private CopyStamp NextStamp => new(Assignment.Epoch, Newest.Epoch == Assignment.Epoch ? Newest.Number + 1 : 1);
 
     private VolumeCopy? Complete => Array.FindLast(_copies, copy => !copy.Stamp.IsDraft
-        && _listing!.Snapshots.Any(one => one.IsConsistent && one.Name == NameOf(copy.Stamp) && !IsOfOtherVolume(one)));
+        && _listing!.Snapshots.Any(one => one is { IsConsistent: true, IsDamaged: false }
+            && one.Name == NameOf(copy.Stamp) && !IsOfOtherVolume(one)));
 
     /// <summary>Whether the primary has neither the assigned data nor the snapshot into which it has sealed it.</summary>
     private bool IsMissing
@@ -107,6 +108,10 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     /// <summary>A move cannot go on without the data. A replicated volume that is in use fails over instead.</summary>
     private bool IsStuck => IsMissing && (Assignment.Duty is VolumeDuty.Seal or VolumeDuty.Prepare
         || (Assignment.Duty == VolumeDuty.Write && Assignment.Every == TimeSpan.Zero));
+
+    /// <summary>Whether this node has answered a failover, and knows of a damaged replica.</summary>
+    private bool IsAskedWithDamage => Assignment.Duty == VolumeDuty.Answer && _isDone
+        && _listing!.Snapshots.Any(one => one.IsDamaged && !CopyStamp.Parse(Assignment.Id, one.Name).IsNone);
 
     private bool WantsPreparation => Assignment.Every > TimeSpan.Zero && !_isPrepared
         && _listing is { CanSnapshot: true };
@@ -208,6 +213,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private string FindError()
     {
         if (IsStuck) return Problem;
+        if (IsAskedWithDamage && Complete is null) return $"its replica is damaged: see 'cluster volume verify {Assignment.Name}'";
         return _failures >= Attempts && !(_needsRestart && Assignment.Duty == VolumeDuty.Write) ? _error : "";
     }
 
@@ -248,8 +254,12 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         bool exists = _listing.Exists, hasSnapshot = Has(NameOf(duty.Snapshot));
         if (duty.Duty == VolumeDuty.Write) return Write(now);
         if (duty.Duty == VolumeDuty.Follow) return Follow();
+
+        // A failover may be waiting for a user to accept the damage.
+        if (IsAskedWithDamage && _advice is not null) return Consumed(Do(VolumeAction.List));
         if (duty.Duty == VolumeDuty.Hold || _isDone) return null;
-        if (duty.Duty == VolumeDuty.Arrive && !hasSnapshot) return Do(VolumeAction.Fetch, duty.Snapshot);
+        bool needsRepair = _listing.Snapshots.Any(one => one.IsDamaged && one.Name == NameOf(duty.Snapshot));
+        if (duty.Duty == VolumeDuty.Arrive && (!hasSnapshot || needsRepair)) return Do(VolumeAction.Fetch, duty.Snapshot);
         if (duty.IsClosed && isInUse) return null;
         VolumeOperation? next = duty.Duty switch
         {
@@ -309,7 +319,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     }
 
     private VolumeOperation Do(VolumeAction action, CopyStamp stamp = default) =>
-        new(action, Assignment.Name, stamp.IsNone ? "" : NameOf(stamp)) { Source = Assignment.Source };
+        new(action, Assignment.Name, stamp.IsNone ? "" : NameOf(stamp)) { Source = Assignment.Source, IsMoving = Assignment.IsMoving };
 
     /// <summary>Returns an operation that must not touch another volume of the same name.</summary>
     private VolumeOperation DoOnOwn(VolumeAction action, CopyStamp stamp = default) =>

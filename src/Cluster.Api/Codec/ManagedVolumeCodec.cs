@@ -114,6 +114,7 @@ public static class ManagedVolumeCodec
         Identity = model.Identity.ToProto(),
         NextGeneration = model.NextGeneration,
         Leased = model.IsLeased,
+        Moving = model.IsMoving,
         Images = { model.Images },
     };
 
@@ -128,6 +129,7 @@ public static class ManagedVolumeCodec
             Identity = proto.Identity.ToModel(),
             NextGeneration = proto.NextGeneration,
             IsLeased = proto.Leased,
+            IsMoving = proto.Moving,
             Images = FieldReader.Texts(proto.Images),
         };
 

@@ -104,6 +104,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
                 new VolumeBackupListCommand(context), new VolumeBackupRestoreCommand(context)),
             new VolumeRemoveCommand(context), new VolumePruneCommand(context),
             new VolumeUpdateCommand(context), new VolumeMoveCommand(context), new VolumeAdoptCommand(context),
+            new VolumeVerifyCommand(context),
         ]),
         Noun("registry", "Manage registry logins and certificates", () =>
             [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),

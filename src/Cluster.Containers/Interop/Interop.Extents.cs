@@ -83,6 +83,19 @@ internal static partial class Interop
         _ = posix_fadvise(file, offset, length, willNeed);
     }
 
+    /// <summary>Removes the clean pages of a range from the page cache.</summary>
+    public static void DropCache(SafeFileHandle file, long offset, long length)
+    {
+        const int dontNeed = 4;
+        _ = posix_fadvise(file, offset, length, dontNeed);
+    }
+
+    /// <summary>Reserves disk space for the holes in a range of a file.</summary>
+    public static void AllocateRange(SafeFileHandle file, long offset, long length)
+    {
+        if (fallocate(file, KeepSize, offset, length) != 0) throw Failure("reserve disk space");
+    }
+
     /// <summary>Reserves disk space for the first bytes of a file, and extends it if necessary.</summary>
     public static void Allocate(SafeFileHandle file, long length)
     {

@@ -42,7 +42,12 @@ internal static partial class Interop
     public static InodeStatus? InodeOf(SafeFileHandle directory, string name)
     {
         const uint wanted = BasicStatus | MountNumber;
-        if (statx_raw(directory, Raw(name), FollowNoLink | EmptyPath, wanted, out InodeStatus status) == 0)
+        const int maxNameBytes = 255;
+
+        // This runs for each file while a snapshot pauses its containers, so it allocates nothing.
+        Span<byte> raw = name.Length <= maxNameBytes ? stackalloc byte[name.Length + 1] : new byte[name.Length + 1];
+        raw[Encoding.Latin1.GetBytes(name, raw)] = 0;
+        if (statx_raw(directory, raw, FollowNoLink | EmptyPath, wanted, out InodeStatus status) == 0)
             return status;
         return Marshal.GetLastPInvokeError() is NoSuchFile ? null : throw Failure($"stat {Shown(name)}");
     }
@@ -157,7 +162,7 @@ internal static partial class Interop
     private static partial nint getdents64(SafeFileHandle directory, Span<byte> entries, nuint size);
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true)]
-    private static partial int statx_raw(SafeFileHandle at, byte[] name, int flags, uint mask, out InodeStatus status);
+    private static partial int statx_raw(SafeFileHandle at, ReadOnlySpan<byte> name, int flags, uint mask, out InodeStatus status);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int openat(SafeFileHandle directory, byte[] name, int flags, uint mode);

@@ -15,6 +15,7 @@ internal static class VolumeDuties
         VolumeAssignment duty = new(volume.Id, volume.Name, volume.Epoch, VolumeDuty.Hold)
         {
             Every = volume.HasCopies ? volume.Policy.Every : TimeSpan.Zero,
+            IsMoving = TakesPartInMove(volume, node),
         };
         string replaced =
             string.Create(CultureInfo.InvariantCulture, $"replaced-{volume.Since.ToUtc():yyyyMMdd-HHmmss}");
@@ -54,6 +55,12 @@ internal static class VolumeDuties
 
     /// <summary>No replica is made or pruned before a recovered cluster knows which data is the newest.</summary>
     private static bool IsSuspended(VolumeRecord volume) => volume is { IsUnconfirmed: true, Phase: not VolumePhase.Removing };
+
+    private static bool TakesPartInMove(VolumeRecord volume, NodeId node)
+    {
+        if (volume.Move is { IsFailover: false } move) return node == volume.NodeId || node == move.Target;
+        return volume.Phase == VolumePhase.Returning && node == volume.NodeId;
+    }
 
     private static VolumeDuty OfHome(VolumeRecord volume) => volume.Phase switch
     {

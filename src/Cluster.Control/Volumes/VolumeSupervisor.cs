@@ -166,7 +166,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         return advice with
         {
             Newest = volume.IsClosed ? default : home.Newest,
-            WantsSnapshot = isUrgent || (volume.HasCopies && holders.Any(holder => HasNewest(holder.NodeId))),
+            WantsSnapshot = isUrgent || (volume.HasCopies && holders.Any(holder => HasNewest(holder.NodeId) || IsFailing(holder.NodeId))),
             IsUrgent = isUrgent,
             Needed = isAllHeard
                 ? needed.Where(static stamp => !stamp.IsNone).Distinct().ToValueList() : default(ValueList<CopyStamp>?),
@@ -174,6 +174,9 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
 
         VolumeStatus? Current(NodeId node) =>
             heard.Statuses.GetValueOrDefault(node) is { } status && status.Epoch == volume.Epoch ? status : null;
+
+        // The newest snapshot may be damaged on the primary, which only the next one repairs.
+        bool IsFailing(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow, Error.Length: > 0 };
 
         bool HasNewest(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow } status
             && !home.Newest.IsAfter(status.Newest);

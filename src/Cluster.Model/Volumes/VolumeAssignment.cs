@@ -11,6 +11,9 @@ public sealed record VolumeAssignment(VolumeId Id, string Name, long Epoch, Volu
     /// <summary>Whether tasks may run only while the leader renews the <see cref="VolumeLease"/>.</summary>
     public bool IsLeased { get; init; }
 
+    /// <summary>Whether this node is the source or the target of a move, and so verifies the data while the tasks run.</summary>
+    public bool IsMoving { get; init; }
+
     /// <summary>The node from which snapshots are fetched.</summary>
     public NodeId Source { get; init; }
 

@@ -25,6 +25,9 @@ internal sealed class ContentDraft(
     /// <summary>The former content for as long as the file equals it.</summary>
     public Guid Content { get; private set; } = former;
 
+    /// <summary>The content from which the draft has started, or empty.</summary>
+    public Guid Origin { get; } = former;
+
     public bool SharesBlocks => sharesBlocks;
 
     public BlockHashes? Hashes { get; private set; } = hashes;

@@ -18,8 +18,14 @@ internal sealed record Manifest(ManifestHead Head, Labels Labels, IReadOnlyList<
     public static Guid NewId() => new(RandomNumberGenerator.GetBytes(16));
 
     /// <summary>The entries that have a content file.</summary>
-    public IEnumerable<TreeEntry> Files => Entries.Where(static entry => entry.IsFile && entry.LinkTo == 0);
+    public IEnumerable<TreeEntry> Files => Entries.Where(static entry => entry.HasContent);
 
+    /// <summary>One entry for each content file.</summary>
+    public IEnumerable<TreeEntry> Contents => Files.DistinctBy(static file => file.Content);
+
+    public bool HasChecksums => Files.All(static file => file.Checksum is not null);
+
+    /// <summary>Writes the part that all versions read. <see cref="ManifestFile"/> adds the rest.</summary>
     public void Write(BinaryWriter writer)
     {
         writer.Write(Magic);
@@ -157,7 +163,11 @@ internal sealed record Manifest(ManifestHead Head, Labels Labels, IReadOnlyList<
 }
 
 /// <param name="Id">Tells snapshots apart that people have given the same name on different nodes.</param>
-internal sealed record ManifestHead(Guid Id, DateTimeOffset TakenAt, long SizeBytes, bool IsConsistent);
+internal sealed record ManifestHead(Guid Id, DateTimeOffset TakenAt, long SizeBytes, bool IsConsistent)
+{
+    /// <summary>Set by <see cref="SnapshotStore.List"/> if a check has found damage. It is not stored.</summary>
+    public bool IsDamaged { get; init; }
+}
 
 /// <summary>One name in a tree. Names and targets are raw, as in <see cref="Interop.ListNames"/>.</summary>
 /// <param name="Depth">0 for the root, whose name is a dot.</param>
@@ -187,6 +197,14 @@ internal sealed record TreeEntry(int Depth, string Name, string Path)
 
     public Guid Content { get; init; }
 
+    /// <summary>See <see cref="Checksums.ContentChecksum"/>. Null in the snapshots of older versions.</summary>
+    public ulong? Checksum { get; init; }
+
+    public InodeFlags Flags { get; init; }
+
+    /// <summary>Whether the file had disk space for its whole length.</summary>
+    public bool IsAllocated { get; init; }
+
     public string Target { get; init; } = "";
 
     public IReadOnlyList<(string Name, byte[] Value)> Attributes { get; init; } = [];
@@ -194,6 +212,8 @@ internal sealed record TreeEntry(int Depth, string Name, string Path)
     public bool IsDirectory => (Mode & TypeMask) == DirectoryType;
 
     public bool IsFile => (Mode & TypeMask) == FileType;
+
+    public bool HasContent => IsFile && LinkTo == 0;
 
     public bool IsSymbolicLink => (Mode & TypeMask) == LinkType;
 }

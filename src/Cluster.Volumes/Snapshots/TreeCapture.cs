@@ -18,7 +18,7 @@ internal sealed class TreeCapture : IDisposable
     public const long LargestBusyFile = 16 << 20;
 
     /// <summary>The hashes of smaller files are not worth their memory.</summary>
-    private const long SmallestHashedFile = 256 << 10;
+    public const long SmallestHashedFile = 256 << 10;
 
     /// <summary>The times of a file are coarse, and a write sets them before its data arrive.</summary>
     private const int UnsettledSeconds = 2;
@@ -35,7 +35,13 @@ internal sealed class TreeCapture : IDisposable
     private readonly List<SafeFileHandle> _busy = [];
     private readonly BlockHasher _hasher = new();
     private readonly byte[] _buffer = new byte[64 << 10];
+    private readonly Dictionary<Guid, Guid> _origins = [];
+
+    /// <summary>The first name of each inode with several, and its index in <see cref="Entries"/>.</summary>
+    private readonly Dictionary<ulong, (int Index, ScannedEntry Scanned)> _links = [];
     private Dictionary<ulong, KnownFile> _before = [];
+    private ScannedEntry? _tree;
+    private int _pass;
 
     /// <param name="root">The tree.</param>
     /// <param name="work">The directory for new content files.</param>
@@ -52,7 +58,8 @@ internal sealed class TreeCapture : IDisposable
         InodeStatus top = Interop.InodeOf(_root, "")!.Value;
         (_mount, _pool) = (top.Mount, pool);
         SharesBlocks = pool.CanShare && top.FileSystem == Interop.InodeOf(_work, "")!.Value.FileSystem;
-        foreach (TreeEntry file in former?.Files ?? []) _former[file.Path] = file.Content;
+        foreach (TreeEntry file in (former?.Files ?? []).Where(file => !shelf.Health.IsDamaged(file.Content)))
+            _former[file.Path] = file.Content;
         HashSet<Guid> held = [.. _former.Values];
         Known = known.Where(file => held.Contains(file.Value.Entry.Content)).ToDictionary();
     }
@@ -60,17 +67,29 @@ internal sealed class TreeCapture : IDisposable
     public bool SharesBlocks { get; }
 
     /// <summary>The result of the last pass.</summary>
-    public List<TreeEntry> Entries { get; private set; } = [];
+    public List<TreeEntry> Entries { get; } = [];
 
     /// <summary>The regular files of the last pass, by inode.</summary>
     public Dictionary<ulong, KnownFile> Known { get; private set; }
 
     public void Pass(Writers writers, CancellationToken ct)
     {
-        (_before, Known, Entries) = (Known, [], []);
+        // The collections are reused, because large new ones would start a garbage collection during the pause.
+        Dictionary<ulong, KnownFile> outdated = _before;
+        _before = Known;
+        Known = outdated;
+        Known.Clear();
+        Known.EnsureCapacity(_before.Count);
+        Entries.Clear();
+        _links.Clear();
+        _pass++;
         CloseBusy();
-        Visit(_root, new TreeEntry(0, ".", "."), [], writers, ct);
+        if (writers == Writers.Frozen && _tree is not null) ChangeScan.Confirm(_root, _tree, _pass, ct);
+        _tree = Visit(_root, new TreeEntry(0, ".", "."), _tree, writers, ct);
     }
+
+    /// <summary>Returns the content of the former snapshot from which new content was made, or empty.</summary>
+    public Guid OriginOf(Guid content) => _origins.GetValueOrDefault(content);
 
     /// <summary>
     /// Writes what has changed in the busy files since the last pass, so that a frozen pass waits less for the disk.
@@ -94,49 +113,91 @@ internal sealed class TreeCapture : IDisposable
         _busy.Clear();
     }
 
-    private void Visit(
-        SafeFileHandle above, TreeEntry place, Dictionary<ulong, int> links, Writers writers, CancellationToken ct)
+    /// <summary>Returns null if the entry has vanished or was replaced, which the next pass sees.</summary>
+    private ScannedEntry? Visit(
+        SafeFileHandle above, TreeEntry place, ScannedEntry? previous, Writers writers, CancellationToken ct)
     {
         ct.ThrowIfCancellationRequested();
-        if (Interop.InodeOf(above, place.Name) is not { } status) return;
-        if ((status.Mode & TreeEntry.TypeMask) == TreeEntry.DirectoryType)
-        {
-            VisitDirectory(above, place, links, writers, ct);
-        }
-        else if (status.Links > 1 && links.TryGetValue(status.Number, out int first))
-        {
-            Entries.Add(place with { LinkTo = first, Mode = Entries[first].Mode });
-        }
-        else if (Read(above, place, status, writers, ct) is { } entry)
-        {
-            if (status.Links > 1) links[status.Number] = Entries.Count;
-            Entries.Add(entry);
-        }
+        if (Interop.InodeOf(above, place.Name) is not { } status) return null;
+        if ((status.Mode & TreeEntry.TypeMask) == TreeEntry.DirectoryType) return VisitDirectory(above, place, previous, writers, ct);
+        if (previous is not null && previous.Stamp.Matches(status)) return Add(previous);
+        if (status.Links > 1 && _links.TryGetValue(status.Number, out (int Index, ScannedEntry Scanned) first))
+            return Add(first.Scanned with { Entry = At(place, first.Scanned.Entry), ConfirmedIn = 0 });
+        return Read(above, place, status, writers, ct) is { } scanned ? Add(scanned) : null;
     }
 
-    private void VisitDirectory(
-        SafeFileHandle above, TreeEntry place, Dictionary<ulong, int> links, Writers writers, CancellationToken ct)
+    /// <summary>Adds an entry and its subtree to the result of the pass, without a system call.</summary>
+    private ScannedEntry Add(ScannedEntry scanned)
+    {
+        TreeEntry entry = scanned.Entry;
+        ulong inode = scanned.Stamp.Number;
+        bool hasSeveralNames = scanned.Stamp.Links > 1 && !entry.IsDirectory;
+        if (hasSeveralNames && !_links.TryAdd(inode, (Entries.Count, scanned)))
+        {
+            int first = _links[inode].Index;
+            Entries.Add(new TreeEntry(entry.Depth, entry.Name, entry.Path) { LinkTo = first, Mode = Entries[first].Mode });
+            return scanned;
+        }
+
+        Entries.Add(entry);
+        if (scanned.File is { } file) Known[inode] = file;
+        foreach (ScannedEntry child in scanned.Children) Add(child);
+        return scanned;
+    }
+
+    private ScannedEntry? VisitDirectory(
+        SafeFileHandle above, TreeEntry place, ScannedEntry? previous, Writers writers, CancellationToken ct)
     {
         if (place.Depth >= Manifest.MaxDepth)
             throw new IOException($"it has more than {Manifest.MaxDepth} levels of directories");
+        long now = _time.GetUtcNow().ToUnixTimeSeconds();
         using SafeFileHandle? directory =
             Interop.OpenEntry(above, place.Name, Interop.OpenReadOnly | Interop.OpenDirectory);
-        if (directory is null || Interop.InodeOf(directory, "") is not { } status) return;
-        Entries.Add(Describe(place, status, Interop.AttributesOf(directory, ".", _buffer)));
-        if (status.Mount != _mount) return; // what is mounted in a volume is not part of it
-        foreach (string name in Interop.ListNames(directory, _buffer))
-            Visit(directory, new TreeEntry(place.Depth + 1, name, $"{place.Path}/{name}"), links, writers, ct);
+        if (directory is null || Interop.InodeOf(directory, "") is not { } status) return null;
+        TreeEntry entry = Describe(place, status, Interop.AttributesOf(directory, ".", _buffer));
+        if (status.Mount != _mount) return Add(new ScannedEntry(entry, InodeStamp.Of(status, isSettled: false))); // not part of the volume
+
+        entry = entry with { Flags = KeptFlags.Of(directory) };
+        Entries.Add(entry);
+        ScannedEntry[] before = previous?.Children ?? [];
+        List<string> names = previous is not null && previous.Stamp.Matches(status)
+            ? [.. before.Select(static child => child.Entry.Name)]
+            : Interop.ListNames(directory, _buffer);
+        ScannedEntry[] children = VisitChildren(directory, place, names, before, writers, ct);
+
+        // The next pass takes the names from the children, so these must be complete.
+        bool isSettled = IsSettled(status, now, writers) && children.Length == names.Count;
+        return new ScannedEntry(entry, InodeStamp.Of(status, isSettled))
+        {
+            Children = children,
+            Count = 1 + children.Sum(static child => child.Count),
+        };
     }
 
-    /// <summary>Returns null if the entry has vanished or was replaced, which the next pass sees.</summary>
-    private TreeEntry? Read(
+    /// <summary>The names and the children of the pass before are both in ordinal order.</summary>
+    private ScannedEntry[] VisitChildren(
+        SafeFileHandle directory, TreeEntry place, List<string> names, ScannedEntry[] before, Writers writers, CancellationToken ct)
+    {
+        List<ScannedEntry> children = new(names.Count);
+        int next = 0;
+        foreach (string name in names)
+        {
+            while (next < before.Length && string.CompareOrdinal(before[next].Entry.Name, name) < 0) next++;
+            ScannedEntry? previous = next < before.Length && before[next].Entry.Name == name ? before[next] : null;
+            ScannedEntry? child = previous is not null && previous.ConfirmedIn == _pass
+                ? Add(previous)
+                : Visit(directory, new TreeEntry(place.Depth + 1, name, $"{place.Path}/{name}"), previous, writers, ct);
+            if (child is not null) children.Add(child);
+        }
+
+        return [.. children];
+    }
+
+    private ScannedEntry? Read(
         SafeFileHandle above, TreeEntry place, InodeStatus seen, Writers writers, CancellationToken ct)
     {
         if (_before.GetValueOrDefault(seen.Number) is { } same && same.Matches(seen))
-        {
-            Known[seen.Number] = same;
-            return same.Entry with { Depth = place.Depth, Name = place.Name, Path = place.Path };
-        }
+            return new ScannedEntry(At(place, same.Entry), InodeStamp.Of(seen, isSettled: true)) { File = same };
 
         long now = _time.GetUtcNow().ToUnixTimeSeconds();
 
@@ -144,22 +205,34 @@ internal sealed class TreeCapture : IDisposable
         using SafeFileHandle? path = Interop.OpenEntry(above, place.Name, Interop.OpenPath);
         if (path is null || Interop.InodeOf(path, "") is not { } status || status.Number != seen.Number) return null;
         TreeEntry entry = Describe(place, status, Interop.AttributesOf(above, place.Name, _buffer));
-        if (entry.IsSymbolicLink) return entry with { Target = Interop.TargetOf(path, _buffer) };
-        if (!entry.IsFile) return entry.IsDirectory ? null : entry;
+        bool isSettled = IsSettled(status, now, writers);
+        InodeStamp stamp = InodeStamp.Of(status, isSettled);
+        if (entry.IsSymbolicLink) return new ScannedEntry(entry with { Target = Interop.TargetOf(path, _buffer) }, stamp);
+        if (!entry.IsFile) return entry.IsDirectory ? null : new ScannedEntry(entry, stamp);
 
         using SafeFileHandle live = Interop.OpenFile(Interop.PathOf(path));
-        bool isSettled = writers != Writers.Frozen && now - status.Changed.Seconds >= UnsettledSeconds;
         ContentDraft draft = DraftOf(entry, status);
         if (writers == Writers.Running && (isSettled || draft.SharesBlocks)) Interop.WriteBack(live);
         if (writers == Writers.Running && !isSettled && draft.SharesBlocks && _busy.Count < MostBusyFiles)
             _busy.Add(Interop.OpenFile(Interop.PathOf(path)));
         draft.Update(live, status.Size, _hasher, isLast: writers != Writers.Running, ct);
-        entry = entry with { Size = status.Size, Content = draft.Content };
-        Known[status.Number] =
-            new KnownFile(
-                entry, isSettled ? status.Changed : null, status.Size < SmallestHashedFile ? null : draft.Hashes);
-        return entry;
+        if (draft.Content != draft.Origin) _origins[draft.Content] = draft.Origin;
+        entry = entry with
+        {
+            Size = status.Size,
+            Content = draft.Content,
+            Flags = KeptFlags.Of(live),
+            IsAllocated = Preallocation.IsComplete(status),
+        };
+        KnownFile known = new(entry, isSettled ? status.Changed : null, status.Size < SmallestHashedFile ? null : draft.Hashes);
+        return new ScannedEntry(entry, stamp) { File = known };
     }
+
+    /// <param name="now">The time before the status was read.</param>
+    private static bool IsSettled(InodeStatus status, long now, Writers writers) =>
+        writers != Writers.Frozen && now - status.Changed.Seconds >= UnsettledSeconds;
+
+    private static TreeEntry At(TreeEntry place, TreeEntry inode) => inode with { Depth = place.Depth, Name = place.Name, Path = place.Path };
 
     private ContentDraft DraftOf(TreeEntry entry, InodeStatus status)
     {

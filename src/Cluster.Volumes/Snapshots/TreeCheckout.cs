@@ -1,3 +1,4 @@
+using Cluster.Volumes.Pool;
 using Cluster.Volumes.Transfer;
 using Microsoft.Win32.SafeHandles;
 
@@ -9,9 +10,14 @@ namespace Cluster.Volumes.Snapshots;
 /// </summary>
 internal static class TreeCheckout
 {
+    /// <summary>Builds a tree that is only read, and so needs no preallocated space.</summary>
+    public static void Build(Manifest manifest, SnapshotStore shelf, string target, CancellationToken ct) =>
+        Build(manifest, shelf, target, pool: null, ct);
+
+    /// <summary>Builds the tree of a volume, whose preallocated space comes from the pool.</summary>
     /// <returns>The regular files by inode, so that the next snapshot need not read them.</returns>
-    public static Dictionary<ulong,
-    KnownFile> Build(Manifest manifest, SnapshotStore shelf, string target, CancellationToken ct)
+    public static Dictionary<ulong, KnownFile> Build(
+        Manifest manifest, SnapshotStore shelf, string target, VolumePool? pool, CancellationToken ct)
     {
         Dictionary<ulong, KnownFile> known = [];
         SafeFileHandle root = Interop.OpenDirectoryPath(target);
@@ -31,7 +37,7 @@ internal static class TreeCheckout
                 }
 
                 TreeEntry inode = entry.LinkTo == 0 ? entry : manifest.Entries[entry.LinkTo];
-                if (entry.LinkTo == 0) Create(above, entry, shelf, ct);
+                if (entry.LinkTo == 0) Create(above, entry, shelf, pool, ct);
                 else Interop.CreateHardLink(root, inode.Path, above, entry.Name);
                 if (inode is { IsFile: true, LinkTo: 0 } && Interop.InodeOf(above, entry.Name) is { } status)
                     known[status.Number] = new KnownFile(inode, status.Changed, null);
@@ -46,12 +52,15 @@ internal static class TreeCheckout
         }
     }
 
-    private static void Create(SafeFileHandle above, TreeEntry entry, SnapshotStore shelf, CancellationToken ct)
+    private static void Create(SafeFileHandle above, TreeEntry entry, SnapshotStore shelf, VolumePool? pool, CancellationToken ct)
     {
         if (entry.IsFile)
         {
             using SafeFileHandle content = shelf.Open(entry.Content), file = Interop.CreateFile(above, entry.Name);
+            Manifest.Require(RandomAccess.GetLength(content) == entry.Size, "a file has the wrong size");
             FileRanges.Copy(content, file, ct);
+            if (entry.IsAllocated && pool is not null) Preallocation.Restore(file, entry.Size, pool);
+            KeptFlags.Apply(file, entry.Flags);
         }
         else if (entry.IsSymbolicLink)
         {
@@ -65,11 +74,20 @@ internal static class TreeCheckout
         Apply(above, entry.Name, entry);
     }
 
-    /// <summary>A directory gets its metadata last: its entries would change its times and inherit its ACL.</summary>
+    /// <summary>A directory gets its metadata last: its entries would change its times and inherit its ACL and flags.</summary>
     private static void Close(Stack<(SafeFileHandle Handle, TreeEntry Entry)> open)
     {
         (SafeFileHandle handle, TreeEntry entry) = open.Pop();
-        using (handle) Apply(handle, ".", entry);
+        using (handle)
+        {
+            if (entry.Flags != InodeFlags.None)
+            {
+                using SafeFileHandle directory = Interop.OpenFile(Interop.PathOf(handle));
+                KeptFlags.Apply(directory, entry.Flags);
+            }
+
+            Apply(handle, ".", entry);
+        }
     }
 
     /// <summary>The owner comes first, because changing it clears capabilities and some bits of the mode.</summary>

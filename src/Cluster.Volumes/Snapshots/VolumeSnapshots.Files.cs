@@ -27,6 +27,7 @@ internal sealed partial class VolumeSnapshots
     public Task SaveAsync(string volume, string? snapshot, Stream archive, CancellationToken ct) =>
         GuardAsync($"save volume {volume}", async () =>
         {
+            if (snapshot is not null) await RequireSoundAsync(volume, snapshot, "/", ct);
             bool isLive = snapshot is null && (await runningAsync(Checked(volume), ct)).Count == 0;
             return await WithTreeAsync(volume, snapshot, isLive, tree => RunTarAsync(
                 ["--create", "--format=posix", "--sparse", "--one-file-system", $"--directory={tree}", .. TarOptions,

@@ -1,4 +1,5 @@
-using Cluster.Volumes.Pool;
+using Cluster.Model.Volumes;
+using Cluster.Volumes.Checksums;
 using Cluster.Volumes.Transfer;
 
 namespace Cluster.Volumes.Snapshots;
@@ -6,47 +7,28 @@ namespace Cluster.Volumes.Snapshots;
 /// <summary>Fetches snapshots from other nodes, and sends them there.</summary>
 internal sealed partial class VolumeSnapshots
 {
-    private const int MostBases = 8;
-
     public Task<VolumeSnapshot> FetchAsync(
         string volume, string name, NodeId from, IProgress<(long Done, long Total)> progress, CancellationToken ct) =>
         GuardAsync($"copy volume {volume}", async () =>
         {
             SnapshotStore shelf = StateOf(volume).Shelf;
-            using WorkDirectory work = await OnThreadAsync(pool.Begin);
-            if (shelf.Find(Checked(name)) is { } present) return Describe(volume, name, present);
-            ISnapshotSource source = Source
-                ?? throw new RuntimeException("this node is not part of a cluster", IsTemporary: true);
-            (string Name, ManifestHead Head)[] bases = [.. shelf.List().TakeLast(MostBases)];
-            HeldSnapshot? common = null;
-            using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
+            await Task.Run(pool.Attach, ct);
+            await shelf.Fetching.WaitAsync(ct);
             try
             {
-                await BulkPipe.PassAsync(
-                    output => source.ReadAsync(from, volume, name,
-                        [.. bases.Select(static one => one.Head.Id.ToString())], output, ending.Token),
-                    input => OnThreadAsync(() =>
-                    {
-                        shelf.Commit(
-                            name, SnapshotTransfer.Receive(input, HoldBase, shelf, work.Path, Report, ct), work.Path);
-                        return true;
-                    }),
-                    ending);
+                if (shelf.Find(Checked(name)) is not { IsDamaged: false })
+                {
+                    SnapshotFetch fetch = FetchOf(volume, name, from, progress);
+                    await fetch.RunAsync(ct);
+                    if (fetch.Repaired.Count > 0)
+                        LogDamage(logger, name, volume, SnapshotCondition.Repaired, DamagedFile.Describe(fetch.Repaired));
+                }
+
+                return Describe(volume, name, shelf.Find(name) ?? throw NoSnapshot(volume, name));
             }
             finally
             {
-                common?.Dispose();
-            }
-
-            return Describe(volume, name, shelf.Find(name) ?? throw NoSnapshot(volume, name));
-
-            Manifest? HoldBase(Guid id) =>
-                (common = shelf.Hold(bases.FirstOrDefault(one => one.Head.Id == id).Name))?.Manifest;
-
-            void Report(long done, long total)
-            {
-                if (done == 0) pool.RequireRoom(total);
-                progress.Report((done, total));
+                shelf.Fetching.Release();
             }
         });
 
@@ -55,12 +37,33 @@ internal sealed partial class VolumeSnapshots
         GuardAsync($"send volume {volume}", () => OnThreadAsync(() =>
         {
             SnapshotStore shelf = StateOf(volume).Shelf;
+            TransferRequest request = TransferRequest.Parse(bases);
             using HeldSnapshot held = shelf.Hold(Checked(snapshot)) ?? throw NoSnapshot(volume, snapshot);
-            using HeldSnapshot? common =
-                shelf.Hold(shelf.List().LastOrDefault(one => bases.Contains(one.Head.Id.ToString())).Name);
-            SnapshotTransfer.Send(held.Manifest, common?.Manifest, shelf, output, ct);
+            ContentCheck.MarkIncomplete(shelf, held.Manifest);
+            if (shelf.FindDamage(held.Manifest) is { Count: > 0 } damaged) throw DamagedFile.ErrorOf(snapshot, damaged);
+            if (request.Repairs.Count > 0)
+            {
+                RepairTransfer.Send(snapshot, held.Manifest, request.Repairs, shelf, output, ct);
+                return true;
+            }
+
+            // A receiver that repairs its snapshot has that very one, and lacks no file of it.
+            string? baseName = request.Bases.Contains(held.Manifest.Head.Id)
+                ? snapshot
+                : shelf.List().LastOrDefault(one => request.Bases.Contains(one.Head.Id)).Name;
+            using HeldSnapshot? common = shelf.TryHold(baseName);
+            SnapshotTransfer.Send(held.Manifest, common?.Manifest, request.AcceptsChecksums, shelf, output, ct);
             return true;
         }));
+
+    private SnapshotFetch FetchOf(string volume, string name, NodeId from, IProgress<(long Done, long Total)>? progress)
+    {
+        ISnapshotSource source = Source ?? throw new RuntimeException("this node is not part of a cluster", IsTemporary: true);
+        return new(StateOf(volume).Shelf, pool, name, (items, output, ct) => source.ReadAsync(from, volume, name, items, output, ct))
+        {
+            Progress = progress,
+        };
+    }
 
     /// <summary>
     /// Keeps the volume as a snapshot, and then replaces or removes it. If that fails, the snapshot is removed: a retry
@@ -69,8 +72,11 @@ internal sealed partial class VolumeSnapshots
     private async Task<bool> KeepingAsync(
         string volume, VolumeState state, string? keepAs, Func<Task<bool>> changeAsync, CancellationToken ct)
     {
-        if (keepAs is null || !store.Has(volume) || state.Shelf.Find(Checked(keepAs)) is not null)
+        if (keepAs is null || !store.Has(volume) || await IsKeptAsync(volume, state, Checked(keepAs), ct))
             return await changeAsync();
+
+        // The snapshot will be all that is left of the volume, so it must not reuse damaged content.
+        (await HoldFormerAsync(volume, readsContent: true, ct))?.Dispose();
         int swaps = state.Swaps;
         try
         {
@@ -81,6 +87,23 @@ internal sealed partial class VolumeSnapshots
         {
             if (store.Has(volume) && state.Swaps == swaps) Try(() => state.Shelf.Remove(keepAs));
             throw;
+        }
+    }
+
+    /// <summary>Whether an earlier attempt has taken the snapshot, and it is still sound.</summary>
+    private async Task<bool> IsKeptAsync(string volume, VolumeState state, string keepAs, CancellationToken ct)
+    {
+        try
+        {
+            using HeldSnapshot? kept = state.Shelf.Hold(keepAs);
+            if (kept is not null) await RequireSoundAsync(volume, keepAs, kept, ct);
+            return kept is not null;
+        }
+        catch (InvalidDataException) when (VolumeSnapshotNames.IsCopy(keepAs))
+        {
+            // A move has stopped the tasks, so the volume still has what the snapshot should have.
+            state.Shelf.Remove(keepAs);
+            return false;
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Cluster.Containers.Images;
 using Cluster.Containers.Volumes;
 using Cluster.Model.Volumes;
+using Cluster.Volumes.Checksums;
 using Cluster.Volumes.Pool;
 using Microsoft.Extensions.Logging;
 
@@ -229,15 +230,16 @@ internal sealed partial class VolumeSnapshots(
         string root = PathOf(volume);
         Labels labels = store.IdentityOf(volume).AddTo(volume, store.SettingsOf(volume).Labels);
         using WorkDirectory work = await OnThreadAsync(pool.Begin);
-        using HeldSnapshot? former = state.Shelf.Hold(state.Last)
-            ?? state.Shelf.Hold(state.Shelf.List().LastOrDefault().Name);
+        using HeldSnapshot? former = await HoldFormerAsync(volume, readsContent: IsTransient(name), ct);
         using TreeCapture capture = new(root, work.Path, state.Shelf, former?.Manifest, state.Known, pool, time);
         long since = time.GetTimestamp();
         (DateTimeOffset at, bool isConsistent, TimeSpan paused) = await CaptureAsync(volume, capture, ct);
         ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
         await OnThreadAsync(() =>
         {
-            state.Shelf.Commit(name, new Manifest(head, labels, capture.Entries), work.Path);
+            CapturedChecksums checksums = new(state.Shelf, former?.Manifest, capture, work.Path);
+            List<TreeEntry> entries = IsTransient(name) ? capture.Entries : checksums.Add(ct);
+            state.Shelf.Commit(name, new Manifest(head, labels, entries), work.Path);
             return true;
         });
         (state.Last, state.Known) = (name, capture.Known);
@@ -300,10 +302,11 @@ internal sealed partial class VolumeSnapshots(
     {
         SnapshotStore shelf = StateOf(volume).Shelf;
         using HeldSnapshot held = shelf.Hold(name) ?? throw NoSnapshot(volume, name);
+        await RequireSoundAsync(volume, name, held, ct);
         Dictionary<ulong, KnownFile> known = [];
         await ReplaceAsync(
             target, uses, held.Manifest.Labels, identify(StoredIdentity.FromLabels(volume, held.Manifest.Labels)),
-            tree => OnThreadAsync(() => known = TreeCheckout.Build(held.Manifest, shelf, tree, ct)), ct);
+            tree => OnThreadAsync(() => known = TreeCheckout.Build(held.Manifest, shelf, tree, pool, ct)), ct);
         if (target == volume) (StateOf(volume).Last, StateOf(volume).Known) = (name, known);
         return true;
     }
@@ -425,6 +428,7 @@ internal sealed partial class VolumeSnapshots(
     private VolumeSnapshot Describe(string volume, string name, ManifestHead head) => new(volume, name, head.TakenAt, head.SizeBytes)
     {
         IsConsistent = head.IsConsistent,
+        IsDamaged = head.IsDamaged,
         Identity = StoredIdentity.FromLabels(volume, StateOf(volume).Shelf.LabelsOf(name)).Identity,
     };
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Cluster.Volumes.Snapshots;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Volumes.Transfer;
@@ -61,7 +62,7 @@ internal static class FileRanges
     public static List<FileRange> Changes(SafeFileHandle file, SafeFileHandle? former, CancellationToken ct)
     {
         long size = RandomAccess.GetLength(file);
-        if (former is null) return [.. DataOf(file, size)];
+        if (former is null) return [.. DataOf(file, 0, size)];
         if (size > ChunkBytes && Interop.ExtentsOf(file) is { } wanted && Interop.ExtentsOf(former) is { } present)
         {
             List<FileRange> unshared = Unshared(wanted, present, size);
@@ -73,13 +74,43 @@ internal static class FileRanges
         return Join(Compare(file, former, size, ct));
     }
 
+    /// <summary>Returns the ranges that give a part of any other file the bytes and the holes of this one.</summary>
+    public static List<FileRange> Replacing(SafeFileHandle file, FileRange part) =>
+        part.Length == 0 ? [] : [part with { IsHole = true }, .. DataOf(file, part.Offset, part.End)];
+
+    /// <summary>Copies a damaged file to an empty one. What the disk does not return becomes a hole.</summary>
+    public static void CopyReadable(SafeFileHandle source, SafeFileHandle target, CancellationToken ct)
+    {
+        long size = RandomAccess.GetLength(source);
+        if (size == 0 || Interop.TryClone(source, target)) return;
+        byte[] buffer = new byte[SharedFile.Alignment];
+        foreach (FileRange range in DataOf(source, 0, size))
+        {
+            for (long at = range.Offset; at < range.End; at += buffer.Length)
+            {
+                ct.ThrowIfCancellationRequested();
+                Span<byte> chunk = buffer.AsSpan(0, (int)Math.Min(buffer.Length, range.End - at));
+                try
+                {
+                    Read(source, chunk, at);
+                }
+                catch (IOException)
+                {
+                    continue;
+                }
+
+                RandomAccess.Write(target, chunk, at);
+            }
+        }
+    }
+
     /// <summary>Gives an empty file the content of another: by a reflink if possible, and with its holes.</summary>
     public static void Copy(SafeFileHandle source, SafeFileHandle target, CancellationToken ct)
     {
         long size = RandomAccess.GetLength(source);
         if (size == 0 || Interop.TryClone(source, target)) return;
         RandomAccess.SetLength(target, size);
-        foreach (FileRange range in DataOf(source, size)) Copy(source, target, range, ct);
+        foreach (FileRange range in DataOf(source, 0, size)) Copy(source, target, range, ct);
     }
 
     public static void Copy(SafeFileHandle source, SafeFileHandle target, FileRange range, CancellationToken ct)
@@ -121,9 +152,9 @@ internal static class FileRanges
         return (extent.Address == Extent.Unknown ? Extent.Unknown : extent.Address + at - extent.Offset, extent.End);
     }
 
-    private static IEnumerable<FileRange> DataOf(SafeFileHandle file, long size)
+    private static IEnumerable<FileRange> DataOf(SafeFileHandle file, long from, long size)
     {
-        for (long at = 0; at < size && (at = Interop.NextData(file, at)) < size;)
+        for (long at = from; at < size && (at = Interop.NextData(file, at)) < size;)
         {
             long end = Math.Min(size, Interop.NextHole(file, at));
             yield return new FileRange(at, end - at, IsHole: false);

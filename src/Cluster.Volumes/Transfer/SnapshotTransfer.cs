@@ -5,8 +5,10 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Volumes.Transfer;
 
 /// <summary>
-/// The stream in which a snapshot travels between nodes: the id of a base that both have, the manifest, the number of
-/// data bytes, and for each content file that the base lacks, its difference to the base's file at the same path.
+/// The stream in which a snapshot travels between nodes: a header, the number of data bytes, and for each content file
+/// that the base lacks, its difference to the base's file at the same path. The header has a marker, the id of a base
+/// that both nodes have, and the <see cref="ManifestFile"/> with its length. If either node is too old for checksums,
+/// it has only the id and the <see cref="Manifest"/>.
 /// The stream is compressed: that costs less than to send the bytes through a manager, even if the network is fast.
 /// </summary>
 internal static class SnapshotTransfer
@@ -14,21 +16,56 @@ internal static class SnapshotTransfer
     /// <summary>Changed blocks lie all over the disk, so many are requested before the first is needed.</summary>
     private const int RangesAhead = 256;
 
+    /// <summary>Stands where the older format has the id of the base.</summary>
+    private static readonly Guid ChecksumsMarker = new("CLUSTER-XFER-v02"u8);
+
     public static void Send(
-        Manifest manifest, Manifest? common, SnapshotStore shelf, Stream output, CancellationToken ct)
+        Manifest manifest, Manifest? common, bool withChecksums, SnapshotStore shelf, Stream output, CancellationToken ct)
     {
         List<(Guid Content, List<FileRange> Ranges)> plan = [];
         foreach ((TreeEntry entry, Guid former) in Missing(manifest, common))
+            plan.Add((entry.Content, ChangesOf(entry, former, shelf, ct)));
+
+        using BinaryWriter writer = Compressing(output);
+        if (withChecksums) writer.Write(ChecksumsMarker.ToByteArray());
+        writer.Write((common?.Head.Id ?? Guid.Empty).ToByteArray());
+        if (withChecksums)
         {
-            using SafeFileHandle file = shelf.Open(entry.Content);
-            using SafeFileHandle? before = former == Guid.Empty ? null : shelf.Open(former);
-            plan.Add((entry.Content, FileRanges.Changes(file, before, ct)));
+            ReadOnlyMemory<byte> bytes = ManifestFile.Encode(manifest);
+            writer.Write(bytes.Length);
+            writer.Write(bytes.Span);
+        }
+        else
+        {
+            manifest.Write(writer);
         }
 
-        using BrotliStream compressed = new(output, new BrotliCompressionOptions { Quality = 0 }, leaveOpen: true);
-        using BinaryWriter writer = new(new BufferedStream(compressed, 256 << 10));
-        writer.Write((common?.Head.Id ?? Guid.Empty).ToByteArray());
-        manifest.Write(writer);
+        WriteFiles(writer, plan, shelf, ct);
+    }
+
+    public static TransferHeader ReadHeader(BinaryReader reader)
+    {
+        Guid first = ReadBase(reader);
+        if (first != ChecksumsMarker) return new TransferHeader(first, Manifest.Read(reader), CanRepair: false);
+
+        Guid baseId = Manifest.ReadId(reader);
+        int length = reader.ReadInt32();
+        Manifest.Require(length > 0 && length <= Array.MaxLength, "its manifest has an invalid length");
+        byte[] bytes = new byte[length];
+        reader.BaseStream.ReadExactly(bytes);
+        return new TransferHeader(baseId, ManifestFile.Decode(bytes), CanRepair: true);
+    }
+
+    public static BinaryWriter Compressing(Stream output) =>
+        new(new BufferedStream(new BrotliStream(output, new BrotliCompressionOptions { Quality = 0 }, leaveOpen: true), 256 << 10));
+
+    public static BinaryReader Decompressing(Stream input) =>
+        new(new BufferedStream(new BrotliStream(input, CompressionMode.Decompress), 256 << 10));
+
+    /// <summary>Writes what <see cref="RangeReader"/> reads.</summary>
+    public static void WriteFiles(
+        BinaryWriter writer, List<(Guid Content, List<FileRange> Ranges)> plan, SnapshotStore shelf, CancellationToken ct)
+    {
         writer.Write(plan.SelectMany(static file => file.Ranges).Sum(static range => range.IsHole ? 0 : range.Length));
         byte[] buffer = new byte[FileRanges.ChunkBytes];
         foreach ((Guid content, List<FileRange> ranges) in plan)
@@ -45,52 +82,16 @@ internal static class SnapshotTransfer
         }
     }
 
-    /// <summary>Receives the new content files into <paramref name="work"/>, and returns the manifest.</summary>
-    /// <param name="input">The stream.</param>
-    /// <param name="holdBase">Holds the snapshot that the sender has chosen as the base.</param>
-    /// <param name="shelf">Has its content.</param>
-    /// <param name="work">The directory for new content files.</param>
-    /// <param name="progress">Gets the data bytes received and expected, first with none received.</param>
-    /// <param name="ct">Cancels the operation.</param>
-    public static Manifest Receive(
-        Stream input, Func<Guid, Manifest?> holdBase, SnapshotStore shelf, string work, Action<long, long> progress,
-        CancellationToken ct)
+    private static List<FileRange> ChangesOf(TreeEntry entry, Guid former, SnapshotStore shelf, CancellationToken ct)
     {
-        using BinaryReader reader = new(new BufferedStream(new BrotliStream(input, CompressionMode.Decompress), 256 << 10));
-        Guid baseId = ReadBase(reader);
-        Manifest? common = baseId == Guid.Empty ? null : holdBase(baseId);
-        Manifest.Require((common?.Head.Id ?? Guid.Empty) == baseId, "its base is no longer on this node");
-        Manifest manifest = Manifest.Read(reader);
-        (long done, long total) = (0, reader.ReadInt64());
-        progress(done, total);
-        byte[] buffer = new byte[FileRanges.ChunkBytes];
-        foreach ((TreeEntry entry, Guid former) in Missing(manifest, common))
-        {
-            using SafeFileHandle file = Create(entry, former, shelf, work, ct);
-            RandomAccess.SetLength(file, entry.Size);
-            for (int count = reader.ReadInt32(); count > 0; count--)
-            {
-                FileRange range = new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean());
-                Manifest.Require(
-                    range is { Offset: >= 0, Length: > 0 } && range.Length <= entry.Size - range.Offset,
-                    "a range lies outside its file");
-                if (range.IsHole) FileRanges.Clear(file, range.Offset, range.Length);
-                for (long at = range.Offset; !range.IsHole && at < range.End; at += buffer.Length)
-                {
-                    ct.ThrowIfCancellationRequested();
-                    Span<byte> chunk = buffer.AsSpan(0, (int)Math.Min(buffer.Length, range.End - at));
-                    reader.BaseStream.ReadExactly(chunk);
-                    RandomAccess.Write(file, chunk, at);
-                    if ((done + chunk.Length) / buffer.Length > done / buffer.Length)
-                        progress(done + chunk.Length, total);
-                    done += chunk.Length;
-                }
-            }
-        }
+        using SafeFileHandle file = shelf.Open(entry.Content);
+        if (former == Guid.Empty) return FileRanges.Changes(file, null, ct);
 
-        Manifest.Require(done == total && reader.BaseStream.ReadByte() < 0, "its length differs from the announced length");
-        progress(done, total);
-        return manifest;
+        // A damaged base does not tell what the receiver has.
+        if (shelf.Health.IsDamaged(former) || !File.Exists(shelf.PathOf(former)))
+            return FileRanges.Replacing(file, new FileRange(0, entry.Size, IsHole: false));
+        using SafeFileHandle before = shelf.Open(former);
+        return FileRanges.Changes(file, before, ct);
     }
 
     private static Guid ReadBase(BinaryReader reader)
@@ -105,10 +106,11 @@ internal static class SnapshotTransfer
         }
     }
 
-    /// <summary>Creates the content file of an entry, with the former content in it.</summary>
-    private static SafeFileHandle Create(TreeEntry entry, Guid former, SnapshotStore shelf, string work, CancellationToken ct)
+    /// <summary>Creates the content file of an entry, with what is left of the former content in it.</summary>
+    public static SafeFileHandle Create(TreeEntry entry, Guid former, SnapshotStore shelf, string work, CancellationToken ct)
     {
         string name = SnapshotStore.FileNameOf(entry.Content), path = Path.Combine(work, name);
+        if (shelf.Health.IsDamaged(former)) return shelf.Salvage(entry with { Content = former }, work, entry.Content, ct);
         using SafeFileHandle? before = former == Guid.Empty ? null : shelf.Open(former);
         if (before is not null && shelf.TryTakeSpare(entry.Path, path))
         {
@@ -140,7 +142,7 @@ internal static class SnapshotTransfer
     }
 
     /// <summary>Sender and receiver derive the same list, so the stream need not name the files.</summary>
-    private static IEnumerable<(TreeEntry Entry, Guid Former)> Missing(Manifest manifest, Manifest? common)
+    public static IEnumerable<(TreeEntry Entry, Guid Former)> Missing(Manifest manifest, Manifest? common)
     {
         Dictionary<string, Guid> former = new(StringComparer.Ordinal);
         foreach (TreeEntry file in common?.Files ?? []) former[file.Path] = file.Content;
@@ -152,3 +154,7 @@ internal static class SnapshotTransfer
         }
     }
 }
+
+/// <param name="BaseId">The snapshot to which the data are the difference, or empty.</param>
+/// <param name="CanRepair">Whether the sender is new enough for a <see cref="RepairTransfer"/>.</param>
+internal sealed record TransferHeader(Guid BaseId, Manifest Manifest, bool CanRepair);

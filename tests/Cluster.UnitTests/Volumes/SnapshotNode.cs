@@ -46,6 +46,9 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
     /// <summary>Changes what this node sends, before it is compressed.</summary>
     public Func<byte[], byte[]> Tamper { get; set; } = static bytes => bytes;
 
+    /// <summary>Sends the format without checksums, as between this version and an older one.</summary>
+    public bool SendsOldFormat { get; set; }
+
     public VolumeSnapshots Restart()
     {
         Snapshots = new VolumeSnapshots(
@@ -88,6 +91,7 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
         NodeId from, string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct)
     {
         using MemoryStream sent = new(), plain = new();
+        if (SendsOldFormat) bases = [.. bases.Where(static item => Guid.TryParse(item, out _))];
         await Snapshots.SendAsync(volume, snapshot, bases, sent, ct);
         (Sent, sent.Position) = (sent.Length, 0);
         await using (BrotliStream packed = new(sent, CompressionMode.Decompress)) await packed.CopyToAsync(plain, ct);

@@ -166,6 +166,7 @@ public sealed class VolumeSnapshotsTests : IDisposable
         string outside = Directory.CreateDirectory(Path.Combine(_other.Root, "outside")).FullName;
         _one.Run($"ln -s {outside} link; mkdir {name}; echo 1 >{name}/file");
         await _one.Snapshots.TakeAsync("db", "first", None);
+        _one.SendsOldFormat = true; // else the manifest's checksum would refuse it first
         _one.Tamper = bytes =>
             Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace(name, forged, StringComparison.Ordinal));
         await Assert.ThrowsAsync<RuntimeException>(async () =>

@@ -44,6 +44,7 @@ public sealed class ControlLoops
         [
             new(new FeatureLevelLoop(), 0.1),
             new(new NodeNameLoop(), 0.2),
+            new(new BackupJobLoop(), 0.22),
             new(new JobScheduleLoop(_caches), 0.25),
             new(_scaling, 0.28),
             new(new VolumeClaimLoop(), 0.3),

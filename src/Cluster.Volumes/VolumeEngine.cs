@@ -20,6 +20,7 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     private readonly VolumePool _pool;
     private readonly VolumeSnapshots _snapshots;
     private readonly VolumeInventory _inventory;
+    private readonly ResticImageKeeper _image = new();
 
     public VolumeEngine(ContainerEngine containers, TimeProvider timeProvider, ILoggerFactory loggers)
     {
@@ -83,13 +84,21 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
 
     public void Dispose()
     {
+        _image.Dispose();
         _freezer.Dispose();
         _watchdog.Dispose();
     }
 
-    Task<Stream> IVolumeBackups.PackImageAsync(CancellationToken ct) => ResticImage.PackAsync(ct);
+    Task IVolumeBackups.EnsureImageAsync(
+        Func<Task<bool>> existsAsync,
+        Func<Stream, Task> loadAsync,
+        CancellationToken ct
+    ) => _image.EnsureAsync(existsAsync, loadAsync, ct);
 
-    Task<string> IVolumeBackups.ViewAsync(string volume, TaskId container, CancellationToken ct) =>
+    Task IVolumeBackups.WaitUntilOpenAsync(string volume, CancellationToken ct) =>
+        _snapshots.Gates.WaitUntilOpenAsync(volume, ct);
+
+    Task<SnapshotView> IVolumeBackups.ViewAsync(string volume, TaskId container, CancellationToken ct) =>
         _snapshots.ViewAsync(volume, container, ct);
 
     private static async Task<IReadOnlyList<string>> FindFreezerFilesAsync(

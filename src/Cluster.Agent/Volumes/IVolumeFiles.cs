@@ -1,4 +1,5 @@
 using Cluster.Agent.Runtime;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Volumes;
 
@@ -21,6 +22,26 @@ public interface IVolumeFiles : IVolumeSnapshots
 
     /// <summary>Gives a new or empty volume the content of a tar archive, which may be gzipped.</summary>
     Task LoadAsync(string volume, Stream archive, CancellationToken ct);
+
+    /// <summary>Creates a hidden directory for the files of a backup, which need about this much space.</summary>
+    Task<IVolumeStage> StageAsync(string volume, long sizeBytes, CancellationToken ct);
+
+    /// <summary>Gives an unused volume the files of a stage, completely or not at all.</summary>
+    /// <param name="keepAs">The snapshot that keeps the files of the existing volume. Null if there must be none.</param>
+    /// <param name="origin">Has the identity and the labels for a volume that is created.</param>
+    Task CommitAsync(string stage, string volume, string? keepAs, BackupTags origin, CancellationToken ct);
+
+    /// <summary>Makes new containers with the volume wait, until the result is disposed.</summary>
+    IDisposable Close(string volume);
+
+    /// <summary>Whether a container runs with the volume, or is being created with it.</summary>
+    Task<bool> IsInUseAsync(string volume, CancellationToken ct);
+
+    /// <summary>Whether the volume shares its blocks with its snapshots.</summary>
+    bool IsPrepared(string volume);
+
+    /// <summary>Says why a volume has no consistent snapshot, and what helps.</summary>
+    string DescribeBusy(string volume);
 
     /// <summary>Works on the files of a volume, or on a temporary tree of a snapshot. No path leads outside.</summary>
     Task UseAsync(string volume, string? snapshot, Func<IContainerFiles, Task> work, CancellationToken ct);

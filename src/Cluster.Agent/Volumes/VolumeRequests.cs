@@ -20,6 +20,8 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
 {
     private const int PartBytes = 128 << 10;
 
+    private readonly HeldVolumeRequests _held = new(files, containers, containers?.TimeProvider ?? TimeProvider.System);
+
     public ServerServiceDefinition Bind() => LocalVolumeData.BindService(new LocalService(this));
 
     internal async Task<int> ServeAsync(ReadOnlyMemory<byte> message, IExecClient client, CancellationToken ct)
@@ -58,6 +60,10 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
                 AnswerAsync(client, await VerifyRequests.ServeAsync(files, request, ct), ct),
             V1.VolumeAction.Send =>
                 SendAsync(client, output => files.SendAsync(volume, request.Snapshot, request.Bases, output, ct), ct),
+            V1.VolumeAction.Stage => _held.StageAsync(request, client, ct),
+            V1.VolumeAction.Commit => CommitAsync(request, ct),
+            V1.VolumeAction.Close => _held.CloseAsync(volume, client, ct),
+            V1.VolumeAction.Prepare => files.PrepareAsync(volume, ct),
             _ => throw new RuntimeException("the node's version of clusterd cannot do this", IsTemporary: false),
         });
         return 0;
@@ -68,6 +74,8 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
         NodeVolumes answer = new() { Lack = files.Lack ?? "" };
         answer.Volumes.Add((await volumes.ListAsync(request.WithSize, ct)).Where(volume => IsMeant(volume.Name))
             .Select(VolumeServices.ToProto));
+        answer.Unprepared.Add(
+            answer.Volumes.Where(one => one.Storage is null && !files.IsPrepared(one.Name)).Select(static one => one.Name));
         answer.Snapshots.Add(
             (await files.ListAsync(ct)).Where(one => IsMeant(one.Volume)).Select(static one => new NodeSnapshot
         {
@@ -100,9 +108,18 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
         await RequireFreeAsync(volume, name, ct);
         if ((await files.TakeAsync(volume, name, ct)).IsConsistent) return;
         await files.RemoveAsync(volume, name, ct);
-        throw new RuntimeException(
-            $"volume {volume} changes too much to be copied consistently without reflinks: stop its containers first",
-            IsTemporary: false);
+        throw new RuntimeException(files.DescribeBusy(volume), IsTemporary: false);
+    }
+
+    private async Task CommitAsync(VolumeRequest request, CancellationToken ct)
+    {
+        Labels labels = Labels.From(request.Labels);
+        if (VolumeValidator.Validate(labels, null) is { } error)
+            throw new RuntimeException($"the backup has invalid labels: {error.Message}", IsTemporary: false);
+        await RequireFreeAsync(request.Volume, request.KeepAs, ct);
+        Model.Volumes.VolumeIdentity identity = Model.Volumes.VolumeIdentity.TryParse(request.Identity, out var known) ? known : default;
+        string? keepAs = request.KeepAs.Length > 0 ? request.KeepAs : null;
+        await files.CommitAsync(request.Stage, request.Volume, keepAs, new BackupTags(identity, null, labels), ct);
     }
 
     private async Task RestoreAsync(VolumeRequest request, CancellationToken ct)

@@ -33,6 +33,7 @@ public static class ManagedVolumeCodec
         WantedNodeId = model.WantedNode.ToString(),
         KeepsTasks = model.KeepsTasks,
         SealedEpoch = model.SealedEpoch,
+        RestoredEpoch = model.RestoredEpoch,
         Images = { model.Images },
         Move = model.Move is not { } move ? null : new()
         {
@@ -86,6 +87,7 @@ public static class ManagedVolumeCodec
         WantedNode = FieldReader.OptionalId<NodeId>(proto.WantedNodeId, "wanted_node_id"),
         KeepsTasks = proto.KeepsTasks,
         SealedEpoch = proto.SealedEpoch,
+        RestoredEpoch = proto.RestoredEpoch,
         Images = FieldReader.Texts(proto.Images),
         Move = FieldReader.OrDefault<V1.VolumeMove, VolumeMove?>(proto.Move, "move", ToModel, null),
         Failures = proto.Failures,

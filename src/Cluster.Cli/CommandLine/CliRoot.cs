@@ -97,10 +97,11 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new VolumeCopyCommand(context), new VolumeSaveCommand(context), new VolumeLoadCommand(context),
             Group(
                 "snapshot", "Manage volume snapshots",
-                new SnapshotCreateCommand(context), new SnapshotListCommand(context), new SnapshotRemoveCommand(context)),
+                new SnapshotCreateCommand(context), new SnapshotListCommand(context), new SnapshotRemoveCommand(context),
+                new SnapshotPrepareCommand(context)),
             new VolumeRestoreCommand(context),
             Group(
-                "backup", "Back up volumes with restic, to a directory, an NFS share or S3", new VolumeBackupCreateCommand(context),
+                "backup", "Back up volumes with restic, to a directory, an NFS share, S3 or SFTP", new VolumeBackupCreateCommand(context),
                 new VolumeBackupListCommand(context), new VolumeBackupRestoreCommand(context)),
             new VolumeRemoveCommand(context), new VolumePruneCommand(context),
             new VolumeUpdateCommand(context), new VolumeMoveCommand(context), new VolumeAdoptCommand(context),

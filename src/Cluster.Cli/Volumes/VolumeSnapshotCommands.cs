@@ -129,7 +129,7 @@ internal sealed class VolumeRestoreCommand : VolumeCommand
 
     public VolumeRestoreCommand(CliContext context)
         : base(context, "restore",
-            "Restore a stopped volume from a snapshot; its current files are kept as another snapshot")
+            "Restore a volume from a snapshot; its tasks restart once, and its current files are kept as another snapshot")
     {
         _volume = One("VOLUME", "Volume name");
         _snapshot = One("SNAPSHOT", "Snapshot name from 'cluster volume snapshot ls'");
@@ -165,9 +165,22 @@ internal sealed class VolumeRestoreCommand : VolumeCommand
                     + $"or first run 'cluster volume move {volume} {node.Name}'");
         }
 
-        await node.AskAsync(request, ct);
-        if (request.KeepAs.Length > 0)
+        if (request.KeepAs.Length == 0)
+        {
+            await node.AskAsync(request, ct);
+            await Output.WriteLineAsync(created);
+            return;
+        }
+
+        VolumeReplacement replacement = new(Context, node, volume);
+        await replacement.WhileStoppedAsync(async () =>
+        {
+            await node.AskAsync(request, ct);
             await Context.Error.WriteLineAsync($"The previous files are in snapshot {request.KeepAs}");
-        await Output.WriteLineAsync(created);
+            await replacement.NoteRestoreAsync();
+        }, ct);
+        await Output.WriteLineAsync(volume);
+        await Output.FlushAsync(ct);
+        await replacement.WaitAsync([], ct);
     }
 }

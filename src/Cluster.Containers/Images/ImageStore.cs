@@ -228,14 +228,13 @@ internal sealed partial class ImageStore(
     public async Task EnsureAsync(string reference, CancellationToken ct)
     {
         ImageReference image = Parse(reference);
-        if (await TargetAsync(image, ct) is not null) return;
         if (reference == VolumeSnapshotNames.ResticImage && Backups is { } backups)
         {
-            await using Stream archive = await backups.PackImageAsync(ct);
-            await LoadAsync(archive, ct);
+            await backups.EnsureImageAsync(async () => await TargetAsync(image, ct) is not null, archive => LoadAsync(archive, ct), ct);
             return;
         }
 
+        if (await TargetAsync(image, ct) is not null) return;
         try
         {
             await JoinPullAsync(image, static _ => { }, ct);

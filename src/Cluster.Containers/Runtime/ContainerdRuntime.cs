@@ -49,6 +49,7 @@ internal sealed partial class ContainerdRuntime(
         bool hasFiles = plan.IsKept && await maker.HasFilesAsync(plan.TaskId, ct);
         foreach (string image in plan.Container.Images().Where(image => !hasFiles || image != plan.Container.Image))
             await images.EnsureAsync(image, ct);
+        await mountMaker.WaitForVolumesAsync(plan, ct);
         await _makes.WaitAsync(ct);
         try
         {

@@ -21,6 +21,14 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
     /// <summary>Null if this engine has no volume snapshots.</summary>
     public IVolumeBackups? Backups { get; set; }
 
+    /// <summary>Waits while a command replaces the files of one of the container's volumes.</summary>
+    public async Task WaitForVolumesAsync(ContainerPlan plan, CancellationToken ct)
+    {
+        if (Backups is not { } backups) return;
+        foreach (Mount mount in plan.Container.Mounts.Concat(plan.SharedMounts))
+            if (mount is { Type: Model.States.MountType.Volume, Storage: null }) await backups.WaitUntilOpenAsync(mount.Source, ct);
+    }
+
     /// <summary>Prevents the removal of the volumes until the container has been created.</summary>
     public IDisposable Hold(MountPlan plan) => volumes.Hold(plan.Volumes.Select(static volume => volume.Name));
 
@@ -35,7 +43,7 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
         foreach (ExpectedVolume expected in plan.Volumes.Select(static volume => volume.Expected).OfType<ExpectedVolume>())
             await volumes.VerifyAsync(expected, ct);
         List<OciMount> mounts = [.. plan.Mounts];
-        foreach (VolumeUse volume in plan.Volumes) mounts.Add(await MakeAsync(taskId, volume, root, ct));
+        foreach (VolumeUse volume in plan.Volumes) mounts.Add(await MakeAsync(taskId, volume, root, mounts, ct));
         for (int i = 0; i < plan.Images.Count; i++) mounts.Add(await MakeAsync(taskId, plan.Images[i], $"{taskId}-{i}", ct));
         return mounts;
     }
@@ -47,7 +55,8 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
     /// <summary>Removes the temporary mounts once the container has its own.</summary>
     public void Finish(TaskId taskId) => parts.Remove(taskId);
 
-    private async Task<OciMount> MakeAsync(TaskId taskId, VolumeUse volume, OverlayMount root, CancellationToken ct)
+    /// <param name="others">Gets the mount that describes a snapshot.</param>
+    private async Task<OciMount> MakeAsync(TaskId taskId, VolumeUse volume, OverlayMount root, List<OciMount> others, CancellationToken ct)
     {
         if (volume.IsExternal && !volumes.Has(volume.Name))
             throw new RuntimeException($"there is no volume {volume.Name} on this node, and it is external: create it first", IsTemporary: false);
@@ -65,7 +74,12 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
         }
 
         if (volume.Subpath == VolumeSnapshotNames.Subpath && Backups is { } backups)
-            return MountPlan.Of(volume, await backups.ViewAsync(volume.Name, taskId, ct));
+        {
+            SnapshotView view = await backups.ViewAsync(volume.Name, taskId, ct);
+            others.Add(MountPlan.Of(volume with { Target = $"{BackupTags.Directory}/{volume.Name}", IsReadOnly = true }, view.Tags));
+            return MountPlan.Of(volume, view.Tree);
+        }
+
         string path = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
         if (volume.Subpath.Length == 0) return MountPlan.Of(volume, path);
         using SafeFileHandle directory = Interop.OpenDirectoryPath(path);

@@ -250,7 +250,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
     }
 
     private VolumeHolder? NewestOf(VolumeRecord volume, NodeId preferred) => volume.Holders
-        .Where(holder => IsUp(holder) && holder.Copy is not null)
+        .Where(holder => IsUp(holder) && holder.Copy?.Stamp.Epoch >= volume.RestoredEpoch)
         .MaxBy(holder => (holder.Copy!.Stamp, holder.NodeId == preferred));
 
     private bool IsUp(VolumeHolder holder) => view.GetNode(holder.NodeId) is { Status.State: not NodeState.Down };
@@ -289,6 +289,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
                 Asked = volume.Asked,
                 Policy = volume.Policy,
                 Images = volume.Images,
+                RestoredEpoch = volume.RestoredEpoch,
                 Holders = volume.Without(move.Target).With(former).Holders,
                 IsGuarded = volume.HasCopies, // no task starts there before the node has this assignment
                 Loss = loss ?? volume.Loss,

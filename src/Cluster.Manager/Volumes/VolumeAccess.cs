@@ -18,6 +18,8 @@ internal static class VolumeAccess
     /// <summary>Returns why a user's request cannot be passed to the node now, or null.</summary>
     public static string? WhyNot(StoreSnapshot view, NodeId node, VolumeRequest request)
     {
+        if (request.Action is VolumeAction.Stage or VolumeAction.Commit or VolumeAction.Close or VolumeAction.Prepare)
+            return WhyNotReplace(view, node, request.Volume);
         if (request.Action is not (VolumeAction.Remove or VolumeAction.Restore
             or VolumeAction.Load or VolumeAction.Write))
             return null;
@@ -66,6 +68,18 @@ internal static class VolumeAccess
                 ? claim.Key.Service
                 : null))
         .OfType<string>().Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>A backup can also be restored while the primary is lost and no failover is possible.</summary>
+    private static string? WhyNotReplace(StoreSnapshot view, NodeId node, string name)
+    {
+        VolumeRecord? volume = view.Volumes.FirstOrDefault(
+            one => one.Name == name && !one.IsDeleted && (one.NodeId == node || one.FindHolder(node) is not null));
+        if (volume is null) return null;
+        if (volume is not { Move: null, Phase: VolumePhase.Settled or VolumePhase.Asking } || IsLeftBehind(view, node, name))
+            return $"volume {name} is moving or being removed: try again afterwards";
+        bool isPrimaryUp = view.GetNode(volume.NodeId) is { Status.State: Model.States.NodeState.Ready };
+        return volume.NodeId != node && isPrimaryUp ? $"this node has only a copy of volume {name}, which is on {volume.NodeName}" : null;
+    }
 
     private static bool IsLeftBehind(StoreSnapshot view, NodeId node, string name) =>
         view.Volumes.Any(one => one.Name == name && one.FindHolder(node) is { RetireAs.Length: > 0 });

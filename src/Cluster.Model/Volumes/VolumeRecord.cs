@@ -87,6 +87,9 @@ public sealed record VolumeRecord
     /// <summary>The epoch in which the home may have turned the volume into its last snapshot, or 0.</summary>
     public long SealedEpoch { get; init; }
 
+    /// <summary>Replicas of earlier epochs have the files from before a restore, so no failover uses them.</summary>
+    public long RestoredEpoch { get; init; }
+
     /// <summary>The images of the volume's services, which the holders get in advance.</summary>
     public ValueList<string> Images { get; init; } = [];
 

@@ -16,12 +16,30 @@ internal static class ResticImage
     private const string Certificates = "/etc/ssl/certs/ca-certificates.crt";
     private const UnixFileMode Everybody = (UnixFileMode)0b111_101_101;
 
+    /// <summary>ssh refuses to run for a user who has no entry.</summary>
+    private static readonly byte[] Users = "root:x:0:0:root:/tmp:/bin/sh\n"u8.ToArray();
+
+    private static readonly string[] Programs = ["restic", "sh", "cat", "sleep"];
+
+    /// <summary>Only SFTP needs it.</summary>
+    private const string Ssh = "ssh";
+
+    /// <summary>Returns a text that changes when a program or the certificates do. Null if restic is not installed.</summary>
+    public static string? Fingerprint()
+    {
+        if (Find("restic") is null) return null;
+        IEnumerable<string> paths = Programs.Append(Ssh).Select(Find).OfType<string>().Append(Certificates).Where(File.Exists);
+        return string.Join(' ', paths.Select(static path => File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path))
+            .Select(static file => FormattableString.Invariant($"{file.FullName}:{file.LastWriteTimeUtc.Ticks}")));
+    }
+
     public static async Task<Stream> PackAsync(CancellationToken ct)
     {
         using MemoryStream layer = new();
         await using (TarWriter files = new(layer, leaveOpen: true))
         {
             await files.WriteEntryAsync(Entry(TarEntryType.Directory, "tmp", null), ct);
+            await files.WriteEntryAsync(Entry(TarEntryType.RegularFile, "etc/passwd", new MemoryStream(Users)), ct);
             foreach ((string inside, string path) in await FilesAsync(ct))
             {
                 await using FileStream file = File.OpenRead(path);
@@ -57,10 +75,9 @@ internal static class ResticImage
     private static async Task<SortedDictionary<string, string>> FilesAsync(CancellationToken ct)
     {
         SortedDictionary<string, string> files = new(StringComparer.Ordinal);
-        foreach (string program in (string[])["restic", "sh", "cat"])
+        foreach (string program in Find(Ssh) is null ? Programs : [.. Programs, Ssh])
         {
-            string path = files["/bin/" + program] = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-                .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists)
+            string path = files["/bin/" + program] = Find(program)
                 ?? throw new RuntimeException(
                     $"this node lacks {program} for backups: install it (Debian: apt-get install restic), or use "
                         + "--image restic/restic",
@@ -75,6 +92,9 @@ internal static class ResticImage
         if (File.Exists(Certificates)) files[Certificates] = Certificates;
         return files;
     }
+
+    private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+        .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists);
 
     private static UstarTarEntry Entry(TarEntryType type, string name, Stream? content)
     {

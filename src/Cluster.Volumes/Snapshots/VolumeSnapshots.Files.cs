@@ -42,18 +42,7 @@ internal sealed partial class VolumeSnapshots
         if (store.Has(volume) && !VolumeStore.IsEmpty(PathOf(volume)))
             throw new RuntimeException(
                 $"volume {volume} is not empty: load the archive into a new volume", IsTemporary: false);
-        await ReplaceAsync(volume, await RequireUnusedAsync(volume, ct), Labels.Empty, tree => RunTarAsync(
-            ["--extract", "--same-permissions", "--ignore-zeros", $"--directory={tree}", .. TarOptions],
-            async tar =>
-            {
-                await using Stream plain = await OciArchive.DecompressAsync(archive, ct);
-                byte[] buffer = new byte[256 << 10];
-                int read = await plain.ReadAsync(buffer, ct);
-                if (read == 0) throw new InvalidDataException("the archive is empty");
-                while (read > 0 && await TryWriteAsync(tar.StandardInput.BaseStream, buffer.AsMemory(0, read), ct))
-                    read = await plain.ReadAsync(buffer, ct);
-                await tar.StandardInput.BaseStream.DisposeAsync();
-            }, ct), ct);
+        await ReplaceAsync(volume, await RequireUnusedAsync(volume, ct), Labels.Empty, tree => ExtractAsync(archive, tree, ct), ct);
         state.Known = [];
         return true;
     }, ct);
@@ -66,18 +55,19 @@ internal sealed partial class VolumeSnapshots
             await work(files);
         }, ct));
 
-    /// <summary>Takes a snapshot for a container that is being created, and returns the directory to mount.</summary>
-    public Task<string> ViewAsync(string volume, TaskId container, CancellationToken ct) =>
+    /// <summary>Takes a snapshot for a container that is being created, and returns what to mount.</summary>
+    public Task<SnapshotView> ViewAsync(string volume, TaskId container, CancellationToken ct) =>
         GuardAsync($"read volume {volume}", async () =>
     {
         using HeldSnapshot source = await HoldAsync(volume, null, ct);
         using WorkDirectory work = await OnThreadAsync(pool.Begin);
         string view = Path.Combine(pool.Views, $"{container}-{volume}");
         await BuildAsync(volume, source, work, ct);
+        await File.WriteAllLinesAsync(Path.Combine(work.Path, "tags"), TagsOf(volume, source.Manifest).Format(), ct);
         FileTrees.Delete(view);
         Directory.SetLastWriteTimeUtc(work.Path, time.GetUtcNow().UtcDateTime);
         Interop.Rename(work.Path, view);
-        return Path.Combine(view, "tree");
+        return new SnapshotView(Path.Combine(view, "tree"), Path.Combine(view, "tags"));
     });
 
     /// <summary>
@@ -135,8 +125,7 @@ internal sealed partial class VolumeSnapshots
             {
                 return (await TakeAsync(volume, state, Temporary, ct)).IsConsistent
                     ? state.Shelf.Hold(Temporary) ?? throw NoSnapshot(volume, Temporary)
-                    : throw new IOException(
-                        "it changes too much to be copied consistently without reflinks: stop its containers first");
+                    : throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
             }
             finally
             {
@@ -144,6 +133,31 @@ internal sealed partial class VolumeSnapshots
                 (state.Last, state.Known) = (last, known);
             }
         }, ct);
+
+    private static async Task ExtractAsync(Stream archive, string tree, CancellationToken ct)
+    {
+        long zerosAtEnd = 0;
+        await RunTarAsync(
+            ["--extract", "--same-permissions", "--ignore-zeros", $"--directory={tree}", .. TarOptions],
+            async tar =>
+            {
+                await using Stream plain = await OciArchive.DecompressAsync(archive, ct);
+                byte[] buffer = new byte[256 << 10];
+                int read = await plain.ReadAsync(buffer, ct);
+                if (read == 0) throw new InvalidDataException("the archive is empty");
+                while (read > 0 && await TryWriteAsync(tar.StandardInput.BaseStream, buffer.AsMemory(0, read), ct))
+                {
+                    int last = buffer.AsSpan(0, read).LastIndexOfAnyExcept((byte)0);
+                    zerosAtEnd = last < 0 ? zerosAtEnd + read : read - 1 - last;
+                    read = await plain.ReadAsync(buffer, ct);
+                }
+
+                await tar.StandardInput.BaseStream.DisposeAsync();
+            }, ct);
+
+        // tar does not notice an archive that was cut between two files.
+        if (zerosAtEnd < BlockBytes) throw new InvalidDataException("the archive is incomplete: it lacks its end marker");
+    }
 
     /// <summary>Returns false if tar has ended, which then says why.</summary>
     private static async Task<bool> TryWriteAsync(Stream input, ReadOnlyMemory<byte> bytes, CancellationToken ct)

@@ -71,7 +71,7 @@ public sealed partial class MethodAccessTests
         "Control/RemoveSecret", "Control/UpdateConfig", "Control/UpdateSecret",
         "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
         "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
-        "CsiVolumes/UpdateCsiVolume",
+        "CsiVolumes/UpdateCsiVolume", "Control/NoteVolumeRestore", "Control/RestartVolumeTasks",
     ];
 
     private static readonly string[] ForAdministering =

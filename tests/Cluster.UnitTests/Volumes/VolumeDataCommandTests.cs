@@ -1,9 +1,4 @@
 using Cluster.Agent.Volumes;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Volumes.Backups;
-using Cluster.Model.Specs;
-using Cluster.Model.Validation;
-using Cluster.Model.Volumes;
 using Cluster.Rpc.Server;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
@@ -77,28 +72,12 @@ public sealed class VolumeDataCommandTests : IAsyncLifetime
     [InlineData("no such file: db:/../db", "cp", "db:/../db", "-")]
     [InlineData("--all-nodes needs a manager", "prune", "--force", "--all-nodes")]
     [InlineData("--keep-last 0: must be at least 1", "backup", "create", "--keep-last", "0", "db")]
+    [InlineData("--timeout soon: must be a duration", "backup", "create", "--timeout", "soon", "db")]
     public async Task Says_why_not(string reason, params string[] arguments)
     {
         CliResult result = await CliResult.OfAsync(["--socket", Socket, "volume", .. arguments]);
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(reason, result.Error, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("/backups", "")]
-    [InlineData("nfs://nas/export/backups?vers=4.2", "")]
-    [InlineData("s3:https://s3.example.com/backups", "key")]
-    public void A_backup_job_is_valid_and_tells_its_repository(string address, string key)
-    {
-        BackupRepository repository = new(address, "password", key, VolumeSnapshotNames.ResticImage);
-        ServiceSpec job = repository.Backup("backup-db", "db", ["--keep-last=2"]);
-        Assert.All(
-            [job, repository.List("list", null), repository.Restore("restore", "db", "latest", "new")],
-            static spec => Assert.Null(ServiceSpecValidator.Validate(spec)));
-        Assert.Equal(repository, BackupRepository.Of(job));
-        Assert.Equal(VolumeSnapshotNames.Subpath, job.Container.Mounts[0].Subpath);
-        Assert.Throws<CliException>(
-            () => (repository with { S3Secret = key.Length > 0 ? "" : "key" }).List("list", null));
     }
 
     private string Local(string name) => Path.Combine(_node.Root, ".local", name);

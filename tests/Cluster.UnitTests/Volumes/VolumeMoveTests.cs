@@ -169,6 +169,39 @@ public sealed class VolumeMoveTests
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(RestartCondition.Any)]
+    [InlineData(RestartCondition.None)]
+    public void A_restore_restarts_the_tasks_of_its_volume_in_place(RestartCondition condition)
+    {
+        ServiceId db = AddDatabase("data");
+        _scene.Update(db, spec => spec with { Restart = spec.Restart with { Condition = condition } });
+        Run(30);
+        TaskId before = Assert.Single(_scene.CurrentOf(db)).Id;
+        Assert.Empty(_scene.Do(tx => VolumeRestoreCommands.RestartTasks(tx, "other", _a, _scene.Ids)));
+        Assert.Equal(["db"], _scene.Do(tx => VolumeRestoreCommands.RestartTasks(tx, "data", _a, _scene.Ids)));
+        Run(3);
+        Assert.Equal(TaskState.Shutdown, _scene.Task(before).Status.State);
+        Assert.Equal((_a, TaskState.Running), Place(db));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_failover_never_returns_to_the_files_from_before_a_restore(bool isReplicated)
+    {
+        AddCopied(2);
+        VolumeCopy old = Volume.Holders[0].Copy!;
+        if (!isReplicated) _reports[_b] = status => status with { Copy = old };
+        _scene.Do(tx => VolumeRestoreCommands.NoteRestore(tx, "data", _a));
+        Run(2);
+        _scene.SetState(_c, NodeState.Down);
+        _scene.SetState(_a, NodeState.Down);
+        Run(60);
+        Assert.Equal(isReplicated ? _b : _a, Volume.NodeId);
+        Assert.Equal(isReplicated ? VolumeEvent.Failover : VolumeEvent.Blocked, Volume.Event!.Action);
+    }
+
     [Fact]
     public void A_lost_copy_is_made_again_elsewhere()
     {

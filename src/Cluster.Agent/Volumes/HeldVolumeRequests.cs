@@ -1,0 +1,106 @@
+using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
+using Cluster.Api.V1;
+using Google.Protobuf;
+using ExecInput = Cluster.Agent.Runtime.ExecInput;
+using Task = System.Threading.Tasks.Task;
+
+namespace Cluster.Agent.Volumes;
+
+/// <summary>
+/// Serves the requests whose effect lasts as long as their client does. A client that is killed, suspended or cut off
+/// therefore leaves neither a partial restore nor a stopped service behind.
+/// </summary>
+internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainers? containers, TimeProvider time)
+{
+    /// <summary>A long download should outlast a short suspension of its client.</summary>
+    private static readonly TimeSpan StageSilence = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan CloseSilence = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+
+    public async Task StageAsync(VolumeRequest request, IExecClient client, CancellationToken ct)
+    {
+        await using IVolumeStage stage = await files.StageAsync(request.Volume, request.SizeBytes, ct);
+        await SendAsync(
+            client,
+            new VolumeStage
+            {
+                Id = stage.Id,
+                Path = stage.Path,
+                LeasePath = stage.LeasePath,
+            },
+            ct
+        );
+        await WhileHeardAsync(client, StageSilence, stage.WatchAsync, ct);
+    }
+
+    public async Task CloseAsync(string volume, IExecClient client, CancellationToken ct)
+    {
+        // Nothing would start a standalone container again.
+        bool hasStandaloneUser =
+            containers?.All.Any(one =>
+                one.Container.Status.State is LocalState.Starting or LocalState.Running or LocalState.Restarting
+                && one.Container.Needs.Volumes.Contains(volume)
+            ) == true;
+        if (hasStandaloneUser)
+        {
+            throw new RuntimeException(
+                $"volume {volume} is in use by a standalone container: stop it first with 'cluster stop'",
+                IsTemporary: false
+            );
+        }
+
+        using IDisposable closed = files.Close(volume);
+        await WhileHeardAsync(client, CloseSilence, heard => ReportUsageAsync(volume, client, heard), ct);
+    }
+
+    private static Task SendAsync(IExecClient client, IMessage message, CancellationToken ct) =>
+        client.WriteAsync(ContainerStream.Stdout, message.ToByteArray(), ct);
+
+    private async Task ReportUsageAsync(string volume, IExecClient client, CancellationToken ct)
+    {
+        if (await files.IsInUseAsync(volume, ct))
+        {
+            await SendAsync(client, new VolumeUsage { State = VolumeUsage.Types.State.InUse }, ct);
+            while (await files.IsInUseAsync(volume, ct))
+            {
+                await Task.Delay(PollPeriod, time, ct);
+            }
+        }
+
+        await SendAsync(client, new VolumeUsage { State = VolumeUsage.Types.State.Unused }, ct);
+        await Task.Delay(Timeout.InfiniteTimeSpan, time, ct);
+    }
+
+    /// <summary>Runs endless work until it fails, or until the client ends the call or falls silent.</summary>
+    private async Task WhileHeardAsync(
+        IExecClient client,
+        TimeSpan maxSilence,
+        Func<CancellationToken, Task> work,
+        CancellationToken ct
+    )
+    {
+        using CancellationTokenSource silence = new(maxSilence, time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct, silence.Token);
+        Task working = work(ending.Token);
+        Task listening = ListenAsync();
+        Task first = await Task.WhenAny(working, listening);
+        await ending.CancelAsync();
+        await Task.WhenAll(working, listening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (silence.IsCancellationRequested)
+        {
+            throw new RuntimeException("the node gave up, because the command stopped responding", IsTemporary: true);
+        }
+
+        await first;
+
+        async Task ListenAsync()
+        {
+            await foreach (ExecInput _ in client.ReadAsync(ending.Token))
+            {
+                silence.CancelAfter(maxSilence);
+            }
+        }
+    }
+}

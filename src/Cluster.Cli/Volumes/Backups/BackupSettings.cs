@@ -1,0 +1,19 @@
+using Cluster.Model.Volumes;
+
+namespace Cluster.Cli.Volumes.Backups;
+
+/// <summary>How a job backs up a volume.</summary>
+internal sealed record BackupSettings
+{
+    /// <summary>The options of <c>restic forget</c>, such as <c>--keep-daily=7</c>. Empty keeps everything.</summary>
+    public IReadOnlyList<string> Keep { get; init; } = [];
+
+    /// <summary>A job deletes only backups of its own series and volume id.</summary>
+    public string Series { get; init; } = BackupJobs.DefaultSeries;
+
+    /// <summary>Further tags, without commas.</summary>
+    public IReadOnlyList<string> Tags { get; init; } = [];
+
+    /// <summary>Zero means no limit.</summary>
+    public TimeSpan Timeout { get; init; } = BackupJobs.DefaultTimeout;
+}

@@ -1,0 +1,146 @@
+using System.Globalization;
+using Cluster.Api.V1;
+using Cluster.Cli.Services;
+using Cluster.Cli.Services.Flags;
+using Cluster.Model;
+using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
+using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
+
+namespace Cluster.Cli.Volumes.Backups;
+
+/// <summary><c>volume backup create</c>: backs up a volume once, or creates a job that does so on a schedule.</summary>
+internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
+{
+    private static readonly string[] Periods = ["last", "hourly", "daily", "weekly", "monthly", "yearly"];
+
+    private readonly Argument<string> _volume;
+    private readonly Option<string> _name;
+    private readonly Option<string> _timeout;
+    private readonly Option<string>[] _keep;
+    private readonly ScheduleFlags _schedule = new(isUpdate: false);
+
+    public VolumeBackupCreateCommand(CliContext context)
+        : base(
+            context,
+            "create",
+            "Back up a snapshot of a volume with restic, now or on a schedule: cluster volume backup create "
+                + "--to /backups --secret backup-password --schedule @daily --keep-daily 7 db",
+            "--to"
+        )
+    {
+        _volume = One("VOLUME", "Volume name");
+        _name = Text("--name", "Name of the scheduled job (default: backup-VOLUME)");
+        _timeout = Text("--timeout", "Time after which a backup fails, such as 30m; 0 for no limit (default: 12h)");
+        foreach (Option option in _schedule.Options)
+        {
+            Add(option);
+        }
+
+        _keep = [.. Periods.Select(period => Text($"--keep-{period}", DescribeKeep(period)))];
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        string volume = flags.GetRequiredValue(_volume);
+        BackupSettings settings = new()
+        {
+            Keep =
+            [
+                .. _keep.Where(option => flags.GetValue(option) is not null).Select(option => KeepOf(flags, option)),
+            ],
+            Timeout = TimeoutOf(flags.GetValue(_timeout)),
+        };
+        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, volume, ct);
+        string name = flags.GetValue(_name) ?? NameOf(volume);
+        ServiceSpec job = _schedule.Apply(repository.Backup(name, volume, settings), flags);
+        if (job.Schedule is null && flags.GetValue(_name) is not null)
+        {
+            throw new CliException("--name requires --schedule");
+        }
+
+        VolumeNode node = await VolumeNode.FindAsync(daemon, volume, null, flags.GetValue(NodeFlag), ct);
+        if (node.Find(volume)!.Storage is not null)
+        {
+            throw new CliException(
+                $"volume {volume} mounts a network share or another directory, and does not support snapshots"
+            );
+        }
+
+        string? pinnedNode = flags.GetValue(NodeFlag) is null ? null : node.Found.NodeId;
+        RepositoryClient client = new(daemon, Context, repository);
+        if (job.Schedule is null)
+        {
+            await Output.WriteLineAsync((await client.BackUpAsync(volume, pinnedNode, settings, ct)).Summary);
+            return;
+        }
+
+        // The check may create the repository, so whatever else can fail comes first.
+        await RequireCreatableAsync(daemon, job, ct);
+        await client.CheckAsync(node.Found.NodeId, ct);
+        Service created = await new JobRunner(daemon, Context).CreateAsync(JobRunner.On(job, pinnedNode), ct);
+        await Output.WriteLineAsync(job.Name);
+        await Output.FlushAsync(ct);
+        await WarnOfFullCopiesAsync(node, volume);
+        await ServiceWaiter.WaitAsync(daemon, Context, isQuiet: false, [created], timeout: null, ct);
+    }
+
+    private static async Task RequireCreatableAsync(DaemonConnection daemon, ServiceSpec job, CancellationToken ct)
+    {
+        if (ServiceSpecValidator.Validate(job) is { } error)
+        {
+            throw new CliException(error.Message);
+        }
+
+        IEnumerable<Service> services = (await daemon.ListServicesAsync(ct)).Select(static one => one.Service);
+        if (services.Any(service => service.Spec.Name == job.Name && !service.Removing))
+        {
+            throw new CliException($"service {job.Name} already exists: remove it first, or choose another --name");
+        }
+    }
+
+    private static string DescribeKeep(string period) =>
+        period == "last"
+            ? "Number of most recent backups to keep. With any --keep flag, backups that match none of them are deleted"
+            : $"Number of {period} backups to keep";
+
+    private static string NameOf(string volume) =>
+        HumanText.Shorten($"backup-{volume.Replace('.', '-')}", SpecLimits.MaxName).TrimEnd('\u2026', '-', '_');
+
+    private static string KeepOf(ParseResult flags, Option<string> option)
+    {
+        string? text = flags.GetValue(option);
+        bool isValid = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0;
+        return isValid ? $"{option.Name}={text}" : throw new CliException($"{option.Name} {text}: must be at least 1");
+    }
+
+    private static TimeSpan TimeoutOf(string? text)
+    {
+        if (text is null)
+        {
+            return BackupJobs.DefaultTimeout;
+        }
+
+        Result<TimeSpan> timeout = GoDuration.Parse(text);
+        return timeout.IsOk && timeout.Value >= TimeSpan.Zero
+            ? timeout.Value
+            : throw new CliException($"--timeout {text}: must be a duration such as 30m or 6h, or 0 for no limit");
+    }
+
+    private async Task WarnOfFullCopiesAsync(VolumeNode node, string volume)
+    {
+        if (node.Found.Lack.Length == 0 && !node.Found.Unprepared.Contains(volume))
+        {
+            return;
+        }
+
+        string remedy =
+            node.Found.Lack.Length > 0
+                ? $"On {node.Name}, {node.Found.Lack}"
+                : $"'cluster volume snapshot prepare {volume}' prevents that, with one restart of its tasks";
+        await Context.Error.WriteLineAsync(
+            $"warning: each backup first copies all of volume {volume}, and fails once the files that are being "
+                + $"written take more than 3 s to read. {remedy}"
+        );
+    }
+}

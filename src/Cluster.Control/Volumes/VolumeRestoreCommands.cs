@@ -1,0 +1,110 @@
+using Cluster.Control.Orchestrator;
+using TaskStatus = Cluster.Model.Objects.TaskStatus;
+
+namespace Cluster.Control.Volumes;
+
+/// <summary>What the managers do while a node replaces the files of a volume. Each command can be repeated.</summary>
+public static class VolumeRestoreCommands
+{
+    /// <summary>
+    /// Stops the tasks that use a volume, and creates their successors. The node holds those back until the files are
+    /// replaced, or the user's command has ended. No spec changes, so nothing has to be undone.
+    /// </summary>
+    /// <returns>The names of the services whose tasks use the volume.</returns>
+    public static Result<IReadOnlyList<string>> RestartTasks(
+        WorkingTransaction transaction,
+        string name,
+        NodeId node,
+        IIdSource ids
+    )
+    {
+        if (transaction.FindVolume(node, name) is { Move: not null })
+        {
+            return ClusterError.FailedPrecondition($"volume {name} is moving: try again when it has arrived");
+        }
+
+        SortedSet<string> services = new(StringComparer.Ordinal);
+        TaskRecord[] tasks =
+        [
+            .. transaction.TasksOfNode(node).OrderBy(static task => (task.Meta.CreatedVersion, task.Id)),
+        ];
+        foreach (TaskRecord task in tasks.Where(static task => task.IsLive()))
+        {
+            if (transaction.GetService(task.ServiceId) is not { } service || !Uses(transaction, service, task, name))
+            {
+                continue;
+            }
+
+            services.Add(service.Spec.Name);
+            if (!task.IsCurrent())
+            {
+                continue;
+            }
+
+            transaction.Put(task with { DesiredState = TaskState.Shutdown });
+            if (NeedsSuccessor(transaction, service, task))
+            {
+                transaction.Put(SuccessorOf(task, new TaskId(ids.Next()), transaction.Now));
+            }
+        }
+
+        return services.ToList();
+    }
+
+    /// <summary>
+    /// Begins a new epoch, in which the primary replicates at once. Older replicas have the files from before the
+    /// restore, so no failover uses them.
+    /// </summary>
+    public static Result<VolumeRecord> NoteRestore(WorkingTransaction transaction, string name, NodeId node)
+    {
+        if (transaction.FindVolume(node, name) is not { Phase: not VolumePhase.Removing } volume)
+        {
+            return ClusterError.NotFound($"volume {name} has no replicas");
+        }
+
+        if (volume.Move is not null)
+        {
+            return ClusterError.FailedPrecondition($"volume {name} is moving");
+        }
+
+        VolumeRecord next = volume.Enter(volume.Phase, transaction.Now);
+        if (transaction.Cluster is { FeatureLevel: >= FeatureLevels.Third })
+        {
+            next = next with { RestoredEpoch = next.Epoch };
+        }
+
+        VolumeLoop.Save(transaction, next, new TransactionWriter(transaction));
+        return transaction.GetVolume(volume.Id)!;
+    }
+
+    private static bool Uses(StoreView view, ServiceRecord service, TaskRecord task, string name) =>
+        VolumeGroup.NamesOf(view, service, task.Template, task.Slot).Contains(name);
+
+    /// <summary>A job is repeated only if its restart policy allows that. A service always continues.</summary>
+    private static bool NeedsSuccessor(StoreView view, ServiceRecord service, TaskRecord stopped)
+    {
+        if (service.Removing || view.TasksOfSlot(service.Id, stopped.Slot).Any(IsSuccessor))
+        {
+            return false;
+        }
+
+        return !service.Spec.Mode.IsJob() || RestartPolicyRules.WantsSuccessor(service, stopped);
+
+        bool IsSuccessor(TaskRecord other) => other.IsCurrent() && other.SlotNode == stopped.SlotNode;
+    }
+
+    /// <summary>It starts when its predecessor has ended.</summary>
+    private static TaskRecord SuccessorOf(TaskRecord stopped, TaskId id, ClusterTime now) =>
+        new()
+        {
+            Id = id,
+            ServiceId = stopped.ServiceId,
+            Slot = stopped.Slot,
+            SlotNode = stopped.SlotNode,
+            Template = stopped.Template,
+            DesiredState = TaskState.Ready,
+            WaitsForOthers = stopped.WaitsForOthers,
+            StartAfter = now,
+            Status = TaskStatus.New with { Since = now, Message = $"the volume of {stopped.Id} is replaced" },
+        };
+}

@@ -21,7 +21,8 @@ debian_clients() {
 }
 
 client_packages=(
-    docker-cli docker-compose docker-buildx docker-py ansible act traefik nodejs prometheus skopeo dive syft caddy)
+    docker-cli docker-compose docker-buildx docker-py ansible act traefik nodejs prometheus skopeo dive syft caddy
+    seaweedfs)
 
 # newest_clients: prints a directory with the clients in bin/, and with docker's plugins in cli-plugins/. They are
 # installed once; remove the directory to get newer ones.

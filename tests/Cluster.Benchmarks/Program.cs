@@ -49,6 +49,7 @@ internal static class Program
         ("limits", LimitsBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
         ("failover", FailoverBenchmark.RunAsync),
+        ("restore", RestoreBenchmark.RunAsync),
     ];
 
     public static async Task<int> Main(string[] args)

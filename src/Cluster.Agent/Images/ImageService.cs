@@ -120,6 +120,7 @@ internal sealed class ImageService(IImageStore images, ImageEvents events) : Api
         Digest = image.Digest,
         SizeBytes = image.SizeBytes,
         CreatedAtTicks = ClusterTime.FromUtc(image.MadeAt).Ticks,
+        Local = image.Origin != ImageOrigin.Registry,
     };
 }
 

@@ -91,6 +91,7 @@ public static class SpecCodec
         VolumeCopies = model.VolumeCopies.Copies,
         VolumeCopyIntervalTicks = model.VolumeCopies.Every.Ticks,
         VolumeFailoverTimeoutTicks = model.VolumeFailoverTimeout.Ticks,
+        Restore = model.Restore?.ToProto(),
     };
 
     public static ClusterSpec ToModel(this V1.ClusterSpec proto)
@@ -108,6 +109,7 @@ public static class SpecCodec
             AutoRebalance = proto.AutoRebalance,
             VolumeCopies = new(proto.VolumeCopies, new TimeSpan(proto.VolumeCopyIntervalTicks)),
             VolumeFailoverTimeout = new TimeSpan(proto.VolumeFailoverTimeoutTicks),
+            Restore = proto.Restore?.ToModel(),
         };
     }
 

@@ -26,15 +26,28 @@ internal sealed class BackupCreateCommand : CliCommand
             "--recipient", "Encrypt the backup for this public key (age1…, as age-keygen prints it); can be repeated", "-r");
         _passphrase = Text(PassphraseInput.Flag, "Encrypt the backup with the passphrase in this file, or - for standard input");
         _plain = Switch("--plain", "Do not encrypt the file: anyone who has it can control the cluster");
-        _file = One("FILE", "File to write; it must not exist yet");
+        _file = One("FILE", "File to write, which must not exist yet, or - for standard output");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string path = flags.GetRequiredValue(_file);
-        if (File.Exists(path)) throw new CliException($"{path} already exists: choose another name");
+        bool isOutput = path == "-";
+        if (isOutput && Context.IsOutputTerminal)
+            throw new CliException("cannot write a backup to a terminal: name a file, or redirect standard output");
+        if (!isOutput && File.Exists(path)) throw new CliException($"{path} already exists: choose another name");
         IAgeRecipient[] recipients = await FindRecipientsAsync(flags, ct);
-        await WholeFile.WriteAsync(path, replaces: false, WholeFile.Private, async file =>
+        if (isOutput)
+        {
+            await using Stream output = Context.OpenOutput();
+            await WriteAsync(output);
+            return;
+        }
+
+        await WholeFile.WriteAsync(path, replaces: false, WholeFile.Private, WriteAsync);
+        await Output.WriteLineAsync(path);
+
+        async Task WriteAsync(Stream file)
         {
             using AgeWriter? encrypted = recipients.Length > 0 ? new AgeWriter(file, recipients) : null;
             using BackupCheck check = new(path);
@@ -49,8 +62,7 @@ internal sealed class BackupCreateCommand : CliCommand
 
             check.End();
             encrypted?.Finish();
-        });
-        await Output.WriteLineAsync(path);
+        }
     }
 
     /// <returns>The recipients. Empty if the user asked for no encryption.</returns>

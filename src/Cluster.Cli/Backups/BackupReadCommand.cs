@@ -11,16 +11,21 @@ internal abstract class BackupReadCommand : CliCommand
     private readonly Option<string> _passphrase;
     private readonly Argument<string> _file;
 
-    protected BackupReadCommand(CliContext context, string name, string description) : base(context, name, description)
+    protected BackupReadCommand(CliContext context, string name, string description, bool isFileOptional = false)
+        : base(context, name, description)
     {
         _identity = Text("--identity", "File with a recipient's secret key, as age-keygen writes it");
         _passphrase = Text(PassphraseInput.Flag, "File with the passphrase, or - for standard input (default: prompt for it)");
         _file = One("FILE", "Backup file");
+        if (isFileOptional) _file.Arity = ArgumentArity.ZeroOrOne;
     }
+
+    /// <summary>Whether the command line has a file, or a flag that decrypts one.</summary>
+    protected bool NamesFile(ParseResult flags) => (flags.GetValue(_file) ?? flags.GetValue(_identity) ?? flags.GetValue(_passphrase)) is not null;
 
     protected async Task<BackupFile> OpenAsync(ParseResult flags, CancellationToken ct)
     {
-        string path = flags.GetRequiredValue(_file);
+        string path = flags.GetValue(_file) ?? throw new CliException("name a backup file, or a repository with --from");
         string? identity = flags.GetValue(_identity), passphrase = flags.GetValue(_passphrase);
         BackupFile backup = new(path);
         switch (backup.Header)

@@ -1,4 +1,5 @@
 using Cluster.Cli.Backups;
+using Cluster.Cli.Backups.Scheduling;
 using Cluster.Cli.Build;
 using Cluster.Cli.Certificates;
 using Cluster.Cli.Completion;
@@ -109,8 +110,12 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         ]),
         Noun("registry", "Manage registry logins and certificates", () =>
             [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),
-        Noun("backup", "Back up and restore the cluster state", () =>
-            [new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context)]),
+        Noun("backup", "Back up and restore the cluster", () =>
+        [
+            new BackupScheduleCommand(context), new BackupRunCommand(context), new BackupStatusCommand(context), new BackupListCommand(context),
+            new BackupUnscheduleCommand(context), new BackupJobCommand(context),
+            new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context),
+        ]),
         Noun("cert", "Manage user certificates", () => [new CertIssueCommand(context)]),
         Noun("context", "Manage contexts: saved connections to other clusters", () =>
             [new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)]),

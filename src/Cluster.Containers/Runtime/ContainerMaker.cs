@@ -84,6 +84,7 @@ internal sealed partial class ContainerMaker(
         {
             BindSource.MakeMissing(plan.Container.Mounts.Concat(plan.SharedMounts));
             MountPlan mounts = MountPlan.Of(plan, image);
+            mounts = mounts with { Mounts = [.. mounts.Mounts, .. new Backups.CliMounts(paths.Run).Of(plan.Container)] };
             BindSource.CheckShared(plan.Container.Mounts.Concat(plan.SharedMounts));
             return mounts with { Filled = [.. mounts.Filled.Where(static volume => VolumeStore.IsEmpty(volume.Directory))] };
         }, CancellationToken.None);

@@ -73,6 +73,8 @@ public static class ClusterCommands
         if (spec.VolumeCopies != default && cluster.FeatureLevel < FeatureLevels.Second) return VolumeCommands.TooOld;
         if (spec.VolumeFailoverTimeout != TimeSpan.Zero && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the volume failover timeout cannot change");
+        if (spec.Restore is not null && cluster.Spec.Restore is null)
+            return ClusterError.FailedPrecondition("restore: only 'cluster backup restore --from' starts a restore");
         ClusterLock present = cluster.Lock;
         if (spec.Autolock != cluster.Spec.Autolock) present = new ClusterLock(present.Generation + 1, spec.Autolock ? unlockKey : []);
         transaction.Put(cluster with { Spec = spec, Lock = present });

@@ -44,12 +44,16 @@ internal sealed class NodeFilters
         _maxReplicasPerNode = service.Spec.Placement.MaxReplicasPerNode;
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
         ServiceName = service.Spec.Name;
+        Hold = Backups.RestoreHold.FindReason(view, service);
         Csi = new CsiPlacement(template.Container);
         Volumes = new ServiceVolumes(service, template, slot);
         Data = VolumeAffinity.Of(view, service, Volumes, slot);
     }
 
     public string ServiceName { get; }
+
+    /// <summary>Why no node may take the task during a restore; else null.</summary>
+    public string? Hold { get; }
 
     public CsiPlacement Csi { get; }
 
@@ -83,7 +87,7 @@ internal sealed class NodeFilters
     {
         hostPorts = [];
         if ((!SlotNode.IsNone && node.Id != SlotNode) || !Data.Allows(node.Id)) return FilterResult.None;
-        if (!IsOpen(view, node)) return FilterResult.NotAvailable;
+        if (Hold is not null || !IsOpen(view, node)) return FilterResult.NotAvailable;
         if (!node.Has(_reservation)) return FilterResult.Resources;
         if (!_generic.IsEmpty && node.FindLack(_generic) is >= 0 and var lack) return FilterResult.Lacks(lack);
         if (!node.Meets(_constraints)) return FilterResult.Constraints;
@@ -148,6 +152,7 @@ internal sealed class NodeFilters
     public IEnumerable<FilterReason> FindAll(StoreView view, NodeInfo load, int activeOfService)
     {
         NodeRecord node = load.Node!;
+        if (Hold is not null) yield return new FilterReason("restore", Hold, Backups.RestoreHold.Remedy);
         if (!load.IsAvailable) yield return FilterReasons.OfAvailability(node);
         foreach (FilterReason missing in FilterReasons.OfResources(load, _reservation)) yield return missing;
         foreach (FilterReason missing in FilterReasons.OfGeneric(load, _generic)) yield return missing;

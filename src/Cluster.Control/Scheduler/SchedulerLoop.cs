@@ -37,6 +37,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 queue.Nodes.Add(((NodeRecord)change.Row).Id);
                 if (Csi.CsiVolumeLoop.ChangesDrivers(change)) WakeUsersOfClusterVolumes(queue);
                 break;
+            case Table.Cluster when Backups.RestoreHold.IsChangedBy(change):
+                queue.Services.UnionWith(_groups.Keys.Select(static key => key.ServiceId));
+                break;
             case Table.PortClaims:
                 queue.Nodes.Add(((PortClaim)change.Row).Key.NodeId);
                 break;
@@ -315,7 +318,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     /// </summary>
     private ClusterTime? Tell(WorkingTransaction transaction, PlacementGroup group, ReconcileContext context, ImmutableArray<Report>.Builder reports)
     {
-        string explanation = group.Explain(caches.Load);
+        string explanation = group.Filters?.Hold ?? group.Explain(caches.Load);
         ClusterTime? again = null;
         if (explanation != group.Explanation)
         {

@@ -39,4 +39,7 @@ public sealed record ClusterSpec
     /// <see cref="FeatureLevels.Third"/> on.
     /// </summary>
     public TimeSpan VolumeFailoverTimeout { get; init; }
+
+    /// <summary>Null unless a restore from a backup repository is under way.</summary>
+    public Backups.PendingRestore? Restore { get; init; }
 }

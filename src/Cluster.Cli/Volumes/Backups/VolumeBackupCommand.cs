@@ -23,7 +23,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
 
     protected RepositoryFlags Repository { get; }
 
-    /// <summary>Takes what the flags leave open from the volume's backup job.</summary>
+    /// <summary>Takes what the flags leave open from the volume's backup job, or else from the cluster's.</summary>
     protected async Task<BackupRepository> ReadRepositoryAsync(
         ParseResult flags,
         DaemonConnection daemon,
@@ -43,6 +43,19 @@ internal abstract class VolumeBackupCommand : VolumeCommand
                 .Where(one => address is null || one.Address == address)
                 .Distinct(),
         ];
+
+        // The cluster's schedule backs up every volume of a service.
+        if (known.Length == 0)
+        {
+            known =
+            [
+                .. services
+                    .Where(static spec => spec.Labels.Get(Model.Backups.BackupLabels.Schedule) is not null)
+                    .Select(BackupRepository.Of)
+                    .Where(one => address is null || one.Address == address),
+            ];
+        }
+
         string because =
             known.Length > 1
                 ? $"volume {volume} has several backup jobs"

@@ -49,6 +49,25 @@ public sealed class BackupCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Writes_to_standard_output_for_a_dash()
+    {
+        Assert.StartsWith("CLSTRSNP", await _daemon.OkAsync("backup", "create", "--plain", "-"), StringComparison.Ordinal);
+        Assert.False(File.Exists("-"));
+    }
+
+    [Theory]
+    [InlineData("name a backup file, or a repository", "restore")]
+    [InlineData("--dry-run requires --from", "restore", "--dry-run", "file")]
+    [InlineData("--password-file is missing", "restore", "--from", "/backups")]
+    [InlineData("OLD=NEW", "restore", "--from", "/backups", "--map", "w1")]
+    [InlineData("at least 1", "restore", "--from", "/backups", "--nodes", "0")]
+    [InlineData("--s3-key-file is for a repository that begins with s3:", "ls", "--from", "/backups", "--s3-key-file", "key")]
+    [InlineData("--keep-daily 0: must be", "schedule", "--to", "/backups", "--keep-daily", "0")]
+    [InlineData("no backup is scheduled", "run")]
+    public async Task Refuses_flags_that_do_not_fit(string problem, params string[] arguments) =>
+        Assert.Contains(problem, await _daemon.FailAsync(["backup", .. arguments]), StringComparison.Ordinal);
+
+    [Fact]
     public async Task Encrypts_with_a_passphrase_that_is_typed_twice()
     {
         _daemon.IsInputTerminal = true;

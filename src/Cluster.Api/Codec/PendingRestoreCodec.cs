@@ -1,0 +1,24 @@
+using Cluster.Model.Backups;
+
+namespace Cluster.Api.Codec;
+
+/// <summary>Encodes the progress of a restore from a backup repository.</summary>
+public static class PendingRestoreCodec
+{
+    public static V1.PendingRestore ToProto(this PendingRestore model) =>
+        new()
+        {
+            Backup = model.Backup,
+            HasData = model.HasData,
+            Successors = { model.Successors.Items },
+            Volumes = { model.Volumes.Items },
+        };
+
+    public static PendingRestore ToModel(this V1.PendingRestore proto) =>
+        new(proto.Backup)
+        {
+            HasData = proto.HasData,
+            Successors = FieldReader.Map(proto.Successors),
+            Volumes = FieldReader.Map(proto.Volumes),
+        };
+}

@@ -1,0 +1,155 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Cluster.Api.Storage;
+using Cluster.Model.Backups;
+using Cluster.Model.Ids;
+using Cluster.Model.Objects;
+using Cluster.Model.States;
+using Google.Protobuf;
+using Grpc.Core;
+using VolumeClaim = Cluster.Model.Volumes.VolumeClaim;
+
+namespace Cluster.Cli.Backups.Catalog;
+
+/// <summary>
+/// The cluster state of a backup, with the records that say what else belongs to the backup. It has all keys and
+/// secrets in plaintext, so it stays in memory.
+/// </summary>
+internal sealed class SavedState
+{
+    private readonly List<NodeRecord> _nodes = [];
+    private readonly List<ServiceRecord> _services = [];
+    private readonly List<VolumeClaim> _claims = [];
+    private readonly Dictionary<ServiceId, int> _running = [];
+    private readonly Dictionary<string, ByteString> _secrets = [];
+    private readonly Api.Storage.Cluster _cluster;
+
+    /// <summary>The bytes of the cluster record, with its length.</summary>
+    private readonly Range _clusterRow;
+
+    /// <param name="content">An unencrypted backup file.</param>
+    /// <param name="name">What errors call the backup.</param>
+    public SavedState(ReadOnlyMemory<byte> content, string name)
+    {
+        Content = content;
+        using BackupCheck check = new(name);
+        check.Add(content.Span);
+        SnapshotHeader header = check.End();
+
+        int position = SnapshotFormat.Magic.Length;
+        ReadMessage(ref position);
+        Api.Storage.Cluster? cluster = null;
+        for (ulong i = 0; i < header.Rows; i++)
+        {
+            int start = position;
+            Row row = Row.Parser.ParseFrom(ReadMessage(ref position));
+            if (row.RowCase == Row.RowOneofCase.Cluster)
+            {
+                cluster = row.Cluster;
+                _clusterRow = start..position;
+            }
+
+            Add(row);
+        }
+
+        _cluster = cluster ?? throw BackupCheck.Damaged(name, "it contains no cluster");
+    }
+
+    public ReadOnlyMemory<byte> Content { get; }
+
+    public string ClusterId => _cluster.Id;
+
+    public int FeatureLevel => _cluster.FeatureLevel;
+
+    public bool IsLocked => _cluster.Spec.Autolock;
+
+    public IReadOnlyList<NodeRecord> Nodes => _nodes;
+
+    /// <summary>The services, without temporary jobs and those that are being removed.</summary>
+    public IReadOnlyList<ServiceRecord> Services => _services;
+
+    public IReadOnlyList<VolumeClaim> Claims => _claims;
+
+    /// <summary>Reads the present state from a manager. That needs the administrator role.</summary>
+    public static async Task<SavedState> ReadAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        using MemoryStream content = new();
+        using AsyncServerStreamingCall<Api.V1.CreateBackupResponse> call = daemon.Control.CreateBackup(
+            new Api.V1.CreateBackupRequest(),
+            cancellationToken: ct
+        );
+        try
+        {
+            await foreach (Api.V1.CreateBackupResponse part in call.ResponseStream.ReadAllAsync(ct))
+            {
+                part.Data.WriteTo(content);
+            }
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
+        {
+            throw daemon.Explain(e);
+        }
+
+        return new SavedState(content.ToArray(), "of the cluster state");
+    }
+
+    public int CountRunningTasks(ServiceId service) => _running.GetValueOrDefault(service);
+
+    /// <summary>Returns the content of a secret, or null if there is none of this name.</summary>
+    public ByteString? FindSecret(string name) => _secrets.GetValueOrDefault(name);
+
+    /// <summary>Returns the backup file of this state with a restore under way, so that no task starts.</summary>
+    public byte[] WithRestore(PendingRestore progress)
+    {
+        Row row = new() { Cluster = _cluster.Clone() };
+        row.Cluster.Spec.Restore = progress.ToProto();
+        byte[] message = row.ToByteArray();
+        byte[] length = new byte[SnapshotFormat.LengthBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(length, message.Length);
+
+        ReadOnlySpan<byte> before = Content.Span[.._clusterRow.Start];
+        ReadOnlySpan<byte> after = Content.Span[_clusterRow.End..];
+        byte[] content = [.. before, .. length, .. message, .. after];
+        Index checksum = ^SnapshotFormat.ChecksumBytes;
+        SHA256.HashData(content.AsSpan()[..checksum], content.AsSpan()[checksum..]);
+        return content;
+    }
+
+    private ReadOnlySpan<byte> ReadMessage(ref int position)
+    {
+        int length = BinaryPrimitives.ReadInt32LittleEndian(Content.Span[position..]);
+        int start = position + SnapshotFormat.LengthBytes;
+        position = start + length;
+        return Content.Span[start..position];
+    }
+
+    private void Add(Row row)
+    {
+        switch (row.RowCase)
+        {
+            case Row.RowOneofCase.Node:
+                _nodes.Add(row.Node.ToModel());
+                break;
+            case Row.RowOneofCase.Service:
+                if (row.Service.ToModel() is { Removing: false } service && !BackupLabels.IsTemporary(service.Spec))
+                {
+                    _services.Add(service);
+                }
+
+                break;
+            case Row.RowOneofCase.VolumeClaim:
+                _claims.Add((VolumeClaim)RowCodec.ToModel(row));
+                break;
+            case Row.RowOneofCase.File when row.File is { Kind: Api.V1.FileKind.Secret, Replaced: false }:
+                _secrets[row.File.Name] = row.File.Content;
+                break;
+            case Row.RowOneofCase.Task:
+                if (row.Task.ToModel() is { Status.State: TaskState.Running, DesiredState: TaskState.Running } task)
+                {
+                    _running[task.ServiceId] = CountRunningTasks(task.ServiceId) + 1;
+                }
+
+                break;
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using Cluster.Cli.Backups.Catalog;
+using Cluster.Model.Backups;
+using Cluster.Model.Objects;
+using Cluster.Model.Specs;
+
+namespace Cluster.Cli.Backups.Restoring;
+
+/// <summary>A volume of the backup, and the name of the node that gets it.</summary>
+internal sealed record VolumePlacement(SavedVolume Volume, string Node);
+
+/// <summary>
+/// Decides how a backup fits the new nodes: which gets which volumes and labels, which constraints change, and what
+/// cannot run. A dry run and the restore itself use the same plan. Pure.
+/// </summary>
+internal sealed class RestorePlan
+{
+    private readonly SavedState _state;
+    private readonly List<VolumePlacement> _volumes = [];
+    private readonly List<string> _notes = [];
+    private readonly Dictionary<string, string> _obstacles = [];
+
+    /// <param name="state">The state of the backup.</param>
+    /// <param name="volumes">The volumes to restore.</param>
+    /// <param name="nodes">The new nodes; at least one.</param>
+    /// <param name="progress">What is already decided or done.</param>
+    /// <param name="services">The services as they are now: the user may have corrected some.</param>
+    public RestorePlan(
+        SavedState state,
+        IReadOnlyList<SavedVolume> volumes,
+        IReadOnlyList<NodeRecord> nodes,
+        PendingRestore progress,
+        IReadOnlyList<ServiceRecord> services
+    )
+    {
+        _state = state;
+        Successions = new SuccessorChoice(state, volumes, nodes).Choose(progress.Successors);
+        Nodes = [.. nodes.Select(WithInheritedLabels)];
+        Services =
+        [
+            .. services.Where(static service => !BackupLabels.IsTemporary(service.Spec)).Select(WithNewConstraints),
+        ];
+
+        // A volume that is already restored keeps its node, and a claimed one takes precedence over its namesakes.
+        foreach (
+            SavedVolume volume in volumes
+                .OrderByDescending(volume => progress.Volumes.Get(volume.Snapshot) is not null)
+                .ThenByDescending(IsClaimed)
+        )
+        {
+            Place(volume, progress.Volumes.Get(volume.Snapshot));
+        }
+
+        foreach (ServiceRecord service in Services)
+        {
+            CheckConstraints(service.Spec);
+        }
+    }
+
+    public IReadOnlyList<Succession> Successions { get; }
+
+    /// <summary>The new nodes, with the labels of their predecessors.</summary>
+    public IReadOnlyList<NodeRecord> Nodes { get; }
+
+    /// <summary>The services, with constraints that name the new nodes.</summary>
+    public IReadOnlyList<ServiceRecord> Services { get; }
+
+    public IReadOnlyList<VolumePlacement> Volumes => _volumes;
+
+    /// <summary>What is left out without keeping a service from running.</summary>
+    public IReadOnlyList<string> Notes => _notes;
+
+    /// <summary>Why a service cannot run, and the command that fixes it, by the service's name.</summary>
+    public IReadOnlyDictionary<string, string> Obstacles => _obstacles;
+
+    /// <summary>Whether a service waits for this data instead of starting without it.</summary>
+    public bool IsClaimed(SavedVolume volume) =>
+        _state.Claims.Any(claim =>
+            claim.Key.Volume == volume.Name
+            && claim.NodeId.ToString() == volume.NodeId
+            && volume.Services.Contains(claim.Key.Service)
+        );
+
+    /// <summary>A machine that rejoins may still have the volume, and two with one id would compete.</summary>
+    private static bool Holds(NodeRecord node, SavedVolume volume) =>
+        node.Description.HeldVolumes.Any(held =>
+            held.Kind == Model.Volumes.HeldVolumeKind.Live && held.Identity.IdText == volume.Id
+        );
+
+    private NodeRecord WithInheritedLabels(NodeRecord node)
+    {
+        // Of two values for one key, the later wins: the node's own, then that of the most important predecessor.
+        IEnumerable<KeyValuePair<string, string>> inherited = Successions
+            .Where(succession => succession.Successor == node.Spec.Name)
+            .Reverse()
+            .SelectMany(static succession => succession.Old.Spec.Labels.Items);
+        Labels labels = Labels.From(inherited.Concat(node.Spec.Labels.Items));
+        return node with { Spec = node.Spec with { Labels = labels } };
+    }
+
+    private ServiceRecord WithNewConstraints(ServiceRecord service)
+    {
+        Placement placement = service.Spec.Placement;
+        ServiceRecord? saved = _state.Services.FirstOrDefault(one => one.Id == service.Id);
+        if (saved?.Spec.Placement.Constraints != placement.Constraints)
+        {
+            // An earlier attempt or the user has changed them, so they already mean the new nodes.
+            return service;
+        }
+
+        ValueList<string> constraints = Constraints.Rewrite(placement.Constraints, Successions);
+        return service with { Spec = service.Spec with { Placement = placement with { Constraints = constraints } } };
+    }
+
+    private void Place(SavedVolume volume, string? restoredOn)
+    {
+        string[] constraints =
+        [
+            .. Services
+                .Where(service => volume.Services.Contains(service.Spec.Name))
+                .SelectMany(static service => service.Spec.Placement.Constraints),
+        ];
+        string? successor = Successions.FirstOrDefault(one => one.Old.Id.ToString() == volume.NodeId)?.Successor;
+        NodeRecord? node = Nodes
+            .Where(one => !_volumes.Exists(other => other.Volume.Name == volume.Name && other.Node == one.Spec.Name))
+            .OrderBy(one => one.Spec.Name != restoredOn)
+            .ThenBy(one => !Holds(one, volume))
+            .ThenBy(one => Constraints.UnmetOn(one, constraints).Any())
+            .ThenBy(one => one.Spec.Name != successor)
+            .ThenBy(static one => one.Spec.Name, StringComparer.Ordinal)
+            .FirstOrDefault();
+        if (node is not null)
+        {
+            _volumes.Add(new VolumePlacement(volume, node.Spec.Name));
+            return;
+        }
+
+        string reason =
+            $"volume {volume.Name} of {volume.Node} is not restored, because every new node gets another volume of "
+            + "that name: add nodes with --nodes";
+        if (!IsClaimed(volume))
+        {
+            _notes.Add(reason);
+            return;
+        }
+
+        foreach (string service in volume.Services.Where(name => WantsTasksFor(volume, name)))
+        {
+            _obstacles[service] = $"{reason}, or scale the service down";
+        }
+    }
+
+    private bool WantsTasksFor(SavedVolume volume, string name)
+    {
+        ServiceRecord? service = Services.FirstOrDefault(one => one.Spec.Name == name);
+        int others = _volumes.Count(other => other.Volume.Name == volume.Name);
+        return service?.Spec.Replicas > others;
+    }
+
+    private void CheckConstraints(ServiceSpec service)
+    {
+        string[][] unmet =
+        [
+            .. Nodes
+                .Select(node => Constraints.UnmetOn(node, service.Placement.Constraints).ToArray())
+                .OrderBy(static constraints => constraints.Length),
+        ];
+        if (unmet[0].Length == 0)
+        {
+            return;
+        }
+
+        string flags = string.Join(' ', unmet[0].Select(static constraint => $"--constraint-rm '{constraint}'"));
+        _obstacles[service.Name] =
+            $"no new node meets {string.Join(" and ", unmet[0])}: add a node that does, "
+            + $"or run: cluster service update {flags} {service.Name}";
+    }
+}

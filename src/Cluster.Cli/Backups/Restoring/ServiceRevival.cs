@@ -1,0 +1,157 @@
+using Cluster.Cli.Backups.Catalog;
+using Cluster.Cli.Explanations;
+using Cluster.Model.Ids;
+using Cluster.Model.Objects;
+using Cluster.Model.States;
+using Cluster.Model.Time;
+
+namespace Cluster.Cli.Backups.Restoring;
+
+/// <summary>Waits until the services that ran at the time of the backup run again.</summary>
+internal sealed class ServiceRevival(
+    DaemonConnection daemon,
+    CliContext context,
+    RestoreSource source,
+    RestoreOptions options
+)
+{
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A program that exits at once must not count as running.</summary>
+    private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(2);
+
+    /// <summary>A task that has had no node for this long needs the user.</summary>
+    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(10);
+
+    private readonly RestoredCluster _cluster = new(daemon, context);
+    private readonly HashSet<NodeId> _oldNodes = [.. source.State.Nodes.Select(static node => node.Id)];
+
+    /// <exception cref="CliException">A service does not run.</exception>
+    public async Task WaitAsync(RestorePlan plan, CancellationToken ct)
+    {
+        long started = context.Time.GetTimestamp();
+        long changed = started;
+        long reported = started;
+        HashSet<TaskId> running = [];
+        while (true)
+        {
+            List<TaskRecord> tasks = await ListTasksAsync(ct);
+            if (!running.SetEquals(tasks.Where(IsRunning).Select(static task => task.Id)))
+            {
+                running = [.. tasks.Where(IsRunning).Select(static task => task.Id)];
+                changed = context.Time.GetTimestamp();
+            }
+
+            Shortage[] shortages = await FindShortagesAsync(plan, tasks, ct);
+            TimeSpan calm = context.Time.GetElapsedTime(changed);
+            bool isStuck =
+                shortages.Any(static one => one.LacksNode)
+                && shortages.All(static one => one.LacksNode || one.WaitsForOthers)
+                && calm >= (shortages.All(static one => one.IsCertain) ? StableFor : StuckAfter);
+            bool isDone = shortages.Length == 0 && calm >= StableFor;
+            if (isDone || isStuck || context.Time.GetElapsedTime(started) >= options.Timeout)
+            {
+                await ConcludeAsync(shortages);
+                return;
+            }
+
+            if (shortages.Length > 0 && context.Time.GetElapsedTime(reported) >= ReportPeriod)
+            {
+                reported = context.Time.GetTimestamp();
+                await context.Output.WriteLineAsync($"Waiting for {Describe(shortages)}");
+            }
+
+            await Task.Delay(PollPeriod, context.Time, ct);
+        }
+    }
+
+    private static bool IsRunning(TaskRecord task) =>
+        task is { Status.State: TaskState.Running, DesiredState: TaskState.Running };
+
+    private static string Describe(IEnumerable<Shortage> shortages) =>
+        string.Join("; ", shortages.Select(static one => $"service {one.Service}: {one.Reason}"));
+
+    /// <summary>The tasks of removed nodes look alive until the managers have caught up.</summary>
+    private async Task<List<TaskRecord>> ListTasksAsync(CancellationToken ct) =>
+        (await daemon.ListTasksAsync("", "", ct)).FindAll(task => !_oldNodes.Contains(task.NodeId));
+
+    private async Task<Shortage[]> FindShortagesAsync(RestorePlan plan, List<TaskRecord> tasks, CancellationToken ct)
+    {
+        ILookup<ServiceId, TaskRecord> byService = tasks.ToLookup(static task => task.ServiceId);
+        return
+        [
+            .. (await _cluster.ListServicesAsync(ct))
+                .Where(service => !service.Spec.Mode.IsJob() && !UsesAny(service, IsSkipped))
+                .Select(service => FindShortage(plan, service, [.. byService[service.Id]]))
+                .OfType<Shortage>(),
+        ];
+    }
+
+    private bool IsSkipped(SavedVolume volume) => options.SkippedVolumes.Contains(volume.Name);
+
+    private bool UsesAny(ServiceRecord service, Func<SavedVolume, bool> condition) =>
+        source.Record.Volumes.Any(volume => volume.Services.Contains(service.Spec.Name) && condition(volume));
+
+    private Shortage? FindShortage(RestorePlan plan, ServiceRecord service, TaskRecord[] tasks)
+    {
+        // What did not run then, such as a replica that kept crashing, is not the restore's to repair.
+        int ranThen = source.State.CountRunningTasks(service.Id);
+        int wanted = service.Spec.Mode.IsGlobal()
+            ? Math.Max(1, tasks.Count(static task => task.DesiredState <= TaskState.Running))
+            : service.Spec.Replicas;
+        int expected = service.Spec.Mode.IsGlobal() && ranThen > 0 ? wanted : Math.Min(ranThen, wanted);
+        int running = tasks.Count(IsRunning);
+        if (running >= expected)
+        {
+            return null;
+        }
+
+        ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
+        TaskDiagnosis[] troubles = [.. TaskDiagnosis.Of(service, tasks, now).Where(static one => !IsRunning(one.Task))];
+        string? obstacle = plan.Obstacles.GetValueOrDefault(service.Spec.Name);
+        bool lacksNode = troubles.All(static one => one.WaitsForNode) && (troubles.Length > 0 || obstacle is not null);
+        string reason = troubles.FirstOrDefault()?.Describe(now) ?? "it has no task yet";
+        return new Shortage(service.Spec.Name, lacksNode ? obstacle ?? reason : reason)
+        {
+            LacksNode = lacksNode,
+            IsCertain = obstacle is not null,
+            WaitsForOthers = troubles.Any(static one => one.Task.WaitsForOthers),
+            IsTolerable = lacksNode && running > 0 && !UsesAny(service, static _ => true),
+        };
+    }
+
+    private async Task ConcludeAsync(Shortage[] shortages)
+    {
+        foreach (Shortage shortage in shortages.Where(static one => one.IsTolerable))
+        {
+            await context.Error.WriteLineAsync(
+                $"warning: service {shortage.Service} lacks replicas: {shortage.Reason}"
+            );
+        }
+
+        Shortage[] failed = Array.FindAll(shortages, static one => !one.IsTolerable);
+        if (failed.Length > 0)
+        {
+            throw new CliException(
+                $"not all services run: {Describe(failed)}; fix each, scale it to 0 or remove it, since backups stay "
+                    + "paused until then"
+            );
+        }
+    }
+
+    /// <summary>A service with fewer running tasks than it had.</summary>
+    private sealed record Shortage(string Service, string Reason)
+    {
+        public bool LacksNode { get; init; }
+
+        /// <summary>Whether the plan has foreseen it, so that waiting cannot help.</summary>
+        public bool IsCertain { get; init; }
+
+        public bool WaitsForOthers { get; init; }
+
+        /// <summary>Whether the service has no data and runs, only with fewer replicas.</summary>
+        public bool IsTolerable { get; init; }
+    }
+}

@@ -1,0 +1,44 @@
+using Cluster.Cli.Backups.Catalog;
+
+namespace Cluster.Cli.Backups.Scheduling;
+
+/// <summary>
+/// <c>backup job</c>: what the container of the scheduled job runs. It takes its settings from that job's spec. Stored
+/// jobs name this command, so later versions must keep it.
+/// </summary>
+internal sealed class BackupJobCommand : CliCommand
+{
+    public const string Verb = "job";
+
+    public BackupJobCommand(CliContext context)
+        : base(context, Verb, "Make one scheduled backup; only the container of the backup job runs this")
+    {
+        Hidden = true;
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        string location = Context.Environment("RESTIC_REPOSITORY")
+            ?? throw new CliException("only the backup job runs this command: use 'cluster backup run'");
+        SavedState state = await SavedState.ReadAsync(daemon, ct);
+        BackupSchedule schedule = BackupSchedule.Of(BackupSchedule.RequireJob(state.Services).Spec);
+        Dictionary<Credential, byte[]> credentials = Credential
+            .NeededFor(location)
+            .ToDictionary(static one => one, static one => File.ReadAllBytes($"/run/secrets/{one.File}"));
+        using LocalRepository repository = new(Context, schedule.Repository.Address, location, credentials);
+
+        TimeSpan timeout = schedule.Timeout > TimeSpan.Zero ? schedule.Timeout : Timeout.InfiniteTimeSpan;
+        using CancellationTokenSource limit = new(timeout, Context.Time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
+        try
+        {
+            await new BackupRun(daemon, Context, state, schedule, repository).RunAsync(ending.Token);
+        }
+        catch (Exception e) when (limit.IsCancellationRequested && Describe(e) is not null)
+        {
+            throw new CliException(
+                $"the backup timed out after {GoDuration.Format(timeout)}: see 'cluster backup schedule --timeout'"
+            );
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Explanations;
+using Cluster.Model.Objects;
+using Cluster.Model.Time;
+using JobRun = Cluster.Model.Objects.JobRun;
+using JobRunState = Cluster.Model.States.JobRunState;
+
+namespace Cluster.Cli.Backups.Scheduling;
+
+/// <summary><c>backup status</c>: shows the schedule, and how its last run has ended.</summary>
+internal sealed class BackupStatusCommand(CliContext context)
+    : CliCommand(context, "status", "Show the backup schedule and the result of its last run")
+{
+    public static async Task PrintSettingsAsync(TextWriter output, ServiceRecord job)
+    {
+        BackupSchedule schedule = BackupSchedule.Of(job.Spec);
+        string zone = job.Spec.Schedule is { TimeZone.Length: > 0 } zoned ? zoned.TimeZone : "UTC";
+        ClusterTime next = job.Job?.NextAt ?? default;
+        await PrintAsync(output, "Repository", schedule.Repository.Address);
+        await PrintAsync(output, "Schedule", job.Spec.Schedule is { } times ? $"{times.Cron} ({zone})" : "none");
+        await PrintAsync(output, "Keep", schedule.Keep.ToString());
+        await PrintAsync(
+            output,
+            "Timeout",
+            schedule.Timeout > TimeSpan.Zero ? GoDuration.Format(schedule.Timeout) : "none"
+        );
+        await PrintAsync(output, "Next run", next.IsNone ? "never" : HumanText.Minute(next));
+    }
+
+    /// <summary>Returns why no backup can run because of a restore, or null.</summary>
+    public static async Task<string?> FindRestoreAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        GetClusterResponse response = await daemon.CallAsync(() =>
+            daemon.Control.GetClusterAsync(new(), daemon.Soon(ct))
+        );
+        return response.Cluster.Spec.Restore is { } restore
+            ? $"backups wait until the restore of backup {restore.Backup} is complete: "
+                + "run 'cluster backup restore --from REPOSITORY' again"
+            : null;
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
+        JobRun? last = job.Job?.Present;
+        JobRun? success = job.Job?.Runs.LastOrDefault(static run => run.State == JobRunState.Completed);
+        await PrintSettingsAsync(Output, job);
+        await PrintAsync(
+            Output,
+            "Last run",
+            last is null ? "none" : $"{Describe(last.StartedAt)}: {Describe(last.State)}"
+        );
+        await PrintAsync(Output, "Last success", success is null ? "none" : Describe(success.EndedAt));
+        if (await FindRestoreAsync(daemon, ct) is { } restore)
+        {
+            await PrintAsync(Output, "Problem", restore);
+            return;
+        }
+
+        List<TaskRecord> tasks = await daemon.ListTasksAsync(job.Id.ToString(), "", ct);
+        if (last?.State == JobRunState.Completed || tasks.MaxBy(static one => one.Meta.CreatedVersion) is not { } task)
+        {
+            return;
+        }
+
+        IReadOnlyList<string> lines = task.Status.ExitCode is null ? [] : await LastLines.OfAsync(daemon, task, ct);
+        string problem = lines.Count > 0 ? lines[^1] : task.Status.Error;
+        if (problem.Length > 0)
+        {
+            await PrintAsync(Output, "Problem", problem);
+            await Output.WriteLineAsync($"'cluster service logs {job.Spec.Name}' shows the whole output.");
+        }
+    }
+
+    private static Task PrintAsync(TextWriter output, string name, string value) =>
+        output.WriteLineAsync($"{name + ":", -14}{value}");
+
+    private static string Describe(JobRunState state) => state.ToString().ToLowerInvariant();
+
+    private string Describe(ClusterTime time) =>
+        $"{HumanText.Minute(time)} ({HumanText.Ago(time, Context.Time).ToLowerInvariant()})";
+}

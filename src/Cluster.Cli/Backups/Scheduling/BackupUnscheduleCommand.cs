@@ -1,0 +1,27 @@
+using Cluster.Cli.Volumes.Backups;
+using Cluster.Model.Objects;
+
+namespace Cluster.Cli.Backups.Scheduling;
+
+/// <summary>
+/// <c>backup unschedule</c>: removes the scheduled job. Its secrets stay: one may be the password's last copy.
+/// </summary>
+internal sealed class BackupUnscheduleCommand(CliContext context)
+    : CliCommand(context, "unschedule", "Remove the backup schedule; the repository and its backups stay")
+{
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
+        string serviceId = job.Id.ToString();
+        await daemon.ChangeAsync(
+            id => daemon.Control.RemoveServiceAsync(new() { RequestId = id, ServiceId = serviceId }, daemon.Soon(ct)),
+            ct
+        );
+        await Removal.WaitUntilGoneAsync(Context, () => daemon.GetServiceAsync(serviceId, ct), ct);
+        string secrets = string.Join(", ", job.Spec.Container.Secrets.Select(static secret => secret.Name));
+        await Output.WriteLineAsync(
+            $"Removed the schedule. The backups in {BackupRepository.Of(job.Spec).Address} stay, "
+                + $"and so do these secrets: {secrets}"
+        );
+    }
+}

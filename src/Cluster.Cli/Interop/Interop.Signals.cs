@@ -1,0 +1,14 @@
+using System.Runtime.InteropServices;
+
+namespace Cluster.Cli;
+
+internal static partial class Interop
+{
+    private const int InterruptSignal = 2;
+
+    /// <summary>Sends SIGINT, as Ctrl-C does. A process that has ended is not an error.</summary>
+    public static void Interrupt(int processId) => _ = Kill(processId, InterruptSignal);
+
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
+    private static partial int Kill(int processId, int signal);
+}

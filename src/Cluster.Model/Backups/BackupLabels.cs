@@ -1,0 +1,32 @@
+using Cluster.Model.Specs;
+using Cluster.Model.Volumes;
+
+namespace Cluster.Model.Backups;
+
+/// <summary>The labels that mark the jobs of cluster backups and restores.</summary>
+public static class BackupLabels
+{
+    /// <summary>The label of the scheduled job that backs up the whole cluster.</summary>
+    public const string Schedule = BackupJob.ClusterLabel;
+
+    /// <summary>The labels of that job with its retention policy and its timeout.</summary>
+    public const string Keep = "cluster.backup.keep";
+    public const string Timeout = "cluster.backup.timeout";
+
+    /// <summary>The label of a secret that exists only while a restore reads its repository.</summary>
+    public const string Restore = "cluster.backup.restore";
+
+    /// <summary>
+    /// The label of a container with the node's restic image that also gets the node's <c>cluster</c> binary, at
+    /// <see cref="CliPath"/>, and its socket.
+    /// </summary>
+    public const string Cli = "cluster.backup.cli";
+
+    public const string CliPath = "/opt/cluster/cluster";
+
+    /// <summary>Whether the service writes backups, of a volume or of the cluster.</summary>
+    public static bool IsBackup(ServiceSpec service) => BackupJob.Of(service.Labels) is not null;
+
+    /// <summary>Whether the service is a job that a command runs once and then removes.</summary>
+    public static bool IsTemporary(ServiceSpec service) => service.Labels.Get(BackupJobs.TemporaryLabel) is not null;
+}

@@ -1,0 +1,138 @@
+using Cluster.LabTests.Labs;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Recovery;
+
+/// <summary>
+/// Scheduled backups and their restore on a single machine, over SFTP, with a wrong password, full disks and Ctrl-C.
+/// Needs restic and sshd.
+/// </summary>
+public sealed class BackupFailureTests(ITestOutputHelper output)
+{
+    private const string Functions = """
+        repository=sftp://root@10.99.0.11:2222/$PWD/target/repository
+        keys=(--ssh-key-file client --host-key-file host.pub)
+        restore=(cluster backup restore --from "$repository" "${keys[@]}" --advertise-addr 10.99.0.11)
+        fails() { local reason=$1; shift; ! "$@" >said 2>&1 || exit 1; cat said; grep -qe "$reason" said; }
+        path() { cluster volume inspect --format '{{.Mountpoint}}' "$1"; }
+        statuses() {
+            cluster backup ls --from "$repository" "${keys[@]}" --password-file password --format '{{.Status}}' | xargs
+        }
+        interrupt_at() {
+            : >said
+            env --default-signal=INT "${restore[@]}" --password-file password >said 2>&1 &
+            { set +x; } 2>/dev/null
+            until grep -q "^$1" said; do kill -0 $! || { cat said; exit 1; }; sleep 0.05; done
+            set -x
+            kill -INT $! || true
+            if wait $!; then exit 1; fi
+            cat said
+            grep -q 'the same command resumes' said
+        }
+
+        """;
+
+    /// <summary>The server listens only in the lab's own network, and ends with the lab.</summary>
+    private const string BackUp = """
+        for key in client host; do ssh-keygen -q -t ed25519 -N '' -f $key; done
+        mkdir -p /run/sshd target
+        mount -t tmpfs -o size=64m tmpfs target
+        /usr/sbin/sshd -f /dev/null -h "$PWD/host" -E "$PWD/log" -o 'ListenAddress 10.99.0.11:2222' -o 'PidFile none' \
+            -o "AuthorizedKeysFile $PWD/client.pub" -o 'StrictModes no' -o 'PasswordAuthentication no' \
+            -o 'Subsystem sftp internal-sftp'
+        echo right >password; echo wrong >wrong
+        cluster image ls --format '{{.Repository}}:{{.Tag}}' | grep nginx | xargs cluster image rm
+        fails 'does not exist on m1' cluster backup schedule --to "$PWD/absent" --password-file password
+        cluster backup schedule --to "$repository" "${keys[@]}" --password-file password \
+            --keep-last 1 --schedule '0 0 29 2 *'
+        fails 'wrong password' cluster backup schedule --password-file wrong
+        [[ $(cluster secret ls -q | wc -l) == 3 ]]
+
+        # These come after the schedule. The global service has no claim, and marks an empty volume.
+        cluster service create -q --name db --constraint node.hostname==m1 --mount source=rows,target=/data lab/web:1
+        cluster service create -q --name agent --mode global --mount source=notes,target=/data \
+            --entrypoint sh lab/web:1 \
+            -c 'trap exit TERM; [ -e /data/note ] || echo $RANDOM$RANDOM >/data/note; sleep 1d & wait'
+        cluster service create -q --name stopped --replicas 0 --mount source=archive,target=/data lab/web:1
+        cluster service create -q --name picky --constraint node.hostname!=new lab/web:1
+        cluster volume create archive
+        echo old >"$(path archive)/file"
+        cp "$(path notes)/note" note
+        cluster backup run
+        head -c 4M /dev/urandom | tee rows >"$(path rows)/file"
+        cluster backup run
+        [[ $(statuses) == complete && $(cluster volume backup ls -q rows | wc -l) == 1 ]]
+
+        head -c 4M /dev/urandom | tee newer >"$(path rows)/file"
+        mount -o remount,size=$(($(df --output=used target | tail -n 1) + 1024))k target
+        fails 'volume rows of m1.*no space left' cluster backup run
+        cluster backup status | grep 'Last run.*failed'
+        [[ $(statuses) == 'complete failed' ]]
+        """;
+
+    private const string Restore = """
+        restore+=(--name new)
+        fails 'part of a cluster' "${restore[@]}" --password-file password
+        cluster node leave --force
+        cluster volume rm archive notes
+        fails 'wrong password' "${restore[@]}" --password-file wrong
+        "${restore[@]}" --password-file password --dry-run >said 2>&1
+        grep -e "--constraint-rm 'node.hostname!=new' picky" said
+        grep 'this machine has a volume rows' said
+        [[ $(cluster version --format '{{.Server.State}}') == inactive ]]
+
+        interrupt_at 'Cluster restored'
+        interrupt_at 'Restoring volume'
+        [[ $(cluster service ps --format '{{.CurrentState}}' agent db) != *Running* ]]
+        fails 'backups wait until the restore' cluster backup run
+        fails 'service picky' "${restore[@]}" --password-file password
+        interrupt_at 'Starting the services'
+        [[ $(statuses) == 'complete failed' ]]
+        cluster service update -d --constraint-rm 'node.hostname!=new' picky
+        "${restore[@]}" --password-file password --no-backups
+
+        cluster task exec db cat /data/file | cmp - rows
+        cluster task exec agent cat /data/note | cmp - note
+        [[ $(cat "$(path archive)/file") == old ]]
+        kept=$(cluster volume snapshot ls --format '{{.Name}}' rows | sort | head -n 1)
+        cluster volume cp --snapshot "$kept" rows:/file kept
+        cmp kept newer
+        """;
+
+    /// <summary>The machine's volumes are on a disk that is too small, and then on one that has grown.</summary>
+    private const string RestoreOnFullDisk = """
+        volumes=$(dirname "$(path archive)")
+        cluster node leave --force
+        for volume in archive notes rows; do cluster volume rm $volume; done
+        mount -t tmpfs -o size=2m,mode=700 tmpfs "$volumes"
+        fails 'volume rows was not restored.*\(space\|free\)' "${restore[@]}" --password-file password --no-backups
+        [[ $(cluster volume ls -q) != *rows* ]]
+        mount -o remount,size=16g "$volumes"
+        "${restore[@]}" --password-file password --no-backups
+        cluster task exec db cat /data/file | cmp - rows
+        """;
+
+    [Fact]
+    public async Task Failures_change_no_data_and_the_restore_resumes()
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(20), TimeProvider.System);
+        CancellationToken ct = limit.Token;
+        Lab lab = DisposableLab.Create("drf", managers: 1, workers: 0);
+
+        // The lab unmounts and deletes whatever is below its directory.
+        string directory = Path.Combine(lab.StateDirectory, "backups");
+        await lab.UseAsync(
+            output,
+            async () =>
+            {
+                Directory.CreateDirectory(directory);
+                foreach (string script in (string[])[BackUp, Restore, RestoreOnFullDisk])
+                {
+                    await lab.TypeAsync(output, "m1", directory, Functions + script, ct);
+                }
+            },
+            ct
+        );
+    }
+}

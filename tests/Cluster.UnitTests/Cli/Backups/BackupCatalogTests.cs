@@ -1,0 +1,167 @@
+using Cluster.Cli.Backups.Catalog;
+using Cluster.Cli.CommandLine;
+using Cluster.Cli.Volumes.Backups;
+using Cluster.Model.Volumes;
+using Xunit;
+
+namespace Cluster.UnitTests.Cli.Backups;
+
+/// <summary>Which cluster backup is restored, and which expire. The tags are a stored format.</summary>
+public sealed class BackupCatalogTests
+{
+    private const string Own = "own";
+
+    private static readonly DateTimeOffset Monday = new(2027, 3, 1, 3, 0, 0, TimeSpan.Zero);
+
+    private readonly List<VolumeBackup> _snapshots = [];
+
+    private BackupCatalog Catalog => new(_snapshots);
+
+    [Fact]
+    public void Chooses_the_newest_complete_backup()
+    {
+        Add("a", day: 0);
+        Add("b", day: 1);
+        Add("c", day: 2);
+        Add("d", day: 3, errors: 1);
+        Add("e", day: 4, errors: null);
+        _snapshots.RemoveAll(snapshot => snapshot.Id == "c-data");
+
+        Assert.Equal(
+            ["complete", "complete", "damaged", "failed", "unfinished"],
+            Catalog.Backups.Select(one => one.Status)
+        );
+        Assert.Equal("b", Catalog.Choose(null).Id);
+        Assert.Equal("d", Catalog.Choose("d").Id);
+    }
+
+    [Fact]
+    public void Does_not_choose_between_clusters()
+    {
+        Add("a", day: 0);
+        Add("b", day: 1, cluster: "other");
+
+        Assert.Contains(
+            "--backup",
+            Assert.Throws<CliException>(() => Catalog.Choose(null)).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void Keeps_the_newest_backup_of_each_period()
+    {
+        for (int day = 0; day < 17; day++)
+        {
+            Add($"{day}", day);
+        }
+
+        Expire("daily=2,weekly=3");
+
+        Assert.Equal(["6", "13", "15", "16"], Catalog.Backups.Select(one => one.Id));
+        Assert.Equal(4 * 3, _snapshots.Count);
+    }
+
+    [Fact]
+    public void Failed_runs_do_not_expire_the_last_complete_backup()
+    {
+        Add("good", day: 0);
+        Add("bad", day: 1, errors: 1);
+        Add("cut", day: 2, errors: null);
+
+        Expire("last=1");
+
+        Assert.Equal("good", Catalog.Choose(null).Id);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(null)]
+    public void A_volume_keeps_its_backups_when_it_is_replaced_or_gone(int? successor)
+    {
+        Add("a", day: 0);
+        Add("b", day: 1);
+        for (int day = 2; day < 6; day++)
+        {
+            Add($"{day}", day, volumeId: successor);
+        }
+
+        Expire("daily=2");
+
+        Assert.Equal(["4", "5"], Catalog.Backups.Select(one => one.Id));
+        Assert.Equal(["a-data", "b-data"], _snapshots.Where(one => one.About.Identity.Id == 1).Select(one => one.Id));
+    }
+
+    [Fact]
+    public void Expires_nothing_of_others()
+    {
+        Add("theirs", day: 0, cluster: "other");
+        _snapshots.Add(new VolumeBackup("single", "data", Monday, ["series=volume", .. TagsOf(1)]));
+        Add("a", day: 1);
+        Add("b", day: 2);
+
+        IEnumerable<string> expired = Catalog.FindExpired(Own, RetentionPolicy.Parse("last=1")).Select(one => one.Id);
+
+        Assert.Equal(["a-data", "a-record", "a-state"], expired.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void A_volume_that_a_run_lacks_comes_from_an_earlier_backup_of_its_id()
+    {
+        Add("a", day: 0);
+        Add("namesake", day: 1, volumeId: 2);
+        Add("failed", day: 2, errors: 1, volumeId: null);
+        Add("later", day: 3);
+        SavedVolume missing = new("data", "node", "w1", new VolumeIdentity(1, 0).IdText, ["db"]);
+
+        Assert.Equal("a-data", Catalog.FindSnapshot(Catalog.Choose("failed"), missing)?.Id);
+        Assert.Null(Catalog.FindSnapshot(Catalog.Choose("failed"), missing with { Id = "" }));
+    }
+
+    [Fact]
+    public void Reads_the_first_format_of_records()
+    {
+        BackupRecord record = BackupRecord.Parse(
+            """
+            {"Format": 1, "Images": [{"Name": "web:1", "Digest": "sha256:0"}], "Errors": [],
+             "Volumes": [{"Name": "data", "NodeId": "n", "Node": "w1", "Id": "i", "Services": ["db"], "Snapshot": "s"}]}
+            """u8,
+            "a"
+        );
+
+        Assert.Equal("s", BackupRecord.Parse(record.ToJson(), "a").Volumes[0].Snapshot);
+        Assert.Throws<CliException>(() => BackupRecord.Parse((record with { Format = 2 }).ToJson(), "a"));
+        Assert.Throws<CliException>(() => BackupRecord.Parse("{}"u8, "a"));
+    }
+
+    private static IEnumerable<string> TagsOf(int volumeId) =>
+        new BackupTags(new VolumeIdentity((UInt128)volumeId, 1), 10, Cluster.Model.Specs.Labels.Empty).Format();
+
+    private void Expire(string policy)
+    {
+        IReadOnlyList<VolumeBackup> expired = Catalog.FindExpired(Own, RetentionPolicy.Parse(policy));
+        _snapshots.RemoveAll(expired.Contains);
+    }
+
+    /// <summary>Adds a run. Without a number of errors it has no record, and without a volume id no volume.</summary>
+    private void Add(string id, int day, int? errors = 0, int? volumeId = 1, string cluster = Own)
+    {
+        DateTimeOffset time = Monday.AddDays(day);
+        string[] tags = [$"backup={id}", $"cluster={cluster}"];
+        _snapshots.Add(new($"{id}-state", "(cluster)", time, [.. tags, "file=cluster.backup"]) { IsOfVolume = false });
+        if (volumeId is { } volume)
+        {
+            _snapshots.Add(
+                new($"{id}-data", "data", time.AddMinutes(1), [.. tags, "series=cluster", .. TagsOf(volume)])
+            );
+        }
+
+        if (errors is not null)
+        {
+            string[] result = ["file=backup.json", $"errors={errors}", $"snapshots={(volumeId is null ? 1 : 2)}"];
+            _snapshots.Add(
+                new($"{id}-record", "(cluster)", time.AddMinutes(2), [.. tags, .. result]) { IsOfVolume = false }
+            );
+        }
+    }
+}

@@ -235,11 +235,12 @@ public sealed class ContainerEngine : IDisposable
         _collectorLock?.Dispose();
     }
 
-    /// <summary>Enables the containers of backup jobs. Call it before <see cref="RunAsync"/>.</summary>
-    internal void Attach(IVolumeBackups backups)
+    /// <summary>Enables the containers of backup jobs, and size limits. Call it before <see cref="RunAsync"/>.</summary>
+    internal void Attach(IVolumeBackups backups, IVolumeLimits limits)
     {
         _images.Backups = backups;
         _mounts.Backups = backups;
+        _mounts.Limits = limits;
     }
 
     private async Task<Registry?> FindRegistryAsync(string name, CancellationToken ct)

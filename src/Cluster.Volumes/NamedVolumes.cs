@@ -4,6 +4,7 @@ using Cluster.Containers.Runtime;
 using Cluster.Containers.Volumes;
 using Cluster.Containers.Wire.Containers;
 using Cluster.Model.Volumes;
+using Cluster.Volumes.Pool;
 using Cluster.Volumes.Snapshots;
 using Grpc.Core;
 
@@ -33,10 +34,16 @@ internal sealed class NamedVolumes(VolumeStore store, ContainerdClient client, F
         };
     }
 
-    public Task CreateAsync(string name, VolumeSettings settings, CancellationToken ct) => VolumeStore.IsName(name)
-        ? store.CreateAsync(name, settings, ct)
-        : throw new RuntimeException(
-            $"'{name}' is not the name of a volume: letters, digits, '_', '.' and '-', the first a letter or digit", IsTemporary: false);
+    public async Task CreateAsync(string name, VolumeSettings settings, CancellationToken ct)
+    {
+        if (!VolumeStore.IsName(name))
+            throw new RuntimeException(
+                $"'{name}' is not the name of a volume: letters, digits, '_', '.' and '-', the first a letter or digit", IsTemporary: false);
+        VolumeLimits? limits = SizeLimit.Of(settings.Labels) > 0 ? Snapshots?.Limits : null;
+        if (limits is not null) await limits.RequireAsync(name, settings.Labels, ct);
+        await store.CreateAsync(name, settings, ct);
+        if (limits is not null) await limits.EnforceAsync(name, ct);
+    }
 
     public async Task RemoveAsync(string name, CancellationToken ct)
     {

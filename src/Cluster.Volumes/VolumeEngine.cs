@@ -18,6 +18,7 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     private readonly ContainerFreezer _freezer;
     private readonly VolumeWatchdog _watchdog;
     private readonly VolumePool _pool;
+    private readonly PoolKeeper _keeper;
     private readonly VolumeSnapshots _snapshots;
     private readonly VolumeInventory _inventory;
     private readonly ResticImageKeeper _image = new();
@@ -41,10 +42,16 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
         _snapshots.Resume();
         _inventory = new VolumeInventory(parts.Volumes, _snapshots);
         Services = new ClusterServiceLookup(timeProvider);
+        _keeper = new PoolKeeper(
+            _pool,
+            () => _snapshots.Source is not null,
+            timeProvider,
+            loggers.CreateLogger<PoolKeeper>()
+        );
 
         Store = new NamedVolumes(parts.Volumes, parts.Client, () => containers.Needs()) { Snapshots = _snapshots };
         Runtime = new VolumeRuntime(_snapshots, _watchdog, parts.Volumes.Has, parts.Images.EnsureAsync);
-        containers.Attach(this);
+        containers.Attach(this, _snapshots.Limits);
     }
 
     /// <summary>Lists, creates and removes the volumes of this node.</summary>
@@ -80,7 +87,10 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
 
     /// <summary>Maintains the pool and scrubs replicas until cancelled. It must run for as long as the container engine.</summary>
     public Task RunAsync(CancellationToken ct) =>
-        Task.WhenAll(_snapshots.RunAsync(ct), _snapshots.ScrubPeriodicallyAsync(ct));
+        Task.WhenAll(_snapshots.RunAsync(ct), _snapshots.ScrubPeriodicallyAsync(ct), _keeper.RunAsync(ct));
+
+    /// <summary>Tells the pool the cluster's feature level, which says whether the node can still be downgraded.</summary>
+    public void UseFeatureLevel(int level) => _pool.FeatureLevel = level;
 
     public void Dispose()
     {

@@ -74,6 +74,7 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
         try
         {
             await session.OpenAsync(hello, ManagerRemotes.WelcomeTimeout);
+            options.FeatureLevelReported?.Invoke(session.FeatureLevel);
             return session;
         }
         catch
@@ -139,6 +140,9 @@ public sealed record DispatcherClientOptions
     /// session.
     /// </summary>
     public Action? RenewalWanted { get; init; }
+
+    /// <summary>Gets the cluster's feature level with each new session, or 0 if the manager is too old to say.</summary>
+    public Action<int>? FeatureLevelReported { get; init; }
 
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 

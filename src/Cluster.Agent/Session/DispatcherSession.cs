@@ -44,6 +44,9 @@ internal sealed class DispatcherSession : IDispatcherSession
 
     public string Manager { get; }
 
+    /// <summary>The cluster's feature level when the session began, or 0 if the manager is too old to say.</summary>
+    public int FeatureLevel { get; private set; }
+
     public SessionWelcome Welcome { get; private set; } = new("", TimeSpan.Zero, 0, []);
 
     /// <summary>Sends the hello and waits for the welcome.</summary>
@@ -69,6 +72,7 @@ internal sealed class DispatcherSession : IDispatcherSession
         }
 
         Welcome = SessionCodec.ToModel(_call.ResponseStream.Current.Welcome);
+        FeatureLevel = _call.ResponseStream.Current.Welcome.FeatureLevel;
         _heartbeatPeriod = Welcome.HeartbeatPeriod;
         _followManagers(Welcome.Managers);
         if (Welcome.Identity is { } identity) _followIdentity(identity);

@@ -14,6 +14,9 @@ public interface IVolumeFiles : IVolumeSnapshots
     /// </summary>
     bool IsManaged(string volume, string snapshot);
 
+    /// <summary>Changes the size limit of a volume, as <c>volume update --size</c> gives it.</summary>
+    Task LimitAsync(string volume, string size, CancellationToken ct);
+
     /// <summary>Creates a new volume with the content of a snapshot.</summary>
     Task RestoreAsNewAsync(string volume, string snapshot, string newVolume, CancellationToken ct);
 

@@ -37,7 +37,7 @@ public sealed record VolumeInfo(string Name, string Path, DateTimeOffset Created
     public VolumeIdentity Identity { get; init; }
 }
 
-/// <summary>The settings that a volume was created with. They never change.</summary>
+/// <summary>The settings that a volume was created with. Only its labels can change.</summary>
 /// <param name="Labels">Labels for filtering.</param>
 /// <param name="Storage">The storage that is mounted for the volume. Null means a directory on the node.</param>
 public sealed record VolumeSettings(Labels Labels, VolumeStorage? Storage)

@@ -38,6 +38,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
         {
             V1.VolumeAction.List => AnswerAsync(client, await ListAsync(request, ct), ct),
             V1.VolumeAction.Remove => RemoveAsync(volume, ct),
+            V1.VolumeAction.Limit => files.LimitAsync(volume, request.SizeLimit, ct),
             V1.VolumeAction.Take => TakeAsync(volume, request.Snapshot, ct),
             V1.VolumeAction.RemoveSnapshot => files.RemoveAsync(volume, request.Snapshot, ct),
             V1.VolumeAction.Restore when request.NewVolume.Length > 0 =>

@@ -142,6 +142,7 @@ internal sealed class VolumeInspectCommand : VolumeCommand
         json["Snapshots"] = JsonText.Of(
             node.SnapshotsOf(volume.Name).Select(static one => one.Name).Where(static name => !Model.Volumes.VolumeSnapshotNames.IsCopy(name)));
         json["SnapshotLack"] = node.Found.Lack;
+        json["LimitBytes"] = Model.Volumes.SizeLimit.Of(Labels.From(volume.Labels));
         (json["Copies"], json["Move"], json["Loss"]) = (state?.Copies ?? "", state?.Progress ?? "", state?.Loss ?? "");
         if (state is { Health: { } health, Volume.Policy.Copies: > 1 }) json["CurrentCopies"] = health.CurrentCopies;
         return json;

@@ -29,8 +29,8 @@ internal sealed class VolumeCreateCommand : CliCommand
         _driver = Text("--driver", $"{Local} (default), or a CSI driver for a volume in other storage, such as nfs.csi.k8s.io", "-d");
         _labels = Texts("--label", "Label for the volume, key=value");
         _options = Texts(
-            "--opt", "Mount options, as in mount(8): type=nfs, o=addr=10.0.0.9,rw, device=:/export (default: a directory); or "
-                + "options for a CSI driver", "-o");
+            "--opt", "A size limit, size=10G; mount options, as in mount(8): type=nfs, o=addr=10.0.0.9,rw, device=:/export "
+                + "(default: a directory); or options for a CSI driver", "-o");
         _copies = new VolumeCopyFlags(this, isUpdate: false);
         _csi = new CsiCreateFlags(this);
     }
@@ -48,7 +48,9 @@ internal sealed class VolumeCreateCommand : CliCommand
         }
 
         _csi.RefuseAll(flags);
-        VolumeStorage? storage = VolumeStorage.Parse(flags.GetValue(_options) ?? []).OrFail();
+        LocalVolumeOptions options = LocalVolumeOptions.Parse(labels, flags.GetValue(_options) ?? []).OrFail();
+        VolumeStorage? storage = options.Storage;
+        labels = options.Labels;
         if (VolumeValidator.Validate(labels, storage) is { } wrong) throw new CliException(wrong.Message);
         CreateVolumeRequest request = new() { Name = name, Labels = { labels.Items }, Storage = storage?.ToProto() };
         if (_copies.AreGiven(flags))

@@ -1,28 +1,55 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Csi;
 using CopyPolicy = Cluster.Model.Volumes.CopyPolicy;
+using SizeLimit = Cluster.Model.Volumes.SizeLimit;
 
 namespace Cluster.Cli.Volumes;
 
-/// <summary><c>volume update</c>: changes how many copies a volume has, and how often they are made.</summary>
+/// <summary><c>volume update</c>: changes the size limit of a volume, how many copies it has, and how often they are made.</summary>
 internal sealed class VolumeUpdateCommand : CliCommand
 {
+    private const string SizeIsLocal = "--size is for local volumes: --required-bytes expands the volume of a CSI driver";
+
     private readonly CsiUpdateFlags _csi;
     private readonly VolumeCopyFlags _copies;
+    private readonly Option<string> _size;
     private readonly Argument<string> _volume;
 
     public VolumeUpdateCommand(CliContext context)
-        : base(context, "update", "Update the replication settings of a local volume, or the availability and size of a CSI driver's volume")
+        : base(context, "update",
+            "Update the size limit and replication settings of a local volume, or the availability and size of a CSI driver's volume")
     {
         _copies = new VolumeCopyFlags(this, isUpdate: true);
+        _size = Text("--size", $"Size limit, such as 10G; 0 for none; '{SizeLimit.Default}' reverts to the volume's option size");
         _csi = new CsiUpdateFlags(this);
         _volume = One("VOLUME", "Volume name");
     }
 
-    protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
-        !_csi.AreGiven(flags) ? _copies.UpdateAsync(flags.GetRequiredValue(_volume), flags, daemon, Context, ct)
-        : _copies.AreGiven(flags) ? throw new CliException(CsiUpdateFlags.NoCopies)
-        : _csi.UpdateAsync(flags.GetRequiredValue(_volume), flags, daemon, Context, ct);
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        string name = flags.GetRequiredValue(_volume);
+        string? size = flags.GetValue(_size);
+        if (_csi.AreGiven(flags))
+        {
+            if (_copies.AreGiven(flags)) throw new CliException(CsiUpdateFlags.NoCopies);
+            if (size is not null) throw new CliException(SizeIsLocal);
+            await _csi.UpdateAsync(name, flags, daemon, Context, ct);
+            return;
+        }
+
+        _copies.Validate(flags);
+        if (size is not null) await LimitAsync(name, size, _copies.NodeOf(flags), daemon, ct);
+        if (size is null || _copies.AreGiven(flags)) await _copies.UpdateAsync(name, flags, daemon, Context, ct);
+        else await Output.WriteLineAsync(name);
+    }
+
+    private static async Task LimitAsync(string name, string size, string? node, DaemonConnection daemon, CancellationToken ct)
+    {
+        if (size != SizeLimit.Default) SizeLimit.Parse(size).OrFail();
+        if (await CsiVolumeLists.FindAsync(daemon, name, node, ct) is not null) throw new CliException(SizeIsLocal);
+        VolumeNode home = await VolumeNode.FindAsync(daemon, name, snapshot: null, node, ct);
+        await home.AskAsync(new VolumeRequest { Action = VolumeAction.Limit, Volume = name, SizeLimit = size }, ct);
+    }
 }
 
 /// <summary>The flags of <c>volume create</c> and <c>volume update</c> that ask for copies.</summary>
@@ -51,10 +78,15 @@ internal sealed class VolumeCopyFlags
     public bool AreGiven(ParseResult flags) =>
         flags.GetValue(_copies) is not null || flags.GetValue(_every) is not null;
 
+    public string? NodeOf(ParseResult flags) => flags.GetValue(_node);
+
+    /// <exception cref="CliException">A value is not allowed.</exception>
+    public void Validate(ParseResult flags) => Read("", flags);
+
     public async Task UpdateAsync(string name, ParseResult flags, DaemonConnection daemon, CliContext context,
         CancellationToken ct)
     {
-        if (!AreGiven(flags)) throw new CliException("nothing to update: give --copies or --every");
+        if (!AreGiven(flags)) throw new CliException("nothing to update: give --size, --copies or --every");
         UpdateManagedVolumeRequest request = Read(name, flags);
         request.Node = await FindNodeAsync(daemon, flags.GetValue(_node), ct);
         await SendAsync(request, daemon, context, ct);

@@ -43,8 +43,9 @@ internal sealed class VolumeSection(StackNames names)
                 if (map["driver"] is { } driver && driver.Text() is { Length: > 0 } other and not ("local" or "default"))
                     driver.Error($"'{other}' is not allowed: local; its driver_opts type, o and device can mount remote storage, "
                         + "and a volume of a CSI driver needs x-cluster-spec");
-                if (ReadStorage(map["driver_opts"]) is { } storage) _storages[declaration.Name] = storage;
-                _labels[declaration.Name] = names.Mark(map["labels"].Pairs());
+                LocalVolumeOptions options = ReadOptions(names.Mark(map["labels"].Pairs()), map["driver_opts"]);
+                if (options.Storage is { } storage) _storages[declaration.Name] = storage;
+                _labels[declaration.Name] = options.Labels;
             }
 
             ReadCopies(declaration.Name, map["x-cluster-copies"], map["x-cluster-copies-every"]);
@@ -68,16 +69,17 @@ internal sealed class VolumeSection(StackNames names)
         }
     }
 
-    private static VolumeStorage? ReadStorage(Field options)
+    private static LocalVolumeOptions ReadOptions(Labels labels, Field section)
     {
-        VolumeStorage? storage = null;
-        foreach ((string key, Field field) in options.Named())
+        LocalVolumeOptions options = new(labels, Storage: null);
+        foreach ((string key, Field field) in section.Named())
         {
-            Result<VolumeStorage> next = (storage ?? new VolumeStorage()).With(key, field.Text() ?? "");
+            Result<LocalVolumeOptions> next = options.With(key, field.Text() ?? "");
             if (next.Error is { } error) field.Error(error.Message);
-            else storage = next.Value;
+            else options = next.Value;
         }
 
-        return storage;
+        if (SizeLimit.Validate(options.Labels, options.Storage) is { } wrong) section.Error(wrong.Message);
+        return options;
     }
 }

@@ -21,6 +21,9 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
     /// <summary>Null if this engine has no volume snapshots.</summary>
     public IVolumeBackups? Backups { get; set; }
 
+    /// <summary>Null if this engine has no volume pool.</summary>
+    public IVolumeLimits? Limits { get; set; }
+
     /// <summary>Waits while a command replaces the files of one of the container's volumes.</summary>
     public async Task WaitForVolumesAsync(ContainerPlan plan, CancellationToken ct)
     {
@@ -69,6 +72,8 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
                     IsTemporary: false);
             }
 
+            if (SizeLimit.Validate(volume.Labels, storage) is { } wrong)
+                throw new RuntimeException($"volume {volume.Name}: {wrong.Message}", IsTemporary: false);
             if (storage.IsDirectory && volume.Copies) await volumes.FillAsync(storage.Device, volume.Target, root, files.MountPoint(taskId), ct);
             return StorageMount.Of(storage, volume.Target, volume.IsReadOnly);
         }
@@ -80,7 +85,9 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
             return MountPlan.Of(volume, view.Tree);
         }
 
+        if (Limits is not null) volume = await Limits.AdmitAsync(volume, ct);
         string path = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
+        if (Limits is not null) await Limits.EnforceAsync(volume, ct);
         if (volume.Subpath.Length == 0) return MountPlan.Of(volume, path);
         using SafeFileHandle directory = Interop.OpenDirectoryPath(path);
         return MountPlan.Of(volume, parts.MountPart(taskId, directory, volume.Subpath)

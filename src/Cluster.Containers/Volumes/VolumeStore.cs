@@ -266,6 +266,25 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         }
     }
 
+    /// <summary>Changes the labels of a volume, if it exists.</summary>
+    public async Task RelabelAsync(string name, Func<Labels, Labels> change, CancellationToken ct)
+    {
+        await _making.WaitAsync(ct);
+        try
+        {
+            VolumeSettings settings = SettingsOf(name);
+            if (Has(name)) _notes.Write(name, settings with { Labels = change(settings.Labels) });
+        }
+        catch (IOException e)
+        {
+            throw new RuntimeException($"the settings of volume {name} cannot be stored: {e.Message}", IsTemporary: true, e);
+        }
+        finally
+        {
+            _making.Release();
+        }
+    }
+
     /// <summary>Prevents the removal of volumes until the container that uses them has been created.</summary>
     public IDisposable Hold(IEnumerable<string> names)
     {

@@ -26,6 +26,9 @@ public sealed class AgentSession(NodeId nodeId, string id, ulong epoch, IAgentSt
     /// </summary>
     public bool EndsWithLevel { get; set; }
 
+    /// <summary>The cluster's feature level when the agent was welcomed.</summary>
+    public int FeatureLevel { get; internal set; }
+
     /// <summary>The period at which the agent must send heartbeats.</summary>
     public TimeSpan HeartbeatPeriod { get; internal set; }
 

@@ -98,6 +98,7 @@ public sealed partial class AgentSessions
         foreach (AgentSession session in _awaited.Where(session => session.ReadyAt <= view.Version && IsPresent(session)))
         {
             session.IsWelcome = true;
+            session.FeatureLevel = view.Cluster?.FeatureLevel ?? FeatureLevels.First;
             _unreported.Add(session.NodeId);
             session.Stream.Welcome(session, ManagerAddresses.Of(view), IdentityOf(view.GetNode(session.NodeId)!, view));
         }

@@ -63,6 +63,7 @@ internal sealed class RunningAgent : IAgentRole
             ManagersChanged = managers => settings.ManagersChanged(managers.Items),
             IdentityWanted = settings.IdentityWanted,
             RenewalWanted = settings.RenewalWanted,
+            FeatureLevelReported = volumeEngine.UseFeatureLevel,
             TimeProvider = timeProvider,
             Random = new Random(settings.NodeId.Value.GetHashCode()),
             Logger = loggers.CreateLogger<DispatcherClient>(),

@@ -29,23 +29,22 @@ internal static class MountReader
             CreatesSource = bind.Flag("CreateMountpoint"),
             NoCopy = volume.Flag("NoCopy"),
             IsExternal = volume.Flag("External"),
-            Storage = StorageOf(volume.Object("DriverConfig")),
             VolumeLabels = volume.Map("Labels"),
             Subpath = volume.Text("Subpath") is { Length: > 0 } part ? part : json.Object("ImageOptions").Text("Subpath"),
             TmpfsSizeBytes = tmpfs.Number("SizeBytes"),
             TmpfsMode = tmpfs.CountOrNull("Mode") is > 0 and var mode ? mode : null,
         };
+        mount = WithDriverOptions(mount, volume.Object("DriverConfig"));
         foreach (IEnumerable<string> option in tmpfs.Lists("Options"))
             mount = TmpfsSyntax.WithOption(mount, string.Join('=', option)).OrRefuse(tmpfs.PathOf("Options"));
         return mount;
     }
 
-    private static VolumeStorage? StorageOf(JsonFields driver)
+    private static Mount WithDriverOptions(Mount mount, JsonFields driver)
     {
         driver.Only("Name", "local");
-        VolumeStorage? storage = null;
         foreach ((string key, string value) in driver.Map("Options").Items)
-            storage = (storage ?? new VolumeStorage()).With(key, value).OrRefuse(driver.PathOf("Options"));
-        return storage;
+            mount = LocalVolumeOptions.Apply(mount, key, value).OrRefuse(driver.PathOf("Options"));
+        return mount;
     }
 }

@@ -57,9 +57,8 @@ internal sealed class VolumeRoutes(NodeConnection node)
         string name = json.Text("Name");
         bool isAnonymous = name.Length == 0;
         json.Only("Driver", VolumeJson.Driver);
-        Labels labels = json.Map("Labels");
-        VolumeStorage? storage =
-            VolumeStorage.Parse(json.Map("DriverOpts").Items.Select(static option => $"{option.Key}={option.Value}")).OrRefuse("DriverOpts");
+        IEnumerable<string> options = json.Map("DriverOpts").Items.Select(static option => $"{option.Key}={option.Value}");
+        (Labels labels, VolumeStorage? storage) = LocalVolumeOptions.Parse(json.Map("Labels"), options).OrRefuse("DriverOpts");
         json.RefuseRest();
         if (isAnonymous) (name, labels) = (AnonymousVolume.NameOf(node.NewName()), labels.With(AnonymousVolume.Label, ""));
         if (VolumeValidator.Validate(labels, storage) is { } wrong) throw ApiException.Invalid(wrong.Message);

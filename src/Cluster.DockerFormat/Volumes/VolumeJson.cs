@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Model.Time;
 using Labels = Cluster.Model.Specs.Labels;
+using LocalVolumeOptions = Cluster.Model.Volumes.LocalVolumeOptions;
 
 namespace Cluster.DockerFormat.Volumes;
 
@@ -16,7 +17,7 @@ public static class VolumeJson
         ["Scope"] = "local",
         ["Mountpoint"] = volume.Path,
         ["Labels"] = JsonText.Of(Labels.From(volume.Labels).Items),
-        ["Options"] = JsonText.Of(volume.Storage?.ToModel().Pairs() ?? []),
+        ["Options"] = JsonText.Of(new LocalVolumeOptions(Labels.From(volume.Labels), volume.Storage?.ToModel()).Pairs()),
         ["CreatedAt"] = JsonText.Of(new ClusterTime(volume.CreatedAtTicks)),
         ["SizeBytes"] = volume.SizeBytes,
         ["Containers"] = JsonText.Of(volume.Containers),

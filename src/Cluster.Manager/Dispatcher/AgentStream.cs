@@ -50,6 +50,7 @@ internal sealed class AgentStream : IAgentStream, IDisposable
             HeartbeatPeriodTicks = session.HeartbeatPeriod.Ticks,
             Incarnation = identity.Incarnation,
             Managers = { managers },
+            FeatureLevel = session.FeatureLevel,
             Role = identity.Role.ToProto(),
             RaftMemberId = identity.RaftMemberId ?? 0,
             RootsDigest = identity.RootsDigest.ToProto(),

@@ -116,8 +116,7 @@ public static class MountSyntax
     {
         string[] parts = option.Split('=', 2);
         if (parts.Length < 2) return ClusterError.Invalid($"volume-opt '{option}' has no value: write volume-opt=type=nfs");
-        Result<VolumeStorage> storage = (mount.Storage ?? new VolumeStorage()).With(parts[0], parts[1]);
-        return storage.Error is { } error ? error : mount with { Storage = storage.Value };
+        return LocalVolumeOptions.Apply(mount, parts[0], parts[1]);
     }
 
     private static bool TryParseOctal(string? text, out int mode)

@@ -73,6 +73,8 @@ internal static class MountValidator
             return ClusterError.Invalid($"{where}: volume options and labels are for type volume only");
         if ((VolumeValidator.Validate(mount.VolumeLabels, mount.Storage) ?? (mount.Subpath.Length > 0 ? Subpath(mount) : null)) is { } wrong)
             return wrong with { Message = $"{where}: {wrong.Message}" };
+        if (mount.Source.Length == 0 && SizeLimit.Of(mount.VolumeLabels) > 0)
+            return ClusterError.Invalid($"{where}: volume option size is for named volumes only: add a source");
         if (mount.Type != MountType.Tmpfs && (mount.TmpfsSizeBytes != 0 || mount.TmpfsMode is not null))
             return ClusterError.Invalid($"{where}: tmpfs-size and tmpfs-mode are for type tmpfs only");
         if (mount.TmpfsSizeBytes < 0) return ClusterError.Invalid($"{where}: tmpfs-size is negative");

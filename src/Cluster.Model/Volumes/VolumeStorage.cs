@@ -59,6 +59,6 @@ public sealed record VolumeStorage
         "type" => this with { FileSystem = value },
         "o" => this with { Options = value },
         "device" => this with { Device = value },
-        _ => ClusterError.Invalid($"'{key}' is not an option for local volumes: you can use type, o and device"),
+        _ => ClusterError.Invalid($"'{key}' is not an option for local volumes: you can use type, o, device and size"),
     };
 }

@@ -13,7 +13,7 @@ public static class VolumeValidator
 
     public static ClusterError? Validate(Labels labels, VolumeStorage? storage) =>
         TextRules.Labels("volume labels", labels) ?? Volumes.CopyPolicy.Of(labels).Error
-        ?? (storage is null ? null : Validate(storage));
+        ?? SizeLimit.Validate(labels, storage) ?? (storage is null ? null : Validate(storage));
 
     private static ClusterError? Validate(VolumeStorage storage)
     {

@@ -37,6 +37,7 @@ internal sealed class RestoreStages(VolumeStore store, VolumePool pool, TimeProv
         string? lease = null;
         try
         {
+            pool.Quotas.Enroll(tree);
             RequireSpace(tree, sizeBytes);
             lease = store.CreateSpare(trees: null);
             File.WriteAllBytes(Path.Combine(lease, BackupScripts.LeaseFile), []);

@@ -1,39 +1,60 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using Cluster.Agent.Hosting;
 using Cluster.Containers.Files;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Volumes;
+using Cluster.Model;
 using Cluster.Volumes.Snapshots;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Volumes.Pool;
 
 /// <summary>
-/// The directory for snapshots, and for the volumes that have copies. If its file system has no reflinks, an XFS image
-/// is mounted there on first need. The image has no holes: a full disk keeps it from growing, but never fails a write
-/// that XFS has accepted. Without an image, snapshots are plain copies in the same directory. Thread-safe.
+/// The directory for snapshots, and for the volumes that have copies or a size limit. If its file system has no
+/// reflinks, an XFS image is mounted there on first need. Without an image, snapshots are plain copies in the same
+/// directory. Thread-safe.
 /// </summary>
-/// <param name="volumes">The directory of the node's volumes.</param>
-/// <param name="usesImage">False forbids an image.</param>
-internal sealed class VolumePool(string volumes, bool usesImage)
+internal sealed class VolumePool
 {
     public const string Name = VolumeStore.PoolName;
 
-    private const long GiB = 1L << 30, FirstSize = 2 * GiB, LeastFree = GiB, MostFree = 32 * GiB, LeastStep = GiB / 8;
+    /// <summary>The disk must have this much free for a new image.</summary>
+    private const long LeastDiskFree = PoolBudget.FirstSolidSize + PoolBudget.DiskReserve;
 
-    /// <summary>The image leaves this much of the disk to the node's state and logs.</summary>
-    private const long DiskReserve = GiB;
-
-    private readonly Lock _lock = new(), _growing = new();
-    private readonly string _image = Path.Combine(volumes, Name + ".img");
+    private readonly Lock _lock = new();
+    private readonly string _volumes;
+    private readonly bool _usesImage;
+    private readonly PoolImage _image;
+    private readonly DirectoryReserve _directoryReserve;
     private readonly TaskCompletionSource _firstUse = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _failure;
+    private volatile bool _isOpen;
     private bool? _canShare;
-    private bool _isOpen;
     private int _users;
+    private int _loans;
 
-    public string Root { get; } = Path.Combine(volumes, Name);
+    /// <param name="volumes">The directory of the node's volumes.</param>
+    /// <param name="usesImage">False forbids an image.</param>
+    public VolumePool(string volumes, bool usesImage)
+    {
+        _volumes = volumes;
+        _usesImage = usesImage;
+        Root = Path.Combine(volumes, Name);
+        _image = new PoolImage(Root);
+        ImageSpace = new ImageSpace(_image, Root);
+        _directoryReserve = new DirectoryReserve(Root);
+    }
+
+    public string Root { get; }
+
+    public ImageSpace ImageSpace { get; }
+
+    public ProjectQuotas Quotas { get; } = new();
+
+    /// <summary>
+    /// The feature level of the node's cluster, or null if it is not known. Below the third, the node may still be
+    /// downgraded, so its image stays solid.
+    /// </summary>
+    public int? FeatureLevel { get; set; }
 
     public string Snapshots => Path.Combine(Root, "snapshots");
 
@@ -46,16 +67,16 @@ internal sealed class VolumePool(string volumes, bool usesImage)
     /// <summary>Completes when this process first works in the pool.</summary>
     public Task FirstUse => _firstUse.Task;
 
-    public bool HasImage => File.Exists(_image);
+    public bool HasImage => _image.Exists;
 
     /// <summary>Whether the pool is another file system than the directory of volumes.</summary>
-    public bool IsMounted => Directory.Exists(Root) && StatusOf(Root).FileSystem != StatusOf(volumes).FileSystem;
+    public bool IsMounted => Directory.Exists(Root) && StatusOf(Root).FileSystem != StatusOf(_volumes).FileSystem;
 
     public bool CanShare
     {
         get
         {
-            lock (_lock) return _canShare ??= HasImage || Probe(IsMounted ? Root : volumes);
+            lock (_lock) return _canShare ??= HasImage || Probe(IsMounted ? Root : _volumes);
         }
     }
 
@@ -80,6 +101,12 @@ internal sealed class VolumePool(string volumes, bool usesImage)
         }
     }
 
+    /// <summary>Whether the pool has too little space to keep anything that only saves time.</summary>
+    public bool IsAlmostFull => Space is { FreeBytes: < PoolBudget.Step };
+
+    /// <summary>Whether the reserve is in use, so that snapshots must take as little space as they can.</summary>
+    public bool IsReserveLent => Volatile.Read(ref _loans) > 0;
+
     private string Work => Path.Combine(Root, "work");
 
     /// <summary>Mounts an existing image, so that the links to its volumes lead somewhere.</summary>
@@ -87,16 +114,13 @@ internal sealed class VolumePool(string volumes, bool usesImage)
     {
         lock (_lock)
         {
-            if (!HasImage || IsMounted) return;
-            try
-            {
-                Mount(_image);
-                _failure = null;
-            }
-            catch (IOException e)
-            {
-                throw new IOException(_failure = $"the volume pool {_image} cannot be mounted: {e.Message}", e);
-            }
+            if (!HasImage) return;
+            bool wasMounted = IsMounted;
+            if (!wasMounted) MountImage();
+            ImageSpace.Start();
+
+            // A sparse image that withholds nothing would promise more than the disk has.
+            if (!wasMounted) ImageSpace.Balance();
         }
     }
 
@@ -125,39 +149,45 @@ internal sealed class VolumePool(string volumes, bool usesImage)
         }
     }
 
-    /// <summary>
-    /// Grows the image, as far as the disk allows, so that it has its usual free space after these bytes.
-    /// </summary>
-    public void MakeRoom(long bytes)
+    /// <summary>Lets the pool's free space follow the disk's, and builds up its reserve.</summary>
+    public void Balance()
     {
-        lock (_growing)
-        {
-            if (!HasImage || !IsMounted) return;
-            DriveInfo pool = new(Root);
-            long free = pool.AvailableFreeSpace, wanted = Math.Clamp((pool.TotalSize - free) / 2, LeastFree, MostFree);
-            InodeStatus image = StatusOf(_image);
-            long step = free - bytes >= wanted
-                ? 0
-                : Math.Min(bytes + wanted - free + (wanted / 2), Spare()) & -LeastStep;
-
-            // fstrim makes holes into the image.
-            if (step <= 0 && image.Blocks * 512 >= image.Size) return;
-            using (SafeFileHandle file = Interop.OpenFile(_image, writes: true))
-                Interop.Allocate(file, image.Size + Math.Max(step, 0));
-            Interop.Sync(_image);
-            Run("losetup", "--set-capacity", Device());
-            Run("xfs_growfs", "-d", Root);
-        }
+        if (HasImage) ImageSpace.Balance();
+        else if (_isOpen && CanShare) _directoryReserve.Fill();
     }
+
+    /// <summary>Grows the image, as far as the disk allows, so that it has its usual free space after these bytes.</summary>
+    public void MakeRoom(long bytes) => ImageSpace.Balance(coming: bytes);
 
     /// <summary>Refuses a large write that would leave live volumes without space.</summary>
     public void RequireRoom(long bytes)
     {
+        if (bytes == 0) return;
         MakeRoom(bytes);
         long free = new DriveInfo(Root).AvailableFreeSpace;
-        if (bytes > 0 && free < bytes + LeastStep)
+        long margin = IsReserveLent ? 0 : PoolBudget.Step;
+        if (free < bytes + margin)
             throw new IOException(
-                $"the disk of {volumes} is full: {bytes >> 20} MiB are needed, and {free >> 20} MiB are free");
+                $"the disk of {_volumes} is full: {bytes >> 20} MiB are needed, and {free >> 20} MiB are free", Interop.NoSpace);
+    }
+
+    /// <summary>
+    /// Does the work while the reserve is free space. The caller must keep containers from taking it meanwhile.
+    /// </summary>
+    public async Task<T> WithReserveAsync<T>(Func<Task<T>> workAsync)
+    {
+        IPoolReserve reserve = HasImage ? ImageSpace : _directoryReserve;
+        Interlocked.Increment(ref _loans);
+        try
+        {
+            await Task.Run(reserve.Lend);
+            return await workAsync();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _loans);
+            TryTakeBack(reserve);
+        }
     }
 
     /// <summary>Gives the disk space back if the pool holds nothing, or with everything in it if forced.</summary>
@@ -166,78 +196,72 @@ internal sealed class VolumePool(string volumes, bool usesImage)
         lock (_lock)
         {
             if (!force && (Volatile.Read(ref _users) > 0 || (HasImage && !IsMounted) || !IsEmpty())) return;
-            lock (_growing)
-            {
-                if (HasImage && IsMounted) Run("umount", force ? ["--lazy", Root] : [Root]);
-                File.Delete(_image);
-                if (!IsMounted) FileTrees.Delete(Root);
-                (_isOpen, _canShare, _failure) = (false, null, null);
-            }
+            ImageSpace.Stop();
+            if (HasImage && IsMounted) SystemProgram.Run("umount", force ? ["--lazy", Root] : [Root]);
+            _image.Delete();
+            (_isOpen, _canShare, _failure) = (false, null, null);
+            _directoryReserve.Drop();
+            if (!IsMounted) FileTrees.Delete(Root);
+        }
+    }
+
+    private static void TryTakeBack(IPoolReserve reserve)
+    {
+        try
+        {
+            reserve.TakeBack();
+        }
+        catch (IOException)
+        {
+            // This must not fail work that is done. The next balance tries again, and reports the failure.
         }
     }
 
     private bool IsEmpty() =>
         new[] { Snapshots, Trees, Views }.All(static path => !Directory.Exists(path) || VolumeStore.IsEmpty(path));
 
-    private long Spare() => new DriveInfo(volumes).AvailableFreeSpace - DiskReserve;
-
     private string? WhyNoImage() =>
-        !usesImage || !Environment.IsPrivilegedProcess || IsMounted ? $"the file system of {Root} does not support reflinks"
+        !_usesImage || !Environment.IsPrivilegedProcess || IsMounted ? $"the file system of {Root} does not support reflinks"
         : !Tool.IsInstalled("mkfs.xfs") ? "mkfs.xfs is missing (Debian: apt-get install xfsprogs)"
         : !File.Exists("/dev/loop-control") ? "the kernel has no loop devices"
         : !IsEmpty() ? $"{Root} has plain snapshots, and gets reflinks when they are removed"
-        : Spare() < FirstSize ? $"the disk of {volumes} has less than {(FirstSize + DiskReserve) / GiB} GiB free"
+        : new DriveInfo(_volumes).AvailableFreeSpace < LeastDiskFree
+            ? $"the disk of {_volumes} has less than {LeastDiskFree / PoolBudget.GiB} GiB free"
         : null;
 
-    /// <summary>
-    /// The image gets its name only when it has been mounted. After a failure the pool is a plain directory.
-    /// </summary>
+    /// <summary>After a failure the pool is a plain directory.</summary>
     private void Create()
     {
-        string unfinished = _image + ".new";
         try
         {
             FileTrees.Delete(Root);
-            File.Delete(unfinished);
-            using (SafeFileHandle directory = Interop.OpenDirectoryPath(volumes))
-            using (SafeFileHandle file = Interop.CreateFile(directory, Path.GetFileName(unfinished)))
-            {
-                Interop.Allocate(file, FirstSize);
-            }
-
-            // Sectors of 4 KiB allow direct I/O on every disk, and -K keeps the space allocated.
-            Run("mkfs.xfs", "-q", "-K", "-m", "reflink=1", "-s", "size=4096", "-d", "agcount=2", "-i", "maxpct=0",
-                unfinished);
-            Mount(unfinished);
-            Interop.Rename(unfinished, _image);
-            Interop.Sync(volumes);
-            (_canShare, _failure) = (true, null);
+            _image.Create(maySparse: FeatureLevel is null or >= FeatureLevels.Third);
         }
         catch (IOException e)
         {
-            Interop.Unmount(Root);
-            File.Delete(unfinished);
             _failure = $"an XFS image cannot be made for reflinks: {e.Message}";
+            return;
         }
+
+        (_canShare, _failure) = (true, null);
+        ImageSpace.Start();
+        ImageSpace.Balance();
     }
 
-    /// <summary>mount reuses a loop device that still has the image, and frees it with the last unmount.</summary>
-    private void Mount(string image)
+    private void MountImage()
     {
-        PrivateDirectory.Ensure(Root);
-        Run("mount", "-t", "xfs", "-o", "loop", image, Root);
         try
         {
-            Run("losetup", "--direct-io=on", Device());
+            // After a crash the log is replayed, which may need space on a disk that is full.
+            ImageSpace.Stop();
+            _image.Mount();
+            _failure = null;
         }
-        catch (IOException)
+        catch (IOException e)
         {
-            // The disk's file system has no direct I/O, so pages are cached twice.
+            throw new IOException(_failure = $"the volume pool {_image.FilePath} cannot be mounted: {e.Message}", e);
         }
     }
-
-    private string Device() =>
-        Run("findmnt", "--noheadings", "--first-only", "--output", "SOURCE", "--mountpoint", Root).Trim();
 
     private static bool Probe(string directory)
     {
@@ -264,25 +288,6 @@ internal sealed class VolumePool(string volumes, bool usesImage)
     {
         using SafeFileHandle file = Interop.OpenFile(path);
         return Interop.InodeOf(file, "")!.Value;
-    }
-
-    private static string Run(string program, params string[] arguments)
-    {
-        ProcessStartInfo start = new(
-            program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" };
-        try
-        {
-            using Process process = Process.Start(start)!;
-            string output = process.StandardOutput.ReadToEnd(), errors = process.StandardError.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode == 0
-                ? output
-                : throw new IOException($"{program}: {errors.Trim().ReplaceLineEndings(" ")}");
-        }
-        catch (Win32Exception e)
-        {
-            throw new IOException($"{program} cannot be started: {e.Message}", e);
-        }
     }
 }
 

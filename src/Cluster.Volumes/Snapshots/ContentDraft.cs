@@ -30,6 +30,9 @@ internal sealed class ContentDraft(
 
     public bool SharesBlocks => sharesBlocks;
 
+    /// <summary>The draft also shares the end of the file, so that it takes no space on a full pool.</summary>
+    public bool ClonesWhole { get; init; }
+
     public BlockHashes? Hashes { get; private set; } = hashes;
 
     private string OwnPath => $"{Interop.PathOf(work)}/{SnapshotStore.FileNameOf(Content)}";
@@ -47,7 +50,15 @@ internal sealed class ContentDraft(
         using SafeFileHandle draft = File.Exists(OwnPath) || shelf.TryTakeSpare(path, OwnPath)
             ? OpenOwn(ct)
             : Interop.CreateFile(work, SnapshotStore.FileNameOf(Content));
-        _shared.Update(live, extents, draft, size, isLast, ct);
+        if (!ClonesWhole)
+        {
+            _shared.Update(live, extents, draft, size, isLast, ct);
+            return;
+        }
+
+        RandomAccess.SetLength(draft, 0);
+        FileRanges.Copy(live, draft, ct);
+        RandomAccess.SetLength(draft, size);
     }
 
     private void CopyChanges(SafeFileHandle live, long size, BlockHasher hasher, CancellationToken ct)

@@ -96,7 +96,7 @@ internal sealed class TreeCapture : IDisposable
     /// </summary>
     public void Flush()
     {
-        foreach (SafeFileHandle file in _busy) Interop.WriteBack(file);
+        foreach (SafeFileHandle file in _busy) LostWritesException.WriteBack(file);
     }
 
     public void Dispose()
@@ -212,7 +212,7 @@ internal sealed class TreeCapture : IDisposable
 
         using SafeFileHandle live = Interop.OpenFile(Interop.PathOf(path));
         ContentDraft draft = DraftOf(entry, status);
-        if (writers == Writers.Running && (isSettled || draft.SharesBlocks)) Interop.WriteBack(live);
+        if (writers == Writers.Running && (isSettled || draft.SharesBlocks)) LostWritesException.WriteBack(live);
         if (writers == Writers.Running && !isSettled && draft.SharesBlocks && _busy.Count < MostBusyFiles)
             _busy.Add(Interop.OpenFile(Interop.PathOf(path)));
         draft.Update(live, status.Size, _hasher, isLast: writers != Writers.Running, ct);
@@ -242,10 +242,14 @@ internal sealed class TreeCapture : IDisposable
         KnownFile? known = draft is null ? _before.GetValueOrDefault(status.Number) : null;
         Guid former = known?.Entry.Content ?? _former.GetValueOrDefault(entry.Path);
         bool isLikeLog = former != Guid.Empty || status.Size % FileRanges.ChunkBytes == 0;
-        bool shares = SharesBlocks && status.Size > (isLikeLog ? LargestBusyFile : SharedFile.Alignment);
+        bool clonesWhole = SharesBlocks && _pool.IsReserveLent && status.Size <= LargestBusyFile;
+        bool shares = clonesWhole || (SharesBlocks && status.Size > (isLikeLog ? LargestBusyFile : SharedFile.Alignment));
         if (!shares && former == Guid.Empty && status.Size > FileRanges.ChunkBytes)
             _pool.RequireRoom(status.Blocks * 512);
-        return _drafts[status.Number] = new ContentDraft(_work, _shelf, entry.Path, former, known?.Hashes, shares);
+        return _drafts[status.Number] = new ContentDraft(_work, _shelf, entry.Path, former, known?.Hashes, shares)
+        {
+            ClonesWhole = clonesWhole,
+        };
     }
 
     private static TreeEntry Describe(TreeEntry place, InodeStatus status, List<(string Name, byte[] Value)> attributes)

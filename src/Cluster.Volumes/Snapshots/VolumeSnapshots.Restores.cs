@@ -69,6 +69,7 @@ internal sealed partial class VolumeSnapshots
 
                 async Task<bool> SwapAsync(string spare, int usesBefore, VolumeState replaced)
                 {
+                    LimitSpare(volume, spare, origin.Labels);
                     await Task.Run(() => Interop.SyncFileSystem(spare), ct);
                     StoredIdentity identity = IdentityAfterRestore(volume, origin.Identity);
                     await store.ReplaceAsync(volume, spare, origin.Labels, identity, CheckAsync, ct);

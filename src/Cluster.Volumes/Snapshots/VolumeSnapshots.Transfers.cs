@@ -1,5 +1,6 @@
 using Cluster.Model.Volumes;
 using Cluster.Volumes.Checksums;
+using Cluster.Volumes.Pool;
 using Cluster.Volumes.Transfer;
 
 namespace Cluster.Volumes.Snapshots;
@@ -39,6 +40,8 @@ internal sealed partial class VolumeSnapshots
             SnapshotStore shelf = StateOf(volume).Shelf;
             TransferRequest request = TransferRequest.Parse(bases);
             using HeldSnapshot held = shelf.Hold(Checked(snapshot)) ?? throw NoSnapshot(volume, snapshot);
+            if (!request.AcceptsChecksums && SizeLimit.Of(held.Manifest.Labels) > 0)
+                throw new RuntimeException($"the size limit of volume {volume} cannot be enforced by an older version", IsTemporary: false);
             ContentCheck.MarkIncomplete(shelf, held.Manifest);
             if (shelf.FindDamage(held.Manifest) is { Count: > 0 } damaged) throw DamagedFile.ErrorOf(snapshot, damaged);
             if (request.Repairs.Count > 0)
@@ -62,6 +65,7 @@ internal sealed partial class VolumeSnapshots
         return new(StateOf(volume).Shelf, pool, name, (items, output, ct) => source.ReadAsync(from, volume, name, items, output, ct))
         {
             Progress = progress,
+            Admit = manifest => VolumeLimits.Require(pool, volume, manifest.Labels),
         };
     }
 

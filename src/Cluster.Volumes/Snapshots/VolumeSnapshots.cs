@@ -58,7 +58,7 @@ internal sealed partial class VolumeSnapshots(
         Try(store.ReviewIdentities);
     }
 
-    /// <summary>Lets the pool grow before it is full, and removes it when it has been empty for a while.</summary>
+    /// <summary>Mounts the pool, cleans it, and removes it when it has been empty for a while.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
         if (!pool.HasImage && !Directory.Exists(pool.Root)) await pool.FirstUse.WaitAsync(ct);
@@ -71,7 +71,6 @@ internal sealed partial class VolumeSnapshots(
             try
             {
                 pool.Attach();
-                pool.MakeRoom(0);
                 if (!isDue) continue;
                 await RemoveViewsAsync(ct);
                 foreach (string volume in Volumes()) StateOf(volume).Shelf.Collect();
@@ -128,7 +127,7 @@ internal sealed partial class VolumeSnapshots(
     }
 
     public Task<VolumeSnapshot> TakeAsync(string volume, string name, CancellationToken ct) =>
-        InTurnAsync(volume, "take a snapshot of", state => TakeAsync(volume, state, Checked(name), ct), ct);
+        InTurnForAsync(name, volume, "take a snapshot of", state => TakeAsync(volume, state, Checked(name), ct), ct);
 
     public Task PrepareAsync(string volume, CancellationToken ct) => InTurnAsync(volume, "prepare", async state =>
     {
@@ -180,7 +179,7 @@ internal sealed partial class VolumeSnapshots(
 
     private Task<bool> RestoreInPlaceAsync(
         string volume, string name, string? keepAs, Func<StoredIdentity, StoredIdentity> identify, CancellationToken ct) =>
-        InTurnAsync(volume, "restore", async state =>
+        InTurnForAsync(name, volume, "restore", async state =>
         {
             if (state.Shelf.Find(Checked(name)) is null) throw NoSnapshot(volume, name);
             int uses = await RequireUnusedAsync(volume, ct);
@@ -188,7 +187,7 @@ internal sealed partial class VolumeSnapshots(
         }, ct);
 
     public Task RetireAsync(string volume, string? keepAs, CancellationToken ct) =>
-        InTurnAsync(volume, "retire", async state =>
+        InTurnForAsync(keepAs, volume, "retire", async state =>
     {
         if (!store.Has(volume)) return true;
         int uses = await RequireUnusedAsync(volume, ct);
@@ -220,7 +219,8 @@ internal sealed partial class VolumeSnapshots(
         GuardAsync($"remove snapshot {name} of volume {volume}", () => OnThreadAsync(() =>
         {
             pool.Attach();
-            StateOf(volume).Shelf.Remove(Checked(name), keepsSpares: VolumeSnapshotNames.IsCopy(name) && pool.CanShare);
+            bool keepsSpares = VolumeSnapshotNames.IsCopy(name) && pool.CanShare && !pool.IsAlmostFull;
+            StateOf(volume).Shelf.Remove(Checked(name), keepsSpares);
             return true;
         }));
 
@@ -257,7 +257,7 @@ internal sealed partial class VolumeSnapshots(
         {
             IReadOnlyList<string> running = await runningAsync(volume, ct);
             (DateTimeOffset At, bool IsConsistent, TimeSpan Paused) result =
-                await OnThreadAsync(() => Capture(capture, running, ct));
+                await OnThreadAsync(() => LostWritesException.KillOnLoss(running, () => Capture(capture, running, ct)));
             if (!result.IsConsistent || !(await runningAsync(volume, ct)).Except(running).Any()) return result;
         }
 
@@ -285,7 +285,7 @@ internal sealed partial class VolumeSnapshots(
         }
 
         if (!capture.SharesBlocks && last > LongestPlainPause) return (at, false, TimeSpan.Zero);
-        TimeSpan paused = freezer.WhileFrozen(running, capture.Flush, limit =>
+        TimeSpan paused = _reserve.WhileFrozen(running, capture.Flush, limit =>
         {
             at = time.GetUtcNow();
             capture.Pass(Writers.Frozen, limit);
@@ -323,9 +323,11 @@ internal sealed partial class VolumeSnapshots(
         string spare = store.CreateSpare(work is null ? null : pool.Trees);
         try
         {
+            pool.Quotas.Enroll(spare);
             await fillAsync(spare + "/");
             await OnThreadAsync(() =>
             {
+                LimitSpare(volume, spare, labels);
                 Interop.SyncFileSystem(spare);
                 return true;
             });

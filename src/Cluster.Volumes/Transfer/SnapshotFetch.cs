@@ -31,6 +31,9 @@ internal sealed class SnapshotFetch(
 
     public IProgress<(long Done, long Total)>? Progress { get; init; }
 
+    /// <summary>Throws if this node must not have the snapshot. Runs before any content is received.</summary>
+    public Action<Manifest>? Admit { get; init; }
+
     /// <summary>The files that were damaged on this node, and have been fetched again.</summary>
     public IReadOnlyList<DamagedFile> Repaired => _repaired;
 
@@ -98,6 +101,7 @@ internal sealed class SnapshotFetch(
         {
             using BinaryReader reader = SnapshotTransfer.Decompressing(input);
             TransferHeader header = SnapshotTransfer.ReadHeader(reader);
+            Admit?.Invoke(header.Manifest);
             if (header.BaseId != Guid.Empty)
             {
                 int index = bases.FindIndex(one => one.Head.Id == header.BaseId);

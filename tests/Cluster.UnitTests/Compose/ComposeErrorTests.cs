@@ -97,8 +97,11 @@ public sealed class ComposeErrorTests
         "services: {a: {image: i}}\nnetworks: {n: {ipam: {config: [{gateway: 10.0.1.1}]}}}",
         "stack.yml:2:12: networks.n: gateway 10.0.1.1 needs a subnet")]
     [InlineData(
+        "services: {a: {image: i}}\nvolumes: {v: {driver_opts: {mode: 1}}}",
+        "stack.yml:2:29: volumes.v.driver_opts.mode: 'mode' is not an option for local volumes: you can use type, o, device and size")]
+    [InlineData(
         "services: {a: {image: i}}\nvolumes: {v: {driver_opts: {size: 1}}}",
-        "stack.yml:2:29: volumes.v.driver_opts.size: 'size' is not an option for local volumes: you can use type, o and device")]
+        "stack.yml:2:29: volumes.v.driver_opts.size: volume size: '1' is too small: use at least 1m, or 0 for no limit")]
     [InlineData(
         "services: {a: {image: i}}\nnetworks: {x: {external: true, name: n}, y: {name: n}}",
         "stack.yml:2:42: networks.y: network n is declared twice: give one of them another name")]

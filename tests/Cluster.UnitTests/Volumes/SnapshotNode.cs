@@ -18,15 +18,20 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
     private readonly VolumeStore _store;
     private readonly ContainerFreezer _freezer;
 
-    public SnapshotNode(bool usesImage = false)
+    /// <param name="usesImage">Allows the pool an image.</param>
+    /// <param name="root">An empty directory for the volumes, instead of a temporary one.</param>
+    public SnapshotNode(bool usesImage = false, string? root = null)
     {
+        Root = root ?? RunDirectory;
         _store = new VolumeStore(Root);
         Pool = new VolumePool(Root, usesImage);
-        _freezer = new ContainerFreezer(Root, new FreezeGate(), TimeProvider.System);
+        _freezer = new ContainerFreezer(RunDirectory, new FreezeGate(), TimeProvider.System);
         Snapshots = Restart();
     }
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("volumes-").FullName;
+    public string Root { get; }
+
+    public string RunDirectory { get; } = Directory.CreateTempSubdirectory("volumes-").FullName;
 
     public VolumePool Pool { get; }
 
@@ -105,6 +110,7 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
     {
         Pool.Release(force: true);
         FileTrees.Delete(Root);
+        FileTrees.Delete(RunDirectory);
         _freezer.Dispose();
         _store.Dispose();
     }

@@ -1,0 +1,137 @@
+using Cluster.Containers.Mounts;
+using Cluster.Containers.Volumes;
+using Cluster.Model.Volumes;
+using Cluster.Volumes.Pool;
+
+namespace Cluster.Volumes.Snapshots;
+
+/// <summary>Runs the work of <see cref="VolumeLimits"/> and <see cref="ReserveAccess"/> in a volume's turn.</summary>
+internal sealed partial class VolumeSnapshots
+{
+    private readonly ReserveAccess _reserve = new(pool, freezer);
+    private VolumeLimits? _limits;
+
+    public VolumeLimits Limits =>
+        LazyInitializer.EnsureInitialized(ref _limits, () => new VolumeLimits(store, pool, EnrollAsync));
+
+    public Task LimitAsync(string volume, string size, CancellationToken ct)
+    {
+        // This refuses a volume that is missing, or that mounts other storage.
+        PathOf(Checked(volume));
+        return Limits.OverrideAsync(volume, size, ct);
+    }
+
+    /// <summary>
+    /// Copies a volume to a tree that has a project quota. The container that is being created holds the volume, so
+    /// only running containers are a reason to refuse.
+    /// </summary>
+    private Task EnrollAsync(string volume, CancellationToken ct) =>
+        InTurnAsync(
+            volume,
+            "limit the size of",
+            async state =>
+            {
+                if (ProjectQuotas.UsageOf(PathOf(volume)) is not null)
+                {
+                    return true;
+                }
+
+                await RequireStoppedAsync(volume, ct);
+                using WorkDirectory work = await OnThreadAsync(pool.Begin);
+                string spare = store.CreateSpare(pool.IsMounted ? pool.Trees : null);
+                try
+                {
+                    await OnThreadAsync(() => CopyToEnrolledTree(volume, spare));
+                    await SwapAsync(volume, spare, state, ct);
+                    return true;
+                }
+                finally
+                {
+                    await OnThreadAsync(() => Try(() => VolumeStore.DeleteTree(spare)));
+                }
+            },
+            ct
+        );
+
+    /// <summary>
+    /// Gives a tree the limit of the volume that it will become. The tree is filled first, because a limit must not
+    /// keep data from arriving.
+    /// </summary>
+    private void LimitSpare(string volume, string spare, Labels labelsIfNew)
+    {
+        Labels labels = store.Has(volume) ? store.SettingsOf(volume).Labels : labelsIfNew;
+        ProjectQuotas.TryLimit(spare, SizeLimit.Of(labels));
+    }
+
+    private bool CopyToEnrolledTree(string volume, string spare)
+    {
+        pool.Quotas.Enroll(spare);
+        FileTrees.Copy(PathOf(volume), spare);
+        Interop.SyncFileSystem(spare);
+        return true;
+    }
+
+    private async Task SwapAsync(string volume, string spare, VolumeState state, CancellationToken ct)
+    {
+        await store.ReplaceAsync(volume, spare, Labels.Empty, store.IdentityOf(volume), CheckAsync, ct);
+        state.Known = [];
+
+        async Task CheckAsync()
+        {
+            // The volume may have been removed meanwhile.
+            PathOf(volume);
+            await RequireStoppedAsync(volume, ct);
+        }
+    }
+
+    private async Task RequireStoppedAsync(string volume, CancellationToken ct)
+    {
+        if ((await runningAsync(volume, ct)).Count > 0)
+        {
+            throw new RuntimeException(
+                $"volume {volume} is in use, and is copied into the pool for its first size limit: "
+                    + "stop its containers first",
+                IsTemporary: true
+            );
+        }
+    }
+
+    /// <summary>
+    /// Works on a snapshot in the volume's turn. If it belongs to a move or a replica, that also works on a full pool.
+    /// </summary>
+    private Task<T> InTurnForAsync<T>(
+        string? snapshot,
+        string volume,
+        string what,
+        Func<VolumeState, Task<T>> workAsync,
+        CancellationToken ct
+    )
+    {
+        return InTurnAsync(volume, what, WorkAsync, ct);
+
+        Task<T> WorkAsync(VolumeState state)
+        {
+            // The reserve cannot hold the full copy that a volume outside the pool needs.
+            bool isOutside = store.Has(volume) && !IsInPool(volume);
+            if (isOutside || snapshot is null || !VolumeSnapshotNames.IsCopy(snapshot))
+            {
+                return workAsync(state);
+            }
+
+            return _reserve.RunAsync(() => workAsync(state), () => FindWritersAsync(ct), ct);
+        }
+    }
+
+    private bool IsInPool(string volume) => !pool.IsMounted || store.IsLinked(volume);
+
+    private async Task<IReadOnlyList<string>> FindWritersAsync(CancellationToken ct)
+    {
+        SortedSet<string> writers = new(StringComparer.Ordinal);
+        foreach (string volume in store.Named().Select(static directory => directory.Name).Where(IsInPool))
+        {
+            writers.UnionWith(await runningAsync(volume, ct));
+        }
+
+        return [.. writers];
+    }
+}

@@ -134,7 +134,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         return OperationOutcome.Succeeded.Instance;
     }
 
-    private OperationOutcome FindVolumes(ValueList<string> names)
+    private OperationOutcome.VolumesFound FindVolumes(ValueList<string> names)
     {
         IEnumerable<HeldVolume> volumes = names.Select(name => new HeldVolume(name, options.Volumes?.Snapshots.IdentityOf(name) ?? default));
         return new OperationOutcome.VolumesFound([.. volumes.Where(static volume => !volume.Identity.IsNone)]);

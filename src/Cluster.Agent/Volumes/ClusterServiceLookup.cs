@@ -22,7 +22,7 @@ public sealed class ClusterServiceLookup(TimeProvider timeProvider) : IServiceLo
     /// <summary>Whether the machine belongs to a cluster, even if it is locked or its agent does not run.</summary>
     public Func<bool> IsInCluster { get; set; } = static () => true;
 
-    /// <summary>Opens a channel to a manager for one call, or returns null. Null while the agent does not run.</summary>
+    /// <summary>Opens a channel to a manager for one call, or returns null. Null without an agent.</summary>
     public Func<ChannelBase?>? OpenChannel { get; set; }
 
     public async Task<IReadOnlyDictionary<string, string>> FindAsync(

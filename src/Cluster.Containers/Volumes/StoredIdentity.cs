@@ -58,7 +58,7 @@ internal readonly record struct StoredIdentity(VolumeIdentity Identity, long Nex
 
     public Labels AddTo(string volume, Labels labels) => IsNone ? labels : labels.With(Label, $"{volume}:{this}");
 
-    /// <summary>Returns the same volume with a higher generation, which is at least <paramref name="minimum"/>.</summary>
+    /// <summary>Returns the same volume with a higher generation of at least <paramref name="minimum"/>.</summary>
     public StoredIdentity Raise(long minimum) => new(Identity.Next(Math.Max(minimum, NextGeneration)));
 
     public override string ToString() =>

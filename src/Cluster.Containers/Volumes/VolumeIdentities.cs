@@ -49,7 +49,7 @@ internal sealed class VolumeIdentities(string directory, Func<string, StoredIden
         }
     }
 
-    /// <summary>Notes the absence of all lost volumes, and finds the copied ones, before anything can change them.</summary>
+    /// <summary>Finds the lost volumes and the copied ones, before anything can change them.</summary>
     public void ReviewAll()
     {
         foreach (string path in Directory.GetFiles(directory, Prefix + "*"))
@@ -157,7 +157,7 @@ internal sealed class VolumeIdentities(string directory, Func<string, StoredIden
         }
     }
 
-    /// <summary>Returns null if there is no tree. A link into the pool counts even while the pool is unavailable.</summary>
+    /// <summary>Returns null if there is no tree. A link into the pool counts even while that is unavailable.</summary>
     private static string? KeyOf(string path)
     {
         if (VolumeStore.IsLostLink(path))

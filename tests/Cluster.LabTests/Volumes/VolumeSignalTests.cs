@@ -67,7 +67,7 @@ public sealed class VolumeSignalTests(TwoMachinesFixture fixture, ITestOutputHel
                 );
                 await OkAsync(lab, $"service scale {Plain}=0", ct);
                 CommandResult path = await lab.ClusterAsync(["volume", "inspect", "-f", "{{.Mountpoint}}", Plain], ct);
-                string directory = Path.GetDirectoryName(path.OrThrow().Output.Trim())!;
+                string directory = path.OrThrow().Output.Trim();
                 Assert.EndsWith($"/volumes/{Plain}", directory, StringComparison.Ordinal);
                 string aside = Path.GetFullPath($"{directory}/../../aside");
 

@@ -5,7 +5,7 @@ namespace Cluster.Volumes.Pool;
 
 /// <summary>
 /// The XFS image of the pool, and its loop device. A sparse image takes only the disk space of its data. A solid one
-/// has no holes: that is what version 0.2.0 expects, which would fill the holes and so the disk. Callers take turns.
+/// has no holes: that is what version 0.1.0 expects, which would fill the holes and so the disk. Callers take turns.
 /// </summary>
 /// <param name="root">Where the image is mounted. Its files are beside that directory.</param>
 internal sealed class PoolImage(string root)

@@ -57,3 +57,10 @@ case "\$*" in
 esac
 TEXT
 }
+
+# Tests start an sshd of their own, in their network. The package's service must not open a port at the machine's next boot.
+install_sshd() {
+    [[ ! -x /usr/sbin/sshd ]] || return 0
+    install_packages openssh-server
+    ! command -v systemctl >/dev/null || systemctl --quiet disable ssh.service
+}

@@ -69,7 +69,7 @@ public sealed partial class MethodAccessTests
         "Control/RollbackService", "Control/RollbackStack", "Control/SetRegistry", "Control/UpdateFile", "Control/UpdateNode",
         "Control/UpdateService", "Exec/Run", "Control/CreateConfig", "Control/CreateSecret", "Control/RemoveConfig",
         "Control/RemoveSecret", "Control/UpdateConfig", "Control/UpdateSecret",
-        "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
+        "Control/AdoptVolume", "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
         "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
         "CsiVolumes/UpdateCsiVolume", "Control/NoteVolumeRestore", "Control/RestartVolumeTasks",
     ];

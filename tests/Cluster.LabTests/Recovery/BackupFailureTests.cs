@@ -92,8 +92,8 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster service update -d --constraint-rm 'node.hostname!=new' picky
         "${restore[@]}" --password-file password --no-backups
 
-        cluster task exec db cat /data/file | cmp - rows
-        cluster task exec agent cat /data/note | cmp - note
+        cluster exec db cat /data/file | cmp - rows
+        cluster exec agent cat /data/note | cmp - note
         [[ $(cat "$(path archive)/file") == old ]]
         kept=$(cluster volume snapshot ls --format '{{.Name}}' rows | sort | head -n 1)
         cluster volume cp --snapshot "$kept" rows:/file kept
@@ -110,7 +110,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         [[ $(cluster volume ls -q) != *rows* ]]
         mount -o remount,size=16g "$volumes"
         "${restore[@]}" --password-file password --no-backups
-        cluster task exec db cat /data/file | cmp - rows
+        cluster exec db cat /data/file | cmp - rows
         """;
 
     [Fact]

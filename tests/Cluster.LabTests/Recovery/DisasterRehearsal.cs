@@ -54,11 +54,11 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
         echo "secret $RANDOM" | cluster secret create password -
         cluster node update --label-add db=true m2
         cluster stack deploy --build -c shop.yml shop
-        cluster task exec shop_db psql -U postgres -c 'create table orders (id serial, note text)'
+        cluster exec shop_db psql -U postgres -c 'create table orders (id serial, note text)'
         """;
 
     private const string AddRows = """
-        cluster task exec shop_db psql -U postgres -c \
+        cluster exec shop_db psql -U postgres -c \
             'insert into orders (note) select md5(random()::text) from generate_series(1, 500)'
         """;
 

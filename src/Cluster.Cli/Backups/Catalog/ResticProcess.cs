@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Cli.Volumes.Backups;
 
 namespace Cluster.Cli.Backups.Catalog;
 
@@ -7,8 +8,6 @@ namespace Cluster.Cli.Backups.Catalog;
 internal static class ResticProcess
 {
     private const int MaxErrorLines = 3;
-    private const int MaxErrorLength = 300;
-    private const string NoSpace = "no space left on device";
 
     /// <summary>The time for restic to remove its lock. The command itself gets two seconds after Ctrl-C.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1.5);
@@ -129,13 +128,10 @@ internal static class ResticProcess
             line.StartsWith("Fatal:", StringComparison.Ordinal)
             || line.Contains("already locked", StringComparison.Ordinal)
         );
-        IEnumerable<string> shown = reason >= 0 ? [lines[reason]] : lines.TakeLast(MaxErrorLines);
-        string words = string.Join(' ', shown.Select(static line => HumanText.Shorten(line, MaxErrorLength)));
-        if (errors.Contains(NoSpace, StringComparison.Ordinal) && !words.Contains(NoSpace, StringComparison.Ordinal))
-        {
-            words += $" ({NoSpace})";
-        }
-
+        string words =
+            reason >= 0
+                ? ResticErrors.WithCause(ResticErrors.Shorten(lines[reason]), lines)
+                : ResticErrors.Summarize(lines, MaxErrorLines);
         return words.Length > 0 ? words.Replace("Fatal: ", "", StringComparison.Ordinal) : $"exit code {exitCode}";
     }
 }

@@ -13,7 +13,6 @@ namespace Cluster.Cli.Volumes.Backups;
 internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
 {
     private const int MaxErrorLines = 5;
-    private const int MaxErrorLength = 300;
 
     /// <summary>What restic prints when the job's script stops it, which then gives the reason.</summary>
     private const string InterruptNotice = "received, cleaning up";
@@ -227,11 +226,9 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
         [
             .. lines
                 .Where(static line => !string.IsNullOrWhiteSpace(line) && !IsProgress(line))
-                .Where(static line => !line.EndsWith(InterruptNotice, StringComparison.Ordinal))
-                .Select(static line => HumanText.Shorten(line.Trim(), MaxErrorLength))
-                .TakeLast(MaxErrorLines),
+                .Where(static line => !line.EndsWith(InterruptNotice, StringComparison.Ordinal)),
         ];
-        return $"restic failed: {(last.Length > 0 ? string.Join(' ', last) : task.Status.Error)}";
+        return $"restic failed: {(last.Length > 0 ? ResticErrors.Summarize(last, MaxErrorLines) : task.Status.Error)}";
     }
 
     private static bool IsProgress(string line) =>

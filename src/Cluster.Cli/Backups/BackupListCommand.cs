@@ -29,6 +29,7 @@ internal sealed class BackupListCommand : CliCommand
     public BackupListCommand(CliContext context)
         : base(context, "ls", "List the cluster backups in a repository, and whether each is complete", "list")
     {
+        CleansUp = true;
         _from = Text("--from", "Repository to read on this machine, without a cluster (default: that of the schedule)");
         foreach (Option option in _credentials.Options)
         {

@@ -20,6 +20,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         : base(context, "restore", "Restore a cluster, with this machine as its only manager: its state from a file, "
             + "or everything from a repository, on new machines", isFileOptional: true)
     {
+        CleansUp = true;
         _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
         _advertise = Text(
             "--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, port 2377)");

@@ -23,6 +23,9 @@ internal abstract class CliCommand : Command
     /// <summary>The exit code if the command fails.</summary>
     public virtual int FailureCode => 1;
 
+    /// <summary>Whether the command stops jobs or deletes credentials after Ctrl-C, which takes a busy machine seconds.</summary>
+    public bool CleansUp { get; protected init; }
+
     protected CliContext Context { get; }
 
     /// <summary>Set to 1 if one of several operations failed.</summary>

@@ -9,6 +9,9 @@ internal static class CliProgram
     /// <summary>An argument that begins with '@' is literal, not a response file.</summary>
     internal static readonly ParserConfiguration AsTyped = new() { ResponseFileTokenReplacer = null };
 
+    /// <summary>Other commands are ended two seconds after Ctrl-C.</summary>
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(30);
+
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, CliContext context, CancellationToken ct)
     {
         RootCommand root = CliRoot.Create(context, arguments.Count > 0 ? arguments[0] : null);
@@ -21,6 +24,7 @@ internal static class CliProgram
         ParseResult parsed = Parse(root, arguments);
         if (IsOnlyANoun(parsed)) parsed = root.Parse([.. arguments, "--help"], AsTyped);
         InvocationConfiguration invocation = new() { Output = context.Output, Error = context.Error, EnableDefaultExceptionHandler = false };
+        if (parsed.CommandResult.Command is CliCommand { CleansUp: true }) invocation.ProcessTerminationTimeout = CleanUpTimeout;
         if (parsed.Action is System.CommandLine.Help.HelpAction && !NamesNoCommand(parsed))
         {
             RemoveReplacedFlags(root, parsed.CommandResult.Command);

@@ -9,8 +9,8 @@ internal static class ResticProcess
 {
     private const int MaxErrorLines = 3;
 
-    /// <summary>The time for restic to remove its lock. The command itself gets two seconds after Ctrl-C.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1.5);
+    /// <summary>The time for restic to remove its lock.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
     /// <param name="start">The command line and environment.</param>
     /// <param name="writeAsync">Writes standard input, or is null. If it fails, restic saves nothing.</param>

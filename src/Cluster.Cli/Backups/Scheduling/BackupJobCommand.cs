@@ -14,6 +14,7 @@ internal sealed class BackupJobCommand : CliCommand
         : base(context, Verb, "Make one scheduled backup; only the container of the backup job runs this")
     {
         Hidden = true;
+        CleansUp = true;
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

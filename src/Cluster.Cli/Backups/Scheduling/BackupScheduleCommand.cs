@@ -39,6 +39,7 @@ internal sealed class BackupScheduleCommand : CliCommand
                 + "daily at 03:00 UTC with a generated password. Run it again to change settings"
         )
     {
+        CleansUp = true;
         _address = Text(
             "--to",
             "Repository: s3:https://SERVER/BUCKET, sftp:USER@SERVER:/PATH, or a /DIRECTORY that all nodes share"

@@ -14,6 +14,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     )
         : base(context, name, description, aliases)
     {
+        CleansUp = true;
         Repository = new RepositoryFlags(addressFlag, " (default: that of the volume's backup job)");
         foreach (Option option in Repository.Options)
         {

@@ -19,10 +19,10 @@ internal sealed class VolumeInventory(VolumeStore store, IVolumeSnapshots snapsh
             {
                 if (snapshots.IdentityOf(name) is { IsNone: false } identity)
                 {
-                    live.Add(new HeldVolume(name, identity));
+                    live.Add(new HeldVolume(name, identity) { IsUnused = store.IdentityOf(name).NextGeneration != 0 });
                 }
             }
-            catch (RuntimeException)
+            catch (Exception e) when (e is RuntimeException or IOException)
             {
                 isIncomplete = true;
             }

@@ -18,6 +18,7 @@ public static class VolumeIdentityCodec
             Identity = model.Identity.ToProto(),
             Kind = (V1.HeldVolumeKind)model.Kind,
             Snapshot = model.Snapshot,
+            IsUnused = model.IsUnused,
         };
 
     public static HeldVolume ToModel(V1.HeldVolume proto)
@@ -28,7 +29,7 @@ public static class VolumeIdentityCodec
             throw new CodecException("kind", $"{kind} is not known to this version");
         }
 
-        return new(proto.Name, proto.Identity.ToModel(), kind) { Snapshot = proto.Snapshot };
+        return new(proto.Name, proto.Identity.ToModel(), kind) { Snapshot = proto.Snapshot, IsUnused = proto.IsUnused };
     }
 
     public static V1.ExpectedVolume ToProto(ExpectedVolume model) =>

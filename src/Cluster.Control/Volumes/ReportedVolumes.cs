@@ -24,14 +24,15 @@ internal static class ReportedVolumes
             return DataState.NodeGone;
         }
 
-        if (node.Status.IsUnheard || volume.IsInTransit || volume.IsNew)
+        if (node.Status.IsUnheard || volume.IsInTransit)
         {
             return DataState.Unknown;
         }
 
         if (node.LiveVolume(volume.Name) is not { } live)
         {
-            return IsCertainlyAbsent(node.Description, volume) ? DataState.Missing : DataState.Unknown;
+            bool isMissing = !volume.IsNew && IsCertainlyAbsent(node.Description, volume);
+            return isMissing ? DataState.Missing : DataState.Unknown;
         }
 
         if (live.Identity.Satisfies(volume.Identity))

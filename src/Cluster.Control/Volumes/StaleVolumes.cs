@@ -12,6 +12,12 @@ internal static class StaleVolumes
     public static ClaimedVolume? FindOriginal(StoreView view, HeldVolume unclaimed) =>
         Array.Find(ClaimedVolume.Named(view, unclaimed.Name), other => other.Identity.Id == unclaimed.Identity.Id);
 
+    /// <summary>Whether other tasks than those of <paramref name="volume"/> have their data in a copy of this one.</summary>
+    public static bool IsUsedByOthers(StoreView view, ClaimedVolume volume, HeldVolume held) =>
+        Array.Exists(ClaimedVolume.Named(view, held.Name), other =>
+            other.NodeId != volume.NodeId && other.Identity.Id == held.Identity.Id
+        );
+
     /// <summary>Assigns the duty to keep the stale volume as a snapshot, as soon as that is safe.</summary>
     public static void Retire(
         WorkingTransaction transaction,

@@ -112,6 +112,11 @@ public static class VolumeAdoption
             return "other tasks have their data in it";
         }
 
+        if (StaleVolumes.IsUsedByOthers(view, volume, target.LiveVolume(volume.Name)!))
+        {
+            return "it is a stale copy of a volume that other tasks use on another node";
+        }
+
         if (volume.Record is { Move: not null })
         {
             return "the volume is moving: try again when it has arrived";

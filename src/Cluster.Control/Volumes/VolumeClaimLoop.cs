@@ -35,9 +35,12 @@ internal sealed class VolumeClaimLoop : IControlLoop
         foreach (TaskRecord task in transaction.TasksOfService(id).Where(static task => task.IsCurrent()))
         {
             context.Examined(1);
-            IReadOnlyList<VolumeClaim> claims = VolumeClaims.FindChanges(transaction, task, context.Now);
+
+            // A new leader comes here too, and must not take a claim from the data that it names.
+            List<VolumeClaim> claims =
+                [.. VolumeClaims.FindChanges(transaction, task, context.Now).Where(claim => transaction.GetVolumeClaim(claim.Key) is null)];
             if (!context.HasRoom(claims.Count)) return false;
-            foreach (VolumeClaim claim in claims) context.Put(transaction.GetVolumeClaim(claim.Key), claim);
+            foreach (VolumeClaim claim in claims) context.Put(claim);
         }
 
         return true;

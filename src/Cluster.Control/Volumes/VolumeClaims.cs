@@ -74,9 +74,12 @@ internal static class VolumeClaims
     public static void GiveBack(WorkingTransaction transaction, string name, NodeId node)
     {
         NodeId left = transaction.FindNodeByName(name)?.Id ?? default;
-        MoveNode(transaction, left, node, static _ => true);
+        MoveNode(transaction, left, node, IsAtRest);
         foreach (VolumeClaim claim in transaction.VolumeClaims.Where(claim => claim.FormerNode.Equals(name, StringComparison.OrdinalIgnoreCase)))
-            if (IsOfRemovedNode(transaction, claim)) transaction.Put(claim with { NodeId = node, FormerNode = "" });
+            if (IsOfRemovedNode(transaction, claim) && IsAtRest(claim)) transaction.Put(claim with { NodeId = node, FormerNode = "" });
+
+        // Claims stay with the record of a volume that is moving or failing over. VolumeLoop returns both if that fails.
+        bool IsAtRest(VolumeClaim claim) => transaction.FindVolume(claim.NodeId, claim.Key.Volume)?.Move is null;
     }
 
     public static bool IsOfRemovedNode(StoreView view, VolumeClaim claim) => !claim.NodeId.IsNone && view.GetNode(claim.NodeId) is null;

@@ -11,10 +11,12 @@ internal static class VolumeExpectations
             return [];
         }
 
+        // An older agent checks nothing, and the managers could not tell what it waits for.
+        bool identifiesVolumes = view.GetNode(node) is { Description.IdentifiesVolumes: true };
         return volumes
             .Select(name => ClaimedVolume.Find(view, node, name))
             .OfType<ClaimedVolume>()
-            .Where(static volume => !volume.IsNew)
+            .Where(volume => !volume.IsNew && (identifiesVolumes || !volume.Identity.IsNone))
             .Select(static volume => new ExpectedVolume(volume.Name, volume.Identity))
             .ToValueList();
     }

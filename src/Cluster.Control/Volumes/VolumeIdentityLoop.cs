@@ -126,7 +126,10 @@ internal sealed class VolumeIdentityLoop : IControlLoop
         else
         {
             _unsettled.Add(volume.NodeId);
-            if (!volume.IsInTransit && VolumeSuccession.FindNode(transaction, volume) is { } successor)
+
+            // The volume itself is better than any replica that a failover has yet to choose.
+            bool mayFollow = !volume.IsInTransit || volume.Record is { Phase: VolumePhase.Asking };
+            if (mayFollow && VolumeSuccession.FindNode(transaction, volume) is { } successor)
             {
                 volume.Reassign(transaction, successor, successor.LiveVolume(volume.Name)!.Identity, context);
             }

@@ -166,7 +166,7 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
         ClusterTime? due = null;
         foreach (VolumeRecord volume in transaction.VolumesOfNode(id))
         {
-            if (!context.HasRoom(1)) return false;
+            if (!context.HasRoom(1 + ClaimsOf(transaction, id, volume.Name).Length)) return false;
             Tidy(transaction, volume, home, context);
         }
 
@@ -218,9 +218,22 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
         if (isGone && transaction.FindNodeByName(volume.NodeName) is { } again && again.Id != volume.NodeId
             && volume.Move is null && volume.FindHolder(again.Id) is null
             && transaction.FindVolume(again.Id, volume.Name) is null)
-            volume = volume.Enter(volume.Phase, context.Now) with { NodeId = again.Id, KeepsTasks = false };
+            volume = GiveBack(transaction, volume, again.Id, context);
         Save(transaction, volume, context);
     }
+
+    /// <summary>Returns the record on the node as which its home has rejoined, and moves the claims that waited with it.</summary>
+    private static VolumeRecord GiveBack(WorkingTransaction transaction, VolumeRecord volume, NodeId again, ReconcileContext context)
+    {
+        VolumeClaim[] claims = ClaimsOf(transaction, volume.NodeId, volume.Name);
+        bool isNameTaken = claims.Length > 0 && ClaimsOf(transaction, again, volume.Name).Length > 0;
+        if (isNameTaken) return volume;
+        foreach (VolumeClaim claim in claims) context.Put(claim, claim with { NodeId = again, FormerNode = "" });
+        return volume.Enter(volume.Phase, context.Now) with { NodeId = again, KeepsTasks = false };
+    }
+
+    private static VolumeClaim[] ClaimsOf(StoreView view, NodeId node, string name) =>
+        [.. view.VolumeClaimsOfNode(node).Where(claim => claim.Key.Volume == name)];
 
     private static void ApplyPolicy(WorkingTransaction transaction, VolumeGroup group, string name,
         ReconcileContext context)

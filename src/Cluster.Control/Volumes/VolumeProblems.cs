@@ -96,7 +96,8 @@ public static class VolumeProblems
 
         // The volume of another slot is no candidate.
         IEnumerable<NodeRecord> withNamesake = members.Where(node =>
-            node.LiveVolume(volume.Name) is not null
+            node.LiveVolume(volume.Name) is { } live
+            && !StaleVolumes.IsUsedByOthers(view, volume, live)
             && (node.Id == volume.NodeId || ClaimedVolume.Find(view, node.Id, volume.Name) is null)
         );
         foreach (NodeRecord node in withNamesake.Take(MaxShownNodes))

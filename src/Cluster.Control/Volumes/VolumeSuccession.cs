@@ -41,6 +41,12 @@ internal static class VolumeSuccession
             return false;
         }
 
+        // It may be what a failed move or failover has left, and lack any number of writes.
+        if (live.IsUnused)
+        {
+            return false;
+        }
+
         // A failover has superseded this volume, and the node is about to turn it into a snapshot.
         if (volume.Record?.FindHolder(node.Id) is { RetireAs.Length: > 0 })
         {

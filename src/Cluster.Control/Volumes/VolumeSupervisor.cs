@@ -50,6 +50,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
 
             if (isCurrent)
                 volume = node == volume.NodeId ? OfHome(volume, status) : OfHolder(transaction, volume, node, status);
+            if (isCurrent && IsBehindReplica(volume, status, heard)) volume = volume.Enter(volume.Phase, transaction.Now);
             volume = ReplicaEvents.Follow(transaction, volume, heard.Replicas);
             VolumeLoop.Save(transaction, volume, new TransactionWriter(transaction));
             advice.Add(Advise(transaction, volume, heard) with
@@ -109,6 +110,14 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
 
     private static ClusterTime ByPrimaryClock(StoreView view, VolumeRecord volume, ClusterTime time) =>
         time + (view.GetNode(volume.NodeId)?.Status.ClockSkew ?? TimeSpan.Zero);
+
+    /// <summary>
+    /// A primary whose disk has gone back in time would give new snapshots the names that replicas have for other data.
+    /// A new epoch gives them other names.
+    /// </summary>
+    private static bool IsBehindReplica(VolumeRecord volume, VolumeStatus status, Heard heard) =>
+        status is { Duty: VolumeDuty.Write, IsMissing: false }
+        && heard.Statuses.Values.Any(other => other.Newest.Epoch == volume.Epoch && other.Newest.IsAfter(status.Newest));
 
     private static VolumeRecord OfHome(VolumeRecord volume, VolumeStatus status) => volume with
     {
@@ -175,8 +184,9 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         VolumeStatus? Current(NodeId node) =>
             heard.Statuses.GetValueOrDefault(node) is { } status && status.Epoch == volume.Epoch ? status : null;
 
-        // The newest snapshot may be damaged on the primary, which only the next one repairs.
-        bool IsFailing(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow, Error.Length: > 0 };
+        // The newest snapshot may be damaged on the primary, which only the next one repairs. A primary that shuts
+        // down takes no other, and would conclude from the request that a replica has its final snapshot.
+        bool IsFailing(NodeId node) => home.FinalSnapshot.IsNone && Current(node) is { Duty: VolumeDuty.Follow, Error.Length: > 0 };
 
         bool HasNewest(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow } status
             && !home.Newest.IsAfter(status.Newest);

@@ -48,7 +48,10 @@ public static class VolumeTexts
         }
 
         bool isUp = node is { Status.State: not NodeState.Down };
-        if (Progress(view, volume) is { Length: > 0 } progress && (isUp || !volume.LostAt.IsNone))
+
+        // Only the primary can return a volume, so that makes no progress without it.
+        bool isFailingOver = !volume.LostAt.IsNone && volume.Phase != VolumePhase.Returning;
+        if (Progress(view, volume) is { Length: > 0 } progress && (isUp || isFailingOver))
             return ($"volume {name} {progress}", volume.Move is not null
                 || volume.Event is not { Action: VolumeEvent.Blocked });
         if (isUp && volume.Failures > 0) return ($"volume {name} {volume.Event?.Message}", false);

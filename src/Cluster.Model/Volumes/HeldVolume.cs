@@ -9,6 +9,12 @@ public sealed record HeldVolume(string Name, VolumeIdentity Identity, HeldVolume
     /// empty if there is none. The rest is left out, because it changes in every round.
     /// </summary>
     public string Snapshot { get; init; } = "";
+
+    /// <summary>
+    /// Whether a move or failover has made the volume, and no container has used it yet. If that step failed, the primary
+    /// went on writing in the same generation.
+    /// </summary>
+    public bool IsUnused { get; init; }
 }
 
 /// <summary>The numbers are stored and sent.</summary>

@@ -1,3 +1,4 @@
+using Cluster.Control.Api;
 using Cluster.Control.Volumes;
 using Cluster.Model;
 using Cluster.Model.Ids;
@@ -121,6 +122,143 @@ public sealed class VolumeIdentityTests
     }
 
     [Fact]
+    public void Does_not_follow_a_volume_that_an_unfinished_failover_has_left()
+    {
+        _scene.Control.SetState(_scene.A, NodeState.Down);
+        _scene.Report(_scene.B, Live(First) with { IsUnused = true });
+        _scene.Remove(_scene.A);
+
+        Assert.Equal(_scene.A, _scene.Claim.NodeId);
+        Assert.Contains("a was removed from the cluster", _scene.WhyWaiting(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Learns_the_identity_of_a_replicated_volume_before_its_first_replica()
+    {
+        _scene.Control.Do(static tx => VolumeCommands.Update(tx, "data", default, 2, null));
+        _scene.Control.Change(tx =>
+        {
+            tx.Put(_scene.Claim with { Identity = default });
+            tx.Put(_scene.Record with { Identity = default });
+        });
+        _scene.Settle();
+
+        Assert.Equal((First, First), (_scene.Claim.Identity, _scene.Record.Identity));
+    }
+
+    [Fact]
+    public void Expects_no_data_of_an_agent_that_cannot_identify_it()
+    {
+        ControlScene old = new();
+        old.AddNode("a");
+        ServiceId db = old.AddService("db", 1, static spec => WithVolumes(spec, "data"));
+        old.AgentsObey();
+        Assert.Single(old.State.VolumeClaims);
+
+        old.Scale(db, 0);
+        old.AgentsObey();
+        old.Scale(db, 1);
+        old.AgentsObey();
+
+        Assert.Empty(Assert.Single(old.CurrentOf(db)).Volumes);
+    }
+
+    [Fact]
+    public void Refuses_to_adopt_a_stale_copy_of_the_data_of_another_service()
+    {
+        _scene.Control.SetState(_scene.A, NodeState.Down);
+        _scene.Control.Change(tx =>
+            tx.Put(new VolumeClaim(new("other", 1, "data"), _scene.C, tx.Now) { Identity = Other })
+        );
+        _scene.Report(_scene.B, Live(Older));
+
+        ClusterError error = _scene.Control.Refuses(tx => VolumeAdoption.Adopt(tx, "data", _scene.B, "c"));
+
+        Assert.Contains("stale copy of a volume that other tasks use", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Begins_a_new_epoch_when_the_primary_is_behind_a_replica()
+    {
+        _scene.Replicate();
+        VolumeRecord before = _scene.Record;
+        VolumeSupervisor supervisor = new();
+        VolumeStatus replica = new(before.Id, before.Epoch, VolumeDuty.Follow) { Newest = new(before.Epoch, 7) };
+        VolumeStatus primary = replica with { Duty = VolumeDuty.Write };
+        _scene.Control.Do(tx => supervisor.Take(tx, _scene.B, [replica]));
+        _scene.Control.Do(tx => supervisor.Take(tx, _scene.A, [primary]));
+        Assert.Equal(before.Epoch, _scene.Record.Epoch);
+
+        _scene.Control.Do(tx => supervisor.Take(tx, _scene.A, [primary with { Newest = new(before.Epoch, 3) }]));
+
+        Assert.Equal(before.Epoch + 1, _scene.Record.Epoch);
+    }
+
+    [Fact]
+    public void Keeps_the_claims_with_a_failover_when_the_primary_rejoins_meanwhile()
+    {
+        LosePrimary();
+        VolumeHolder answered = _scene.Record.FindHolder(_scene.B)! with { Answered = _scene.Record.Epoch };
+        _scene.Control.Change(tx => tx.Put(_scene.Record.With(answered)));
+        _scene.Settle();
+        Assert.Equal(VolumePhase.Arriving, _scene.Record.Phase);
+
+        NodeId again = _scene.Join("a", Live(First));
+        Assert.Equal((_scene.A, _scene.A), (_scene.Record.NodeId, _scene.Claim.NodeId));
+
+        _scene.Control.SetState(_scene.B, NodeState.Down);
+        _scene.Settle();
+        Assert.Equal((again, again), (_scene.Record.NodeId, _scene.Claim.NodeId));
+    }
+
+    [Fact]
+    public void Prefers_the_rejoined_volume_to_a_replica_that_is_yet_to_be_chosen()
+    {
+        LosePrimary();
+
+        NodeId again = _scene.Join("d", Live(First));
+
+        Assert.Equal(again, _scene.RunningOn(_scene.Db));
+    }
+
+    [Fact]
+    public void Does_not_tell_a_primary_that_a_failing_replica_has_its_final_snapshot()
+    {
+        _scene.Replicate();
+        VolumeRecord volume = _scene.Record;
+        VolumeSupervisor supervisor = new();
+        VolumeStatus failing = new(volume.Id, volume.Epoch, VolumeDuty.Follow) { Error = "the node is not reached" };
+        CopyStamp last = new(volume.Epoch, 3);
+        VolumeStatus primary = new(volume.Id, volume.Epoch, VolumeDuty.Write) { Newest = last, FinalSnapshot = last };
+        _scene.Control.Do(tx => supervisor.Take(tx, _scene.B, [failing]));
+
+        VolumeAdvice advice = Assert.Single(_scene.Control.Do(tx => supervisor.Take(tx, _scene.A, [primary])));
+
+        Assert.False(advice.WantsSnapshot);
+    }
+
+    [Fact]
+    public void Names_a_way_out_when_the_node_that_should_return_a_volume_is_gone()
+    {
+        _scene.Replicate();
+        _scene.Remove(_scene.A);
+        _scene.Control.Change(tx =>
+        {
+            tx.Put(_scene.Record with { Phase = VolumePhase.Returning, LostAt = tx.Now });
+            tx.Put(new VolumeClaim(new("db", 1, "plain"), _scene.A, tx.Now, "a"));
+            ServiceRecord service = tx.GetService(_scene.Db)!;
+            Assert.True(ServiceCommands.Update(tx, _scene.Db, service.Meta.Version, WithVolumes(service.Spec, "data", "plain")).IsOk);
+        });
+        _scene.Settle();
+
+        Assert.Equal(VolumePhase.Returning, _scene.Record.Phase);
+        Assert.Contains(
+            _scene.Control.CurrentOf(_scene.Db),
+            static task => task.Status.Error.Contains("--release-volumes db", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
     public void Turns_a_stale_volume_into_a_snapshot_and_gives_it_to_no_task()
     {
         _scene.Remove(_scene.B);
@@ -236,5 +374,14 @@ public sealed class VolumeIdentityTests
         old.Settle();
 
         Assert.Equal(First, Assert.Single(old.State.VolumeClaims).Identity);
+    }
+
+    private void LosePrimary()
+    {
+        _scene.Replicate();
+        _scene.Remove(_scene.A);
+        _scene.Control.Change(tx => tx.Put(_scene.Record with { LostAt = tx.Now }));
+        _scene.Settle();
+        Assert.Equal(VolumePhase.Asking, _scene.Record.Phase);
     }
 }

@@ -3,6 +3,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
+using Cluster.Agent.Volumes;
 using Cluster.Control.CertificateAuthority;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -28,6 +29,12 @@ internal sealed class AgentNode
     private bool _isEndedFromOutside;
     private bool _isLeaving;
     private int _lives;
+
+    /// <summary>The membership whose name the machine asks for.</summary>
+    private int _nameOf;
+
+    /// <summary>How long the machine stays off once its final sync has ended. Null unless it shuts down.</summary>
+    private TimeSpan? _rebootTime;
 
     public AgentNode(SimulationWorld world, int number)
     {
@@ -73,13 +80,18 @@ internal sealed class AgentNode
     /// <summary>Null in a world without volumes, and between two memberships.</summary>
     public SimulatedDisk? Disk { get; private set; }
 
+    /// <summary>Empty in a world without volumes.</summary>
+    public DiskContents Contents { get; private set; } = new();
+
+    public bool IsShuttingDown => _rebootTime is not null;
+
     public AgentCore Core => _agent!.Core;
 
     /// <summary>What is on its disk.</summary>
     public AgentState Stored => _agent?.Stored ?? AgentState.Empty;
 
-    /// <summary>What it asks to be called; a name of its own for each membership, since a backup may know the one before.</summary>
-    public string WantedName => $"{Description.Hostname}.{_lives}";
+    /// <summary>What it asks to be called; only a machine in a world with volumes may ask for its former name.</summary>
+    public string WantedName => $"{Description.Hostname}.{_nameOf}";
 
     /// <summary>A key of its own for each membership.</summary>
     public byte[] Key
@@ -116,6 +128,7 @@ internal sealed class AgentNode
         {
             Disk = new SimulatedDisk(_world, this, _machine, new Random(_random.Next()));
             _agent.Asked += Disk.Perform;
+            _agent.Asked += OnFinalSync;
         }
 
         _agent.Said += _link.Say;
@@ -130,6 +143,7 @@ internal sealed class AgentNode
     public void Start()
     {
         if (_agent is null || _agent.IsRunning) return;
+        Disk?.Describe();
         _agent.Start();
         _link.Start();
     }
@@ -139,6 +153,7 @@ internal sealed class AgentNode
     {
         if (!IsRunning) return;
         _world.Trace.Line(Name, losesState ? "agent dies and loses its state" : "agent dies");
+        _rebootTime = null;
         _agent!.Kill(losesState);
         Disk?.AgentEnded();
 
@@ -155,6 +170,24 @@ internal sealed class AgentNode
         _world.Trace.Line(Name, "loses power");
         Disk?.LosePower();
         _machine.Restart();
+    }
+
+    /// <summary>The machine shuts down in order, and starts again after this time.</summary>
+    public void Reboot(TimeSpan offTime)
+    {
+        if (!IsRunning || IsShuttingDown) return;
+        _world.Trace.Line(Name, "shuts down");
+        _rebootTime = offTime;
+        if (Core.NeedsFinalSync) Give(new AgentEvent.MachineStopping());
+        else SwitchOff();
+    }
+
+    /// <summary>The machine stops, and its volume disk has these contents from now on.</summary>
+    public void ReplaceDisk(DiskContents contents)
+    {
+        LosePower();
+        _world.Data!.Lineage.DiskReplaced(Contents, contents);
+        Contents = contents;
     }
 
     public void ResetConnection() => _link.Reset();
@@ -199,7 +232,7 @@ internal sealed class AgentNode
         if (IsRunning) _link.Depart(Core.IsIdle);
     }
 
-    /// <summary>Is out of the cluster, by its own wish or because it was removed. Nothing stays of it, and it joins again.</summary>
+    /// <summary>Is out of the cluster, by its own wish or because it was removed. At most its volumes stay, and it joins again.</summary>
     public void Left(string how)
     {
         _world.Trace.Line(Name, how);
@@ -224,13 +257,43 @@ internal sealed class AgentNode
 
     private void GiveUpMembership()
     {
+        // A join that is still being tried keeps its name.
+        bool mayKeepName = _world.Volumes is not null && IsMember;
         CollectCounts();
         _agent?.Kill(losesState: true);
         _link.Stop();
         Disk?.AgentEnded();
-        if (Disk is not null) (Disk, Description) = (null, Description with { Volumes = [], HeldVolumes = [] });
-        (_agent, Id, _isLeaving) = (null, default, false);
+        Disk?.LosePower();
+        Disk = null;
+        (_agent, Id, _isLeaving, _rebootTime) = (null, default, false, null);
         _lives++;
+        if (!mayKeepName || _random.OneIn(2)) _nameOf = _lives;
+        if (_world.Volumes is not null) DecideAboutDisk();
+    }
+
+    private void DecideAboutDisk()
+    {
+        // An agent without identities could not say that its volumes are copies of others.
+        if (!Description.IdentifiesVolumes || _random.OneIn(4)) ReplaceDisk(new());
+        Description = Description with { Volumes = Contents.Volumes.Keys.ToValueList(), HeldVolumes = [] };
+        if (Contents.Volumes.Count > 0) _world.Counts.Add($"data: rejoins with its volumes under {(_nameOf == _lives ? "a new" : "its")} name");
+    }
+
+    private void OnFinalSync(AgentEffect effect)
+    {
+        if (effect is not AgentEffect.FinalSyncEnded ended) return;
+        foreach (FinalSyncResult result in ended.Results.Where(static result => result.Outcome == FinalSyncOutcome.Replicated))
+            _world.Data!.Synced(this, result.Volume);
+
+        // Posted, because the agent is in the middle of an event.
+        _world.Queue.Schedule(TimeSpan.Zero, SwitchOff);
+    }
+
+    private void SwitchOff()
+    {
+        if (_rebootTime is not { } offTime) return;
+        LosePower();
+        _world.Queue.Schedule(offTime, Start);
     }
 
     public void CollectCounts()

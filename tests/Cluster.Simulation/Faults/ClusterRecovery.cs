@@ -55,11 +55,12 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
     }
 
     /// <summary>A machine becomes the only manager, with a new node, of what a backup holds. False: there is none yet.</summary>
-    public bool RestoreBackup()
+    /// <param name="reach">The backup is one of this many last states.</param>
+    public bool RestoreBackup(int reach = 300)
     {
         IReadOnlyList<StoreSnapshot> states = world.History.States;
         if (states.Count == 0 || states[0].Cluster is null && states[^1].Cluster is null) return false;
-        StoreSnapshot backup = states[^random.Next(1, Math.Min(states.Count, 300) + 1)];
+        StoreSnapshot backup = states[^random.Next(1, Math.Min(states.Count, reach) + 1)];
         if (backup.Cluster is null) return false;
         ManagerMachine machine = random.Pick(world.Managers);
         ManagerMachine[] before = [.. world.Managers.Where(m => m.HasRole && m.Group == world.Group)];
@@ -76,6 +77,7 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
         NodeRecord node = agent.BeginAnew(new ManagerInfo(member.Value, $"{machine.Address}:2377", world.FeatureLevel));
         GoOn(machine, member, recovered, node, recovered.Version);
         agent.Joined(node.Id);
+        world.Data?.Lineage.AddWitness(agent);
         StartOneOf(before, machine);
         return true;
     }
@@ -105,6 +107,7 @@ internal sealed class ClusterRecovery(SimulationWorld world, Random random)
             world.MachineChecks.TakenBack(recovered);
         }
 
+        world.Data?.Recovered(start, recovered, common ?? ulong.MaxValue);
         world.History.BeginIncarnation(start, recovered, common);
         world.Workload.ManagersLost();
         world.BeginGroup(incarnation);

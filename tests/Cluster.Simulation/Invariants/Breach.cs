@@ -36,6 +36,15 @@ internal enum Breach
     /// <summary>A volume went on without some of its writes, and no failover has said so.</summary>
     WritesLost,
 
+    /// <summary>A task started with a new or different volume in place of its data, and no command has allowed that.</summary>
+    StartedEmpty,
+
+    /// <summary>A task started with an older copy of its data, without a command or a reported failover.</summary>
+    StartedSuperseded,
+
+    /// <summary>The last copy of a service's data was deleted, and no user has asked for that.</summary>
+    LastDataDeleted,
+
     /// <summary>A failover chose an older copy although a node that was up had a newer one.</summary>
     OlderCopy,
 

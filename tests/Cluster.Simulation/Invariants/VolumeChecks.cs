@@ -25,16 +25,9 @@ internal sealed class VolumeChecks(SimulationWorld world)
         if (_incarnation != state.Incarnation) _homes.Clear();
         _incarnation = state.Incarnation;
         if (state.Cluster is not { FeatureLevel: >= FeatureLevels.Second }) return;
-        foreach (Change change in batch.Changes)
-        {
-            // DataChecks sees to it that the data has arrived.
-            if (change is not { Before: VolumeRecord from, After: VolumeRecord to } || from.NodeId == to.NodeId)
-                continue;
-            foreach (var volume in _homes.Where(home => home.Key.Volume == to.Name && home.Value == from.NodeId)
-                .ToArray())
-                _homes[volume.Key] = to.NodeId;
-        }
 
+        // With simulated disks, data also changes nodes by a rejoin, and DataChecks judges by the data itself.
+        if (world.Data is not null) return;
         foreach (Change change in batch.Changes)
         {
             if (change is { Before: VolumeClaim { NodeId.IsNone: false } before, After: null or VolumeClaim { NodeId.IsNone: true } })
@@ -62,8 +55,7 @@ internal sealed class VolumeChecks(SimulationWorld world)
     private void Forget(VolumeClaim claim, StoreSnapshot state)
     {
         (string service, int slot, string volume) = (claim.Key.Service, claim.Key.Slot, claim.Key.Volume);
-        bool isReleased = world.Workload.HasReleased(service)
-            || state.FindVolume(claim.NodeId, volume) is { Phase: VolumePhase.Removing };
+        bool isReleased = world.Workload.HasReleased(service);
         BreachException.Require(
             isReleased || (state.GetNode(claim.NodeId) is null && state.FindServiceByName(service) is null), Breach.DataLeft,
             $"v{state.Version}: {service}.{slot} gives up its data in {volume}, and nobody has asked for that");

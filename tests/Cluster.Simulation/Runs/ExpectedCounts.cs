@@ -49,6 +49,12 @@ internal static class ExpectedCounts
     [
         "volume: moved", "volume: move-failed", "volume: Returning", "volume: Preparing", "volume: blocked",
             "volume: failover",
-        "volume: lost writes kept", "volume: lease ends", "volume: watchdog kills",
+        "volume: lost writes kept", "volume: lease ends", "volume: watchdog kills", "volume: final sync", "volume: failover without loss",
+        "volume: superseded", "volume: adopted", "restore: from a backup", "data: restore takes back a move or failover",
+        "data: confirmed in place", "data: found elsewhere after a restore", "data: awaited node is removed",
+        "data: a disk is lost", "data: a disk is rolled back", "data: rejoins with its volumes under its name",
+        "data: rejoins with its volumes under a new name", "data: prune keeps an unused volume",
+        "data: release is requested", "operation: volume.adopt", "data: task starts on promised data",
+        "data: an explanation is followed after the faults",
     ];
 }

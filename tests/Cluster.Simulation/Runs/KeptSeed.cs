@@ -101,5 +101,10 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(20261225223, "without task history, an update that continues after failures tried the same slots for ever"),
         new(20261228040, "the check of an update's width waited for a slot whose node no longer met the constraints"),
         new(98097247205, "the check of a rollback refused a network that had been removed and created again under its name"),
+        new(1000000000005, "a new leader gave a claim to the older of two tasks that had started side by side"),
+        new(1000000000007, "a primary took the request of a failing replica for the receipt of its final snapshot"),
+        new(1000000000010, "a task waited for a removed node to return its volume, and named no command"),
+        new(1000000000015, "a replicated volume had no identity until its first replica, so a stale copy could be adopted"),
+        new(1000000000098, "a rejoin took the claims away from a failover, which then went on for ever"),
     ];
 }

@@ -14,30 +14,9 @@ using Cluster.Testing.Agent;
 
 namespace Cluster.Simulation.Volumes;
 
-/// <summary>The state of a volume after one write. Two volumes with the same origin are copies of each other.</summary>
-internal sealed class Content(Content? before)
-{
-    private readonly Content? _origin = before?.Origin;
-
-    /// <summary>The first state of the volume, which was empty.</summary>
-    public Content Origin => _origin ?? this;
-
-    public int Writes { get; } = before?.Writes + 1 ?? 0;
-}
-
-/// <param name="IsSound">False for a plain copy of files that were in use.</param>
-/// <param name="ArrivedAt">When this disk had all of it.</param>
-internal sealed record StoredSnapshot(Content Content, bool IsSound, ClusterTime TakenAt, ClusterTime ArrivedAt)
-{
-    public VolumeIdentity Identity { get; init; }
-
-    /// <summary>The generation that the volume was to get at its first use, or 0.</summary>
-    public long NextGeneration { get; init; }
-}
-
 /// <summary>
-/// The volumes and snapshots of one machine, and its watchdog: the twin of VolumeRunner and what it calls. A running
-/// container writes all the time, so a volume gets a new state whenever somebody looks at it.
+/// Works on the <see cref="DiskContents"/> of one node, and is its watchdog: the twin of VolumeRunner and what it calls.
+/// A running container writes all the time, so a volume gets a new state whenever somebody looks at it.
 /// </summary>
 internal sealed class SimulatedDisk
 {
@@ -48,24 +27,21 @@ internal sealed class SimulatedDisk
     private readonly AgentNode _node;
     private readonly SimulatedMachine _machine;
     private readonly Random _random;
-    private readonly SortedSet<string> _prepared = new(StringComparer.Ordinal);
     private readonly SortedDictionary<VolumeId, VolumeOperation> _running = [];
     private readonly Dictionary<long, ClusterTime> _sentAt = [];
     private SortedDictionary<TaskId, ClusterTime> _deadlines = [];
-    private readonly Dictionary<string, long> _nextGenerations = [];
-    private readonly List<HeldVolume> _tombstones = [];
-    private uint _created;
     private bool _isWatching;
     private ClusterTime _answeredAt, _silenceEndedAt;
 
     public SimulatedDisk(SimulationWorld world, AgentNode node, SimulatedMachine machine, Random random)
     {
         (_world, _node, _machine, _random) = (world, node, machine, random);
-        machine.FindVolume = name => Identities.TryGetValue(name, out VolumeIdentity identity) ? identity : null;
+        machine.FindVolume = name => Volumes.GetValueOrDefault(name)?.Identity;
         machine.Prepared += id =>
         {
             foreach (string name in NamesOf(id)) Create(name);
             foreach (string name in NamesOf(id)) BeginUse(name);
+            foreach (string name in NamesOf(id)) Checks.Promises.Mounted(id, name, Volumes[name].Content.Origin);
         };
         machine.Started += id =>
         {
@@ -78,13 +54,6 @@ internal sealed class SimulatedDisk
         };
     }
 
-    public SortedDictionary<string, Content> Volumes { get; } = new(StringComparer.Ordinal);
-
-    public SortedDictionary<string, VolumeIdentity> Identities { get; } = new(StringComparer.Ordinal);
-
-    public SortedDictionary<string, Dictionary<string,
-        StoredSnapshot>> Snapshots { get; } = new(StringComparer.Ordinal);
-
     /// <summary>Operations that need room fail.</summary>
     public bool IsFull { get; set; }
 
@@ -94,15 +63,33 @@ internal sealed class SimulatedDisk
     /// <summary>
     /// Whether the agent has lately been without an answer of the leader for as long as a lease lasts.
     /// </summary>
-    public bool IsUnheard => Now - _answeredAt >= VolumeLease.StopAfter || Now - _silenceEndedAt < Lately;
+    public bool IsUnheard => Now - _answeredAt >= StopAfter || Now - _silenceEndedAt < Lately;
 
     private DataChecks Checks => _world.Data!;
+
+    private TimeSpan StopAfter => new LeaseTerms(_world.Plan.Cluster.VolumeFailoverTimeout).StopAfter;
+
+    private DiskContents Contents => _node.Contents;
+
+    private SortedDictionary<string, StoredVolume> Volumes => Contents.Volumes;
 
     private ClusterTime Now => _world.Queue.Now;
 
     public bool IsWritten(string volume) =>
         _machine.Containers.Any(
             one => one.Value.State == RuntimeTaskState.Running && NamesOf(one.Key).Contains(volume));
+
+    public string[] UnusedVolumes() => [.. Volumes.Keys.Where(name => !IsUsed(name))];
+
+    /// <summary>A user's command on this node deletes the volume.</summary>
+    /// <param name="isIntended">False if the command should have spared this volume.</param>
+    public void RemoveVolume(string name, bool isIntended)
+    {
+        _world.Trace.Line(_node.Name, $"a user removes volume {name}");
+        if (isIntended) Checks.RemovedByUser(_node, name, Volumes[name].Content);
+        Retire(name, keepAs: null);
+        Describe();
+    }
 
     public void Perform(AgentEffect effect)
     {
@@ -132,7 +119,7 @@ internal sealed class SimulatedDisk
     public void Answered(ManagerMessage.VolumeAnswer answer)
     {
         if (!answer.Advice.Any(static advice => advice.RenewsLease)) return;
-        if (!_answeredAt.IsNone && Now - _answeredAt >= VolumeLease.StopAfter) _silenceEndedAt = Now;
+        if (!_answeredAt.IsNone && Now - _answeredAt >= StopAfter) _silenceEndedAt = Now;
         _answeredAt = _sentAt.GetValueOrDefault(answer.Sequence, _answeredAt);
     }
 
@@ -182,7 +169,7 @@ internal sealed class SimulatedDisk
 
     private TimeSpan DurationOf(VolumeOperation operation) => operation.Action switch
     {
-        VolumeAction.Fetch when SnapshotsOf(operation.Volume).Count == 0 => _random.Between(0.5, 8),
+        VolumeAction.Fetch when Contents.SnapshotsOf(operation.Volume).Count == 0 => _random.Between(0.5, 8),
         VolumeAction.Fetch or VolumeAction.Pull => _random.Between(0.05, 2),
         VolumeAction.List => _random.Between(0.001, 0.02),
         _ => _random.Between(0.01, 0.6),
@@ -199,33 +186,33 @@ internal sealed class SimulatedDisk
         VolumeListing listing = new(
             Volumes.ContainsKey(operation.Volume), _node.Description.SnapshotLack.Length == 0, [.. ListSnapshots(operation.Volume)])
         {
-            Identity = Identities.GetValueOrDefault(operation.Volume),
+            Identity = IdentityOf(operation.Volume),
         };
+
+        // As in VolumeRunner, the managers learn what the node holds before they learn that a duty is done.
+        Describe();
         _node.Give(new AgentEvent.VolumeOperationEnded(id, error, listing));
     }
 
-    private IEnumerable<VolumeSnapshot> ListSnapshots(string volume) => SnapshotsOf(volume)
-        .OrderBy(static one => one.Key, StringComparer.Ordinal)
-        .Select(one => new VolumeSnapshot(volume, one.Key, one.Value.TakenAt.ToUtc(), 1) { Identity = one.Value.Identity });
+    private IEnumerable<VolumeSnapshot> ListSnapshots(string volume) => Contents.SnapshotsOf(volume)
+        .Select(one => new VolumeSnapshot(volume, one.Key, one.Value.TakenAt.ToUtc(), 1) { Identity = one.Value.Volume.Identity });
 
     /// <summary>Returns the error, or null.</summary>
     private string? Try(VolumeOperation operation)
     {
         (VolumeAction action, string volume, string name) = operation;
-        Dictionary<string, StoredSnapshot> snapshots = SnapshotsOf(volume);
-        bool isUsed = _machine.Containers.Any(
-            one => one.Value.State != RuntimeTaskState.Absent && NamesOf(one.Key).Contains(volume));
-        if (action != VolumeAction.Restore && !Identities.GetValueOrDefault(volume).Satisfies(operation.Identity))
+        SortedDictionary<string, StoredSnapshot> snapshots = Contents.SnapshotsOf(volume);
+        if (action != VolumeAction.Restore && !IdentityOf(volume).Satisfies(operation.Identity))
             return "the volume is not the assigned one";
         if (action is VolumeAction.List or VolumeAction.Pull
-            || (action == VolumeAction.Prepare && _prepared.Contains(volume))) return null;
+            || (action == VolumeAction.Prepare && Contents.Prepared.Contains(volume))) return null;
         if (IsFull && action != VolumeAction.Remove) return "no space left on device";
-        if (isUsed && action is VolumeAction.Prepare or VolumeAction.Restore or VolumeAction.Retire)
+        if (IsUsed(volume) && action is VolumeAction.Prepare or VolumeAction.Restore or VolumeAction.Retire)
             return "the volume is in use";
         switch (action)
         {
             case VolumeAction.Prepare:
-                _prepared.Add(volume);
+                Contents.Prepared.Add(volume);
                 Create(volume);
                 break;
             case VolumeAction.Take:
@@ -236,35 +223,45 @@ internal sealed class SimulatedDisk
                 AgentNode? source = _world.Agents.FirstOrDefault(other => other.Id == operation.Source);
                 if (source is not { IsRunning: true, HasSession: true } || !_node.HasSession)
                     return "the node is not reached";
-                if (source.Disk!.SnapshotsOf(volume).GetValueOrDefault(name) is not { } found)
+                if (source.Contents.SnapshotsOf(volume).GetValueOrDefault(name) is not { } found)
                     return "no such snapshot";
                 snapshots.TryAdd(name, found with { ArrivedAt = Now });
                 break;
             case VolumeAction.Restore:
                 if (!snapshots.TryGetValue(name, out StoredSnapshot? restored)) return "no such snapshot";
-                Checks.Restored(_node, volume, restored);
-                Keep(volume, operation.KeepAs);
-                Volumes[volume] = restored.Content;
-                Identities[volume] = restored.Identity;
-                _nextGenerations[volume] = Math.Max(restored.NextGeneration, operation.NextGeneration);
-                _tombstones.RemoveAll(removed => removed.Name == volume && removed.Identity.Id == restored.Identity.Id);
-                _prepared.Add(volume);
+                Restore(operation, restored);
                 break;
             case VolumeAction.Retire:
-                Keep(volume, operation.KeepAs);
-                Volumes.Remove(volume);
-                _nextGenerations.Remove(volume);
-                if (Identities.Remove(volume, out VolumeIdentity retired) && operation.KeepAs is null)
-                    _tombstones.Insert(0, new HeldVolume(volume, retired, HeldVolumeKind.Removed));
-                _prepared.Remove(volume);
+                Retire(volume, operation.KeepAs);
                 break;
             default:
-                snapshots.Remove(name);
+                if (snapshots.Remove(name, out StoredSnapshot? removed) && removed.IsSound)
+                    Checks.Deleted(_node, $"snapshot {name} of {volume}", removed.Content);
                 break;
         }
 
-        Describe();
         return null;
+    }
+
+    private void Restore(VolumeOperation operation, StoredSnapshot snapshot)
+    {
+        string name = operation.Volume;
+        Checks.Restored(_node, name, snapshot);
+        Keep(name, operation.KeepAs);
+        StoredVolume? replaced = Volumes.GetValueOrDefault(name);
+        Volumes[name] = snapshot.Volume with { NextGeneration = Math.Max(snapshot.Volume.NextGeneration, operation.NextGeneration) };
+        Contents.Tombstones.RemoveAll(removed => removed.Name == name && removed.Identity.Id == snapshot.Volume.Identity.Id);
+        Contents.Prepared.Add(name);
+        if (replaced is not null) Checks.Deleted(_node, $"volume {name}", replaced.Content);
+    }
+
+    private void Retire(string name, string? keepAs)
+    {
+        Keep(name, keepAs);
+        Contents.Prepared.Remove(name);
+        if (!Volumes.Remove(name, out StoredVolume? retired)) return;
+        if (keepAs is null) Contents.Tombstones.Insert(0, new HeldVolume(name, retired.Identity, HeldVolumeKind.Removed));
+        Checks.Deleted(_node, $"volume {name}", retired.Content);
     }
 
     private void Keep(string volume, string? name)
@@ -272,46 +269,60 @@ internal sealed class SimulatedDisk
         if (name is null || !Volumes.ContainsKey(volume)) return;
         bool isWritten = IsWritten(volume);
         if (isWritten) Write(volume);
-        SnapshotsOf(volume).TryAdd(name, new(Volumes[volume], !isWritten || _prepared.Contains(volume), Now, Now)
-        {
-            Identity = Identities[volume],
-            NextGeneration = _nextGenerations.GetValueOrDefault(volume),
-        });
+        Contents.SnapshotsOf(volume).TryAdd(name, new(Volumes[volume], !isWritten || Contents.Prepared.Contains(volume), Now, Now));
         if (isWritten) Write(volume);
     }
 
-    public Dictionary<string, StoredSnapshot> SnapshotsOf(string volume) =>
-        Snapshots.TryGetValue(volume, out Dictionary<string, StoredSnapshot>? known) ? known : Snapshots[volume] = [];
-
     private void Create(string volume)
     {
-        if (!Volumes.TryAdd(volume, new(null))) return;
-        Identities[volume] = new VolumeIdentity(_node.Id.Value ^ ((UInt128)(++_created) << 96), Generation: 1);
-        Describe();
+        if (Volumes.ContainsKey(volume)) return;
+        Content empty = new(null, new VolumeIdentity(_world.Ids.Next(), Generation: 1));
+        Volumes[volume] = new(empty, empty.WrittenAs);
+        Checks.Promises.Created(empty);
+        _world.Trace.Line(_node.Name, $"creates volume {volume}: {empty.WrittenAs}");
+        DescribeLater();
     }
 
     /// <summary>A volume that has arrived from another node gets its generation at the first use.</summary>
-    private void BeginUse(string volume)
+    private void BeginUse(string name)
     {
-        if (!_nextGenerations.Remove(volume, out long next) || next == 0) return;
-        Identities[volume] = Identities[volume].Next(next);
-        Describe();
+        if (Volumes[name] is not { NextGeneration: > 0 } volume) return;
+        Volumes[name] = new(volume.Content, volume.Identity.Next(volume.NextGeneration));
+        DescribeLater();
     }
 
-    private void Write(string volume)
-    {
-        if (_node.Disk == this) Checks.Written(Volumes[volume] = new(Volumes[volume]));
-    }
-
-    /// <summary>Is posted, because the agent may be in the middle of an event.</summary>
-    private void Describe() => _world.Queue.Schedule(TimeSpan.Zero, () =>
+    private void Write(string name)
     {
         if (_node.Disk != this) return;
+        StoredVolume volume = Volumes[name];
+        Content next = new(volume.Content, volume.Identity);
+        Volumes[name] = volume with { Content = next };
+        Checks.Lineage.Written(next);
+    }
+
+    /// <summary>Brings the node's description up to date. Must not be called in the middle of an event of the agent.</summary>
+    public void Describe()
+    {
+        if (_node.Disk == this) _node.Change(AddTo(_node.Description));
+    }
+
+    private Model.Objects.NodeDescription AddTo(Model.Objects.NodeDescription description)
+    {
+        description = description with { Volumes = Volumes.Keys.ToValueList() };
         VolumeHoldings holdings = new(
-            [.. Identities.Select(static one => new HeldVolume(one.Key, one.Value))], [.. Snapshots.Keys.SelectMany(ListSnapshots)], _tombstones);
-        Model.Objects.NodeDescription description = _node.Description with { Volumes = Volumes.Keys.ToValueList() };
-        _node.Change(description.IdentifiesVolumes ? holdings.AddTo(description) : description);
-    });
+            [.. Volumes.Select(static one => new HeldVolume(one.Key, one.Value.Identity) { IsUnused = one.Value.NextGeneration != 0 })],
+            [.. Contents.NamesWithSnapshots.SelectMany(ListSnapshots)],
+            Contents.Tombstones);
+        return description.IdentifiesVolumes ? holdings.AddTo(description) : description;
+    }
+
+    /// <summary>What a container does to a volume is reported a little later, perhaps after the task's status.</summary>
+    private void DescribeLater() => _world.Queue.Schedule(_random.Between(0, 1), Describe);
+
+    private VolumeIdentity IdentityOf(string volume) => Volumes.GetValueOrDefault(volume)?.Identity ?? default;
+
+    private bool IsUsed(string volume) =>
+        _machine.Containers.Any(one => one.Value.State != RuntimeTaskState.Absent && NamesOf(one.Key).Contains(volume));
 
     private IEnumerable<string> NamesOf(TaskId id) => _machine.Containers[id].Plan.Container.Mounts
         .Where(static mount => mount.Type == MountType.Volume).Select(static mount => mount.Source);

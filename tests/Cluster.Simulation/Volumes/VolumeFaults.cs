@@ -52,7 +52,13 @@ internal sealed class VolumeFaults(SimulationWorld world, Random random)
     private void Strike(NodeId id, TimeSpan time)
     {
         if (world.Agents.FirstOrDefault(agent => agent.Id == id) is not { IsRunning: true } node) return;
-        int kind = random.Next(3);
+        int kind = random.Next(4);
+        if (kind == 3)
+        {
+            node.Reboot(time);
+            return;
+        }
+
         if (kind == 0) node.LosePower();
         else if (kind == 1) node.Kill(losesState: random.OneIn(4));
         else Cut(node, time);

@@ -6,6 +6,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
+using Cluster.Simulation.Agents;
 using Cluster.Simulation.Invariants;
 using Cluster.Simulation.World;
 using Cluster.Store;
@@ -22,6 +23,50 @@ internal sealed partial class WorkloadDriver
             (1, ["both", "own"], 2),
         (1, ["both"], 0), (2, ["same"], 0),
     ];
+
+    public void Issue(Operation operation) => _client.Issue(operation);
+
+    public void RemoveByForce(NodeRecord node) => Issue(RemoveNode(node, force: true));
+
+    public void Release(ServiceRecord service)
+    {
+        Operation release = Change(service, service.Spec, releases: true);
+        _world.Data!.Promises.Allow(release.Request);
+        _world.Counts.Add("data: release is requested");
+        Issue(release);
+    }
+
+    /// <summary>Lets every task run on every node, and removes the nodes whose machines are gone. False: nothing was left to do.</summary>
+    public bool RemoveObstacles(StoreSnapshot view)
+    {
+        foreach (NodeRecord node in view.Nodes)
+        {
+            if (_world.Agents.All(agent => agent.Id != node.Id)) RemoveByForce(node);
+            else if (node.Spec.Availability != NodeAvailability.Active) Issue(SetAvailability(node, NodeAvailability.Active));
+        }
+
+        foreach (ServiceRecord service in view.Services.Where(static service => !service.Removing && service.Spec.Placement != new Placement()))
+            Issue(Change(service, view, service.Spec with { Placement = new() }));
+        return !IsQuiet;
+    }
+
+    /// <summary>A machine that rejoins under its name is told to remove its former node first.</summary>
+    private void FreeName(AgentNode node, byte[] key) => _world.Queue.Schedule(_random.Between(1, 15), () =>
+    {
+        if (node.IsMember || !node.Key.AsSpan().SequenceEqual(key)) return;
+        if (_world.History.Head.FindNodeByName(node.WantedName) is { } former && former.Id != _world.History.Head.FindNodeByPublicKey(
+            Control.CertificateAuthority.PublicKeyDigest.Of(key).AsSpan())?.Id) RemoveByForce(former);
+        FreeName(node, key);
+    });
+
+    private Operation RemoveVolume(VolumeClaim claim)
+    {
+        RequestId request = NewRequest();
+        _world.Data!.Promises.Allow(request);
+        return new(
+            "volume.remove", $"remove volume {claim.Key.Volume}", request,
+            tx => IdOf(VolumeCommands.Remove(tx, claim.Key.Volume, claim.NodeId), static volume => volume.Id.Value), static (_, _) => true);
+    }
 
     private Operation? DrawForVolumes(StoreSnapshot view)
     {
@@ -43,9 +88,7 @@ internal sealed partial class WorkloadDriver
                 "volume.update", $"give {claim.Key.Volume} {copies} copies",
                 tx => VolumeCommands.Update(
                     tx, claim.Key.Volume, claim.NodeId, copies, copies > 1 ? TimeSpan.FromSeconds(4) : null)),
-            < 18 when claim is not null => OfVolume(
-                "volume.remove", $"remove volume {claim.Key.Volume}", tx =>
-                    VolumeCommands.Remove(tx, claim.Key.Volume, claim.NodeId)),
+            < 18 when claim is not null => RemoveVolume(claim),
             < 21 => Change(service, view, spec with { Replicas = _random.OneIn(3) ? 0 : Databases[number].Replicas }),
             < 24 => Change(service, view, spec with { ForceUpdate = spec.ForceUpdate + 1 }),
             < 28 => Change(service, view, spec with { Placement = _drafts.Changed(spec).Placement }),

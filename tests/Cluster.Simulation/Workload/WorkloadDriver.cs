@@ -77,6 +77,7 @@ internal sealed partial class WorkloadDriver
     public void JoinLater(AgentNode node, TimeSpan delay) => _world.Queue.Schedule(delay, () =>
     {
         if (node.IsMember) return;
+        if (_world.Volumes is not null) FreeName(node, node.Key);
         bool isManager = node.Endpoint.Number < _world.Plan.Managers;
         AdmissionRequest request = new()
         {
@@ -106,6 +107,9 @@ internal sealed partial class WorkloadDriver
     /// </summary>
     private Result<NodeRecord> Admit(WorkingTransaction transaction, AdmissionRequest request)
     {
+        // The histories of clients know no join that renames the node which has left.
+        if (transaction.FindNodeByName(request.Description.Hostname) is { Status.HasLeft: true })
+            return ClusterError.FailedPrecondition("the former node has yet to be removed");
         Result<NodeRecord> admitted = NodeAdmission.Admit(transaction, request, _issuer, _world.Ids);
         return admitted.Error is { Kind: ErrorKind.FailedPrecondition } && request.TokenSecret == _secrets.Manager
             ? NodeAdmission.Admit(transaction, request with { TokenSecret = _secrets.Worker }, _issuer, _world.Ids)
@@ -253,10 +257,13 @@ internal sealed partial class WorkloadDriver
             ? _shared.Use(service.Spec with { Ports = ofNodes }, view) : _drafts.Changed(service.Spec));
     }
 
-    private Operation Change(ServiceRecord service, StoreSnapshot view, ServiceSpec spec)
+    /// <summary>In a world with volumes, VolumeOperator decides about releases.</summary>
+    private Operation Change(ServiceRecord service, StoreSnapshot view, ServiceSpec spec) =>
+        Change(service, spec, releases: _world.Volumes is null && WaitsForRemovedNode(view, service));
+
+    private Operation Change(ServiceRecord service, ServiceSpec spec, bool releases)
     {
         MadeSpec made = new(spec);
-        bool releases = WaitsForRemovedNode(view, service);
         if (releases) _released.Add(service.Spec.Name);
         return new Operation(
             ServiceCommands.UpdateRequest.Operation,
@@ -350,9 +357,10 @@ internal sealed partial class WorkloadDriver
         };
     }
 
-    private Operation RemoveNode(NodeRecord node)
+    private Operation RemoveNode(NodeRecord node) => RemoveNode(node, force: _random.OneIn(2));
+
+    private Operation RemoveNode(NodeRecord node, bool force)
     {
-        bool force = _random.OneIn(2);
         return new Operation(
             NodeCommands.RemoveRequest.Operation,
             $"remove node {Short.Of(node.Id)}{(force ? " by force" : "")}",

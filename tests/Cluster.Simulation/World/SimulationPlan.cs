@@ -1,6 +1,7 @@
 using Cluster.Control;
 using Cluster.Control.Dispatcher;
 using Cluster.Model.Specs;
+using Cluster.Model.Volumes;
 using Cluster.Simulation.Faults;
 using Cluster.Store.Sequencing;
 using Cluster.Testing.Agent;
@@ -82,11 +83,12 @@ internal sealed record SimulationPlan
     }
 
     /// <summary>
-    /// A cluster that goes back to an older state knows nothing of the moves since, so it promises nothing about them.
-    /// Fewer faults of the usual kinds leave time for copies.
+    /// Fewer faults of the usual kinds leave time for copies. <see cref="Volumes.RecoveryFaults"/> restores the cluster, at
+    /// a pace that leaves time for moves in between.
     /// </summary>
-    public SimulationPlan ForVolumes() => this with
+    public SimulationPlan ForVolumes(bool failsOverSoon) => this with
     {
+        Cluster = Cluster with { VolumeFailoverTimeout = failsOverSoon ? LeaseTerms.MinFailoverTimeout : default },
         Agents = Math.Clamp(Agents, Math.Max(Seats, 4), 6),
         FaultPeriod = FaultPeriod * 2,
         ContainerEndPeriod = ContainerEndPeriod * 2,

@@ -58,7 +58,7 @@ internal sealed class SimulationWorld
         if (changePlan is not null) Plan = changePlan(Plan);
         if (seed >= FirstVolumeSeed)
             (Plan, Data, Volumes) =
-                (Plan.ForVolumes(), new DataChecks(this), new VolumeFaults(this, new Random(Random.Next())));
+                (Plan.ForVolumes(failsOverSoon: Random.OneIn(4)), new DataChecks(this), new VolumeFaults(this, new Random(Random.Next())));
 
         Queue = new EventQueue(Epoch);
         Trace = new SimulationTrace(Queue, trace);
@@ -191,19 +191,21 @@ internal sealed class SimulationWorld
         Workload.Start();
         _faults.Start();
         Volumes?.Start();
+        VolumeOperator? volumeOperator = Volumes is null ? null : new(this, new Random(Random.Next()));
+        volumeOperator?.Start();
+        if (Volumes is not null) new RecoveryFaults(this, new Random(Random.Next())).Start();
         Traffic?.Start();
         while (Queue.Elapsed < SimulationPlan.LeastTime || Workload.Operations < SimulationPlan.LeastOperations
             || _faults.Struck < SimulationPlan.LeastFaults)
             Advance(CalmStep);
         MakeCalm();
         TimeSpan calmSince = Queue.Elapsed;
-        while ((_convergence.Find() ?? Data?.Find(History.Head) ?? Traffic?.Find(History.Head)) is { } wrong)
+        AdvanceUntilRight(FindWrong, SimulationPlan.MostCalm);
+        if (volumeOperator is not null)
         {
-            BreachException.Require(
-                Queue.Elapsed - calmSince < SimulationPlan.MostCalm,
-                Breach.NotConverged,
-                $"after {SimulationPlan.MostCalm.TotalSeconds:0} s of calm {wrong}");
-            Advance(CalmStep);
+            Trace.Line("world", "the operator gets every service running");
+            RecoveryChecks recovery = new(this, Data!, volumeOperator);
+            AdvanceUntilRight(() => recovery.Find(History.Head) ?? FindWrong(), 2 * SimulationPlan.MostCalm);
         }
 
         CheckAll();
@@ -219,6 +221,19 @@ internal sealed class SimulationWorld
         Counts.Add("run: steps", Queue.Executed);
         Trace.Line("world", $"has converged {(Queue.Elapsed - calmSince).TotalSeconds:0} s after the last fault, at v{History.Head.Version}");
     }
+
+    /// <param name="find">Says what has yet to come right, or returns null.</param>
+    private void AdvanceUntilRight(Func<string?> find, TimeSpan limit)
+    {
+        TimeSpan since = Queue.Elapsed;
+        while (find() is { } wrong)
+        {
+            BreachException.Require(Queue.Elapsed - since < limit, Breach.NotConverged, $"after {limit.TotalSeconds:0} s of calm {wrong}");
+            Advance(CalmStep);
+        }
+    }
+
+    private string? FindWrong() => _convergence.Find() ?? Data?.Find(History.Head) ?? Traffic?.Find(History.Head);
 
     private void Advance(TimeSpan time)
     {

@@ -24,7 +24,7 @@ public sealed class VolumeCopyCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("give --copies or --every", "update", "data")]
+    [InlineData("give --size, --copies or --every", "update", "data")]
     [InlineData("use 1 to 5", "update", "--copies", "0", "data")]
     [InlineData("use 2s to 24h", "create", "--copies", "2", "--every", "1ms", "data")]
     [InlineData("--every needs --copies", "create", "--every", "5s", "data")]

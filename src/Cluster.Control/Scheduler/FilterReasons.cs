@@ -78,11 +78,11 @@ internal static class FilterReasons
 
     public static FilterReason OfUnusableData(string volume) => new(
         $"current data in volume {volume}", "its volume is missing, stale or not yet confirmed",
-        "run 'cluster explain' for the service that has its data there");
+        "restore or adopt the data, or release it: the service that had it there names the commands");
 
     /// <param name="node">The name of the node that has the data.</param>
-    public static FilterReason OfData(string volume, string node, string service) => new(
-        $"data of volume {volume}", $"the data is on {node}",
+    public static FilterReason OfData(string volume, string node, string service, bool isMissing) => new(
+        $"data of volume {volume}", isMissing ? $"the data is expected on {node}" : $"the data is on {node}",
         $"let the service run on {node}, which must be up, active and suitable; "
             + $"or cluster service update --release-volumes {service}, to start with the volume of that name that another node has, or an empty one");
 

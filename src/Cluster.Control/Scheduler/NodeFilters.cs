@@ -162,7 +162,7 @@ internal sealed class NodeFilters
         if (FindForbiddenPrivilege(node) is { } grant) yield return FilterReasons.OfPrivilege(grant, ExtraSystemCalls.Explain(_container));
         if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
-        if (Data.FindElsewhere(node.Id) is { } data) yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName);
+        if (Data.FindElsewhere(node.Id) is { } data) yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0);
         foreach (string name in Volumes.All.Where(name => VolumeProblems.Block(view, node, name))) yield return FilterReasons.OfUnusableData(name);
         if (Csi.FindObstacle(view, node) is { } obstacle) yield return obstacle;
         if (FindNeighbour(load) is { } neighbour) yield return FilterReasons.OfNeighbour(neighbour, ServiceName);

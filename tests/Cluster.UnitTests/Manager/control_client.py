@@ -83,9 +83,16 @@ def networks_files_and_stacks(c, control):
 
 def volumes(c, control, node):
     assert not c.call(control + "ListManagedVolumes").volumes
-    for method, fields in ("Update", {"copies": 2}), ("Move", {"target_node": node.id}), ("Remove", {}):
+    assert not c.call(control + "RestartVolumeTasks", name="nothing", node=node.id).services
+    try:
+        c.call(control + "AdoptVolume", name="nothing", node="nowhere")
+        raise AssertionError("there is no such node")
+    except grpc.RpcError as error:
+        assert error.code() == grpc.StatusCode.NOT_FOUND and "nowhere" in error.details(), error
+    for method, fields in (("UpdateManagedVolume", {"copies": 2}), ("MoveManagedVolume", {"target_node": node.id}),
+                           ("RemoveManagedVolume", {}), ("NoteVolumeRestore", {})):
         try:
-            c.call(control + method + "ManagedVolume", name="nothing", node=node.id, **fields)
+            c.call(control + method, name="nothing", node=node.id, **fields)
             raise AssertionError("there is no such volume")
         except grpc.RpcError as error:
             assert error.code() == grpc.StatusCode.NOT_FOUND and "nothing" in error.details(), error

@@ -143,9 +143,17 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
         );
         VolumeReplacement replacement = new(Context, node, volume);
         DownloadProgress progress = new(Context, volume, backup.About.SizeBytes);
-        await using (StagedRestore staged = await client.DownloadAsync(backup, node, volume, progress.Report, ct))
+        bool mayHaveChanged = false;
+        try
         {
+            await using StagedRestore staged = await client.DownloadAsync(backup, node, volume, progress.Report, ct);
             await replacement.WhileStoppedAsync(() => CommitAsync(staged), ct);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && !mayHaveChanged)
+        {
+            throw new CliException(
+                $"the restore on {node.Name} was interrupted, and volume {volume} is unchanged: {e.Status.Detail}"
+            );
         }
 
         await Output.WriteLineAsync(volume);
@@ -154,6 +162,7 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
 
         async Task CommitAsync(StagedRestore staged)
         {
+            mayHaveChanged = true;
             string? keepAs = exists ? $"before-restore-{Stamp()}" : null;
             try
             {

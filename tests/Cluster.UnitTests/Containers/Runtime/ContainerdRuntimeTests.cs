@@ -100,8 +100,8 @@ public sealed class ContainerdRuntimeTests : IDisposable
         await using RpcServer server = await StartAsync(containerd);
         using ContainerdClient client = new(Socket, "test");
         using ContainerdRuntime runtime = new(
-            client, null!, null!, null!, new TaskCalls(client, time), null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-            null!, killShim!, null!, 1, time, NullLogger<ContainerdRuntime>.Instance);
+            client, null!, null!, null!, new TaskCalls(client, time), null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
+            new Cgroups("test", isV2: true), null!, killShim!, null!, 1, time, NullLogger<ContainerdRuntime>.Instance);
         await operation(runtime);
     }
 

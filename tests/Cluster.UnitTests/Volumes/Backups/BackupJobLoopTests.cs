@@ -68,9 +68,25 @@ public sealed class BackupJobLoopTests
         Assert.Null(scene.State.GetService(id));
     }
 
-    private static ServiceId AddScheduled(ControlScene scene, string script, string name = "backup-db") =>
-        scene.AddService(name, 1, spec => spec with { Mode = ServiceMode.ReplicatedJob, Schedule = new JobSchedule
-                {
-                    Cron = "0 3 29 2 *",
-                }, Labels = Labels.Empty.With(VolumeSnapshotNames.BackupLabel, "db"), Container = spec.Container with { Command = ["/bin/sh", "-ec", script, "backup"], Args = ["db", "--keep-last=2"], Env = [] } });
+    private static ServiceId AddScheduled(ControlScene scene, string script, string name = "backup-db")
+    {
+        return scene.AddService(name, 1, AsBackupJob);
+
+        ServiceSpec AsBackupJob(ServiceSpec spec)
+        {
+            ContainerSpec container = spec.Container with
+            {
+                Command = ["/bin/sh", "-ec", script, "backup"],
+                Args = ["db", "--keep-last=2"],
+                Env = [],
+            };
+            return spec with
+            {
+                Mode = ServiceMode.ReplicatedJob,
+                Schedule = new JobSchedule { Cron = "0 3 29 2 *" },
+                Labels = Labels.Empty.With(VolumeSnapshotNames.BackupLabel, "db"),
+                Container = container,
+            };
+        }
+    }
 }

@@ -32,6 +32,8 @@ internal sealed class VolumeAffinity
     /// <summary>What happens to one of the volumes, and whether it is on its way. Null if nothing does.</summary>
     private (string Text, bool IsUnderWay)? Move { get; init; }
 
+    private bool IsNodeGone { get; init; }
+
     /// <summary>Why the claimed data cannot be used, or empty. It depends on the reports of all nodes.</summary>
     public string Problem { get; private init; } = "";
 
@@ -62,6 +64,7 @@ internal sealed class VolumeAffinity
             {
                 Move = places.Select(place => Volumes.VolumeTexts.OfWaiting(view, place.NodeId, place.Volume))
                     .FirstOrDefault(static text => text is not null),
+                IsNodeGone = nodes.Any(node => !view.GetNode(node).IsMember()),
                 Problem = own.Select(claim => VolumeProblems.Of(view, claim)).FirstOrDefault(static text => text.Length > 0) ?? "",
             };
         }
@@ -95,7 +98,7 @@ internal sealed class VolumeAffinity
     }
 
     /// <summary>Whether a change of the node may outdate this affinity, although the claims stay the same.</summary>
-    public bool DependsOn(NodeId node) => IsOfClaims && (Problem.Length > 0 || Nodes.Count == 0 || Nodes.Contains(node));
+    public bool DependsOn(NodeId node) => IsOfClaims && (Problem.Length > 0 || IsNodeGone || Nodes.Count == 0 || Nodes.Contains(node));
 
     public bool Allows(NodeId node) => !IsBound || Nodes.Contains(node);
 

@@ -8,7 +8,12 @@ public static class VolumeProblems
     /// <summary>Returns the reason why a slot cannot use its data, or empty.</summary>
     public static string Of(StoreView view, VolumeClaim claim)
     {
-        if (ClaimedVolume.Find(view, claim.NodeId, claim.Key.Volume) is not { } volume || !Exists(view, volume))
+        if (ClaimedVolume.Find(view, claim.NodeId, claim.Key.Volume) is not { } volume)
+        {
+            return "";
+        }
+
+        if (!Exists(view, volume) && !HasSubstituteForRemovedNode(view, volume))
         {
             return "";
         }
@@ -74,6 +79,18 @@ public static class VolumeProblems
             + $"if a node will not reconnect, remove it with 'cluster node rm {names[0]}'";
     }
 
+    /// <summary>Without a substitute, the task says that it waits for the machine, or for a failover.</summary>
+    private static bool HasSubstituteForRemovedNode(StoreView view, ClaimedVolume volume) =>
+        !view.GetNode(volume.NodeId).IsMember()
+        && volume.Record is not ({ IsGuarded: true } or { Move: not null })
+        && view.Nodes.Any(node => node.IsMember() && CanBeAdopted(view, volume, node));
+
+    /// <summary>The volume of another slot is no candidate.</summary>
+    private static bool CanBeAdopted(StoreView view, ClaimedVolume volume, NodeRecord node) =>
+        node.LiveVolume(volume.Name) is { } live
+        && !StaleVolumes.IsUsedByOthers(view, volume, live)
+        && (node.Id == volume.NodeId || ClaimedVolume.Find(view, node.Id, volume.Name) is null);
+
     private static IEnumerable<string> RemediesFor(StoreView view, ClaimedVolume volume)
     {
         if (volume is { IsUnconfirmed: false, Record: { IsGuarded: true, IsLeased: true } })
@@ -94,13 +111,7 @@ public static class VolumeProblems
                 + "from 'cluster volume snapshot ls --all'";
         }
 
-        // The volume of another slot is no candidate.
-        IEnumerable<NodeRecord> withNamesake = members.Where(node =>
-            node.LiveVolume(volume.Name) is { } live
-            && !StaleVolumes.IsUsedByOthers(view, volume, live)
-            && (node.Id == volume.NodeId || ClaimedVolume.Find(view, node.Id, volume.Name) is null)
-        );
-        foreach (NodeRecord node in withNamesake.Take(MaxShownNodes))
+        foreach (NodeRecord node in members.Where(node => CanBeAdopted(view, volume, node)).Take(MaxShownNodes))
         {
             yield return $"'cluster volume adopt --node {node.Name} {volume.Name}' uses the volume on {node.Name}";
         }

@@ -129,7 +129,7 @@ public sealed class VolumeIdentityTests
         _scene.Remove(_scene.A);
 
         Assert.Equal(_scene.A, _scene.Claim.NodeId);
-        Assert.Contains("a was removed from the cluster", _scene.WhyWaiting(), StringComparison.Ordinal);
+        Assert.Contains("'cluster volume adopt --node b data'", _scene.WhyWaiting(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -238,7 +238,8 @@ internal sealed class ClusterRestore(
         if (BackupSchedule.FindJob(services) is { } job)
         {
             await context.Output.WriteLineAsync(
-                $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}."
+                $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}. Make one now with 'cluster backup "
+                    + "run': the restored state was saved during a run, so until then that run counts as failed."
             );
         }
 

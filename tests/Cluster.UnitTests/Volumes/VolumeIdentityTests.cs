@@ -247,14 +247,17 @@ public sealed class VolumeIdentityTests
             tx.Put(_scene.Record with { Phase = VolumePhase.Returning, LostAt = tx.Now });
             tx.Put(new VolumeClaim(new("db", 1, "plain"), _scene.A, tx.Now, "a"));
             ServiceRecord service = tx.GetService(_scene.Db)!;
-            Assert.True(ServiceCommands.Update(tx, _scene.Db, service.Meta.Version, WithVolumes(service.Spec, "data", "plain")).IsOk);
+            Assert.True(
+                ServiceCommands
+                    .Update(tx, _scene.Db, service.Meta.Version, WithVolumes(service.Spec, "data", "plain"))
+                    .IsOk
+            );
         });
         _scene.Settle();
 
         Assert.Equal(VolumePhase.Returning, _scene.Record.Phase);
-        Assert.Contains(
-            _scene.Control.CurrentOf(_scene.Db),
-            static task => task.Status.Error.Contains("--release-volumes db", StringComparison.Ordinal)
+        Assert.Contains(_scene.Control.CurrentOf(_scene.Db), static task =>
+            task.Status.Error.Contains("--release-volumes db", StringComparison.Ordinal)
         );
     }
 

@@ -40,7 +40,7 @@ internal sealed class VolumeRestores(
         }
 
         CredentialSecrets secrets = new(daemon);
-        ConcurrentQueue<string> errors = [];
+        ConcurrentQueue<(string Volume, string Cause)> errors = [];
         await secrets.RemoveLabelledAsync(BackupLabels.Restore, ct);
         try
         {
@@ -57,7 +57,7 @@ internal sealed class VolumeRestores(
                     }
                     catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
                     {
-                        errors.Enqueue($"volume {placement.Volume.Name} was not restored on {placement.Node}: {error}");
+                        errors.Enqueue(($"{placement.Volume.Name} on {placement.Node}", error));
                     }
                 }
             );
@@ -69,7 +69,14 @@ internal sealed class VolumeRestores(
 
         if (!errors.IsEmpty)
         {
-            throw new CliException($"{string.Join("; ", errors)}; --skip-volume goes on without a volume");
+            // A cause that all volumes share, such as a stopped daemon, is no reason to skip one.
+            IGrouping<string, string>[] causes = [.. errors.GroupBy(static one => one.Cause, static one => one.Volume)];
+            bool isGeneral = causes.Length == 1 && errors.Count == wanted.Length && wanted.Length > 1;
+            IEnumerable<string> parts = causes.Select(static cause =>
+                $"volume {string.Join(" and ", cause)} was not restored: {cause.Key}"
+            );
+            string advice = isGeneral ? "" : "; --skip-volume continues without a volume";
+            throw new CliException(string.Join("; ", parts) + advice);
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed class ScriptSandbox : IDisposable
             start.Environment[variable[0]] = Relocate(variable[1]);
         }
 
-        start.Environment["TMPDIR"] = Directory.CreateDirectory(PathOf($"tmp-{Guid.NewGuid()}")).FullName;
+        start.Environment["TMPDIR"] = Directory.CreateDirectory(PathOf($"tmp-{Path.GetRandomFileName()}")).FullName;
         start.Environment["RESTIC_CACHE_DIR"] = PathOf("cache");
         start.Environment["PATH"] = $"{PathOf("bin")}:{start.Environment["PATH"]}";
         using Process shell = Process.Start(start)!;

@@ -106,7 +106,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster node leave --force
         for volume in archive notes rows; do cluster volume rm $volume; done
         mount -t tmpfs -o size=2m,mode=700 tmpfs "$volumes"
-        fails 'volume rows was not restored.*\(space\|free\)' "${restore[@]}" --password-file password --no-backups
+        fails 'volume rows on .* was not restored.*\(space\|free\)' "${restore[@]}" --password-file password --no-backups
         [[ $(cluster volume ls -q) != *rows* ]]
         mount -o remount,size=16g "$volumes"
         "${restore[@]}" --password-file password --no-backups

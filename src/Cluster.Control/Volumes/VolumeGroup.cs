@@ -39,8 +39,12 @@ internal sealed class VolumeGroup(NodeId home)
             VolumeGroup? group = null;
             foreach (string name in NamesOf(view, service, task.Template, task.Slot))
             {
+                // A restored state can have a task on a node that its data has left since.
+                bool isClaimedElsewhere =
+                    view.GetVolumeClaim(new(service.Spec.Name, task.Slot, name)) is { NodeId.IsNone: false } claim && claim.NodeId != id;
+
                 // A volume that the task has yet to create counts only if it must be created for copies.
-                if (groups.ContainsKey(name) || (task.IsCurrent() && !IsPassing(view, id, name)
+                if (groups.ContainsKey(name) || (task.IsCurrent() && !isClaimedElsewhere && !IsPassing(view, id, name)
                     && (node.Volumes.Contains(name)
                         || PolicyOf(view, service, task.Slot, name).Or(DefaultOf(view)).Copies > 1)))
                     group = Use(WorkQueue.SlotOf(task), name) ?? group;

@@ -54,6 +54,22 @@ public sealed class VolumeRecoveryTests
     }
 
     [Fact]
+    public void Creates_no_volume_for_a_task_of_the_backup_whose_data_has_left()
+    {
+        _scene.Control.Change(static tx =>
+            tx.Put(tx.Cluster! with { Spec = new() { VolumeCopies = new(2, default) } })
+        );
+        _scene.Settle();
+        _scene.Recover();
+
+        _scene.Report(_scene.A);
+        _scene.Report(_scene.C);
+        _scene.Report(_scene.B, Live(Newer));
+
+        Assert.Equal(_scene.B, _scene.Record.NodeId);
+    }
+
+    [Fact]
     public void Does_not_start_on_a_primary_that_is_older_than_a_replica()
     {
         _scene.Replicate();

@@ -8,6 +8,9 @@ namespace Cluster.LabTests.Leftovers;
 /// <summary>Devices, overlay networks and rules that a host has for tasks.</summary>
 internal static partial class NetworkSearch
 {
+    /// <summary>libnftables is not thread-safe: two listings at once can abort the process.</summary>
+    private static readonly Lock NftablesTurn = new();
+
     public static async Task<IReadOnlyList<string>> FindAsync(LabHost host)
     {
         (IReadOnlyList<Link> links, string rules) = await new NamespaceStore("/run/netns").RunAsync(host.FullName, () => (Links(), Rules()));
@@ -46,9 +49,12 @@ internal static partial class NetworkSearch
 
     private static string Rules()
     {
-        (bool isDone, string output, string errors) =
-            Cluster.Network.Interop.RunNftables("list ruleset", Cluster.Network.Interop.NftablesJson);
-        return isDone ? output : throw new IOException($"nftables does not list its rules: {errors}");
+        lock (NftablesTurn)
+        {
+            (bool isDone, string output, string errors) =
+                Cluster.Network.Interop.RunNftables("list ruleset", Cluster.Network.Interop.NftablesJson);
+            return isDone ? output : throw new IOException($"nftables does not list its rules: {errors}");
+        }
     }
 
     /// <summary>lo, the cable and the tunnels.</summary>

@@ -23,6 +23,9 @@ public static class BackupScripts
     public const string SshKeyFile = "ssh-key";
     public const string HostKeyFile = "ssh-host-key";
 
+    /// <summary>The file in the temporary directory to which ssh logs.</summary>
+    public const string SshErrorsFile = "ssh-errors";
+
     /// <summary>The name under which ssh looks up the pinned keys of the server.</summary>
     public const string HostKeyAlias = "repository";
 
@@ -59,7 +62,14 @@ public static class BackupScripts
         note() { echo "{{NotePrefix}}$*" >&2; }
         fail() { echo "$*" >&2; exit 1; }
         said() { case $(cat "$tmp/errors") in *"$1"*) return 0; esac; return 1; }
-        give_up() { cat "$tmp/errors" >&2; exit 1; }
+        give_up() {
+            cat "$tmp/errors" >&2
+            if [ -s "$tmp/{{SshErrorsFile}}" ]; then
+                while read -r line; do last=$line; done <"$tmp/{{SshErrorsFile}}"
+                echo "$last" >&2
+            fi
+            exit 1
+        }
 
         attempt() {
             restic ${{{SftpVariable}}:+-o "sftp.command=${{SftpVariable}}"} "$@" 2>"$tmp/errors" &

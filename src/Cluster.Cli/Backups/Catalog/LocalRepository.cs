@@ -245,6 +245,12 @@ internal sealed class LocalRepository : IDisposable
             return;
         }
 
+        string sshLog = Path.Combine(_directory, BackupScripts.SshErrorsFile);
+        if (File.Exists(sshLog) && File.ReadAllLines(sshLog) is [.., var reason])
+        {
+            error = $"{error} ({reason.Trim()})";
+        }
+
         throw new CliException(
             error.Contains("wrong password", StringComparison.Ordinal)
                 ? $"wrong password for the repository {_address}"

@@ -93,7 +93,8 @@ echo precious >"$(cluster volume inspect --format '{{.Mountpoint}}' kept)/row"
 said=$(apt purge cluster)
 [[ -z $(processes) ]] || fail "still runs after purging: $(processes)"
 [[ $said == *'stay in /var/lib/cluster/volumes'* ]] || fail "purging does not say where volumes are: $said"
-[[ $(find /var/lib/cluster -type f) == /var/lib/cluster/volumes/kept/row ]] || fail "purging left other things than volumes, or not these"
+left=$(find /var/lib/cluster -type f -printf '%P\n' | LC_ALL=C sort | paste -sd ' ')
+[[ $left == 'volumes/.identity-kept volumes/kept/row' ]] || fail "purging left other things than the volume and its id: $left"
 
 apt install ./cluster.deb
 start

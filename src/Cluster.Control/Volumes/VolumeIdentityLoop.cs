@@ -12,7 +12,14 @@ internal sealed class VolumeIdentityLoop : IControlLoop
     /// <summary>The nodes with missing, unconfirmed or stale data. Any node's report may resolve that.</summary>
     private readonly SortedSet<NodeId> _unsettled = [];
 
-    public void Reset() => _unsettled.Clear();
+    /// <summary>The claims with a new node. Their slots may have tasks that have yet to start on other nodes.</summary>
+    private readonly SortedSet<VolumeClaimKey> _placed = [];
+
+    public void Reset()
+    {
+        _unsettled.Clear();
+        _placed.Clear();
+    }
 
     public void OnEvent(Change change, WorkQueue queue)
     {
@@ -24,6 +31,11 @@ internal sealed class VolumeIdentityLoop : IControlLoop
             case VolumeClaim claim:
                 queue.Nodes.Add(claim.NodeId);
                 queue.Nodes.Add((change.Before as VolumeClaim ?? claim).NodeId);
+                if ((change.Before as VolumeClaim)?.NodeId != claim.NodeId)
+                {
+                    _placed.Add(claim.Key);
+                }
+
                 break;
             case VolumeRecord volume:
                 queue.Nodes.Add(volume.NodeId);
@@ -38,6 +50,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
+        QueueNodesOfPlacedSlots(transaction, queue);
         if (!ClaimedVolume.AreIdentified(transaction))
         {
             queue.Nodes.Clear();
@@ -59,6 +72,19 @@ internal sealed class VolumeIdentityLoop : IControlLoop
         {
             MoreWork = !queue.IsEmpty,
         };
+    }
+
+    private void QueueNodesOfPlacedSlots(StoreView view, WorkQueue queue)
+    {
+        foreach (VolumeClaimKey key in _placed)
+        {
+            if (view.FindServiceByName(key.Service) is { } service)
+            {
+                queue.Nodes.UnionWith(view.TasksOfSlot(service.Id, key.Slot).Select(static task => task.NodeId));
+            }
+        }
+
+        _placed.Clear();
     }
 
     private static bool ChangesData(NodeRecord? before, NodeRecord? after)

@@ -122,7 +122,7 @@ public static class BackupScripts
             if [ -n "$child" ] && kill -INT "$child"; then
                 (sleep 5 && kill -KILL "$child") >/dev/null 2>&1 &
                 wait "$child" || true
-                kill $! 2>/dev/null || true
+                kill -KILL $! 2>/dev/null || true
                 cat "$tmp/errors" >&2
             fi
             fail "$(cat "$tmp/reason" 2>/dev/null || echo interrupted)"
@@ -161,8 +161,9 @@ public static class BackupScripts
             command -v ssh >/dev/null || fail 'SFTP needs ssh on the node (Debian: apt-get install openssh-client)'
         fi
 
+        # A subshell loses a TERM that arrives before it has reset its traps.
         trap stop TERM INT
-        trap 'kill "$watcher" 2>/dev/null || true' EXIT
+        trap 'kill -KILL "$watcher" 2>/dev/null || true' EXIT
         supervise >/dev/null &
         watcher=$!
 

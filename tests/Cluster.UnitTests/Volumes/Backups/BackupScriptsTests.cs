@@ -43,6 +43,20 @@ public sealed class BackupScriptsTests : IDisposable
         Assert.Contains("no backup is deleted", result.Errors, StringComparison.Ordinal);
     }
 
+    /// <summary>A watcher that survives keeps the output open. Ignoring TERM stands for a signal that it loses.</summary>
+    [Fact]
+    public async Task Ends_its_watcher_even_if_that_misses_TERM()
+    {
+        const string Script = """
+            kill -KILL "$watcher"
+            (trap '' TERM; : >"$tmp/ready"; exec sleep 3600) &
+            watcher=$!
+            until [ -e "$tmp/ready" ]; do sleep 0.01; done
+            echo done
+            """;
+        Assert.Equal("done\n", (await _sandbox.RunAsync(Script)).OrFail());
+    }
+
     [Fact]
     public async Task Interrupts_restic_at_the_timeout()
     {

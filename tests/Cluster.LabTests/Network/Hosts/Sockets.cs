@@ -21,7 +21,7 @@ internal static class Sockets
         socket.Bind(new IPEndPoint(at ?? IPAddress.Any, port));
         if (type != SocketType.Dgram) socket.Listen();
         _ = type == SocketType.Dgram ? ReceiveAsync(socket, name) : AcceptAsync(socket, name); // ends with the socket
-        return socket;
+        return type == SocketType.Stream ? new Listener(socket) : socket;
     }
 
     /// <summary>Whether it is refused, or nobody answers within a second.</summary>

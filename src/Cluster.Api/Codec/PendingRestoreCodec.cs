@@ -10,6 +10,7 @@ public static class PendingRestoreCodec
         {
             Backup = model.Backup,
             HasData = model.HasData,
+            CompletedAtTicks = model.CompletedAt.Ticks,
             Successors = { model.Successors.Items },
             Volumes = { model.Volumes.Items },
         };
@@ -18,6 +19,7 @@ public static class PendingRestoreCodec
         new(proto.Backup)
         {
             HasData = proto.HasData,
+            CompletedAt = FieldReader.Time(proto.CompletedAtTicks, "completed_at_ticks"),
             Successors = FieldReader.Map(proto.Successors),
             Volumes = FieldReader.Map(proto.Volumes),
         };

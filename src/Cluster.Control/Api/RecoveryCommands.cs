@@ -1,4 +1,5 @@
 using Cluster.Control.Allocator;
+using Cluster.Control.Backups;
 using Cluster.Control.Volumes;
 
 namespace Cluster.Control.Api;
@@ -14,6 +15,7 @@ public static class RecoveryCommands
     /// </summary>
     public static void KeepOneManager(WorkingTransaction transaction, NodeRecord survivor)
     {
+        RestoredRun.Complete(transaction);
         foreach (NodeRecord node in transaction.Nodes.ToList())
         {
             if (node.Id != survivor.Id && (node.Manager is not null || node.Spec.Role == NodeRole.Manager))

@@ -53,6 +53,10 @@ internal static class JobHistory
             : status;
     }
 
+    /// <summary>Returns the status with a run that is known to have completed at an earlier time.</summary>
+    public static JobStatus Complete(JobStatus status, JobRun run, ClusterTime endedAt, int succeeded) =>
+        Put(status, run with { State = JobRunState.Completed, EndedAt = endedAt > run.StartedAt ? endedAt : run.StartedAt, Succeeded = succeeded });
+
     private static JobRun End(WorkingTransaction transaction, ServiceRecord service, JobRun run, IReadOnlyList<TaskRecord> taken)
     {
         TaskRecord[] tasks = [.. taken.Where(task => JobRuns.IsOfPresent(service, task))];

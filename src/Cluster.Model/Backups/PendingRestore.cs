@@ -1,4 +1,5 @@
 using Cluster.Model.Specs;
+using Cluster.Model.Time;
 
 namespace Cluster.Model.Backups;
 
@@ -10,6 +11,9 @@ namespace Cluster.Model.Backups;
 /// <param name="Backup">The id of the backup.</param>
 public sealed record PendingRestore(string Backup)
 {
+    /// <summary>When the run that made the backup completed. None if it failed.</summary>
+    public ClusterTime CompletedAt { get; init; }
+
     /// <summary>Whether the volumes are back, so that only backup jobs still wait.</summary>
     public bool HasData { get; init; }
 

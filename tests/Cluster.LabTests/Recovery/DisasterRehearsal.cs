@@ -183,6 +183,7 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
 
         Assert.Equal(rows, await FetchRowsAsync(lab, "w1", ct));
         Assert.Equal("w1\nw2", await TypeAsync(lab, "w1", "cluster node ls --format '{{.Hostname}}' | sort", ct));
+        Assert.Matches("Last run: .*: completed", await TypeAsync(lab, "w1", "cluster backup status", ct));
     }
 
     private async Task StartRepositoryAsync(Lab lab, CancellationToken ct)

@@ -50,7 +50,7 @@ internal sealed class ClusterRestore(
 
             if (begun is null)
             {
-                await using MemoryStream content = new(source.State.WithRestore(new PendingRestore(source.Backup.Id)));
+                await using MemoryStream content = new(source.State.WithRestore(source.NewRestore()));
                 await StateUpload.SendAsync(daemon, options.Node, content, context.Output, ct);
             }
 
@@ -99,7 +99,7 @@ internal sealed class ClusterRestore(
             IReadOnlyList<ServiceRecord> services = begun is null
                 ? source.State.Services
                 : await _cluster.ListServicesAsync(ct);
-            RestorePlan plan = Plan(source, nodes, begun ?? new PendingRestore(source.Backup.Id), services);
+            RestorePlan plan = Plan(source, nodes, begun ?? source.NewRestore(), services);
             VolumeNode here = await VolumeNode.HereAsync(daemon, new ListNodeVolumesRequest(), ct);
             foreach ((SavedVolume volume, string node) in plan.Volumes)
             {
@@ -238,8 +238,7 @@ internal sealed class ClusterRestore(
         if (BackupSchedule.FindJob(services) is { } job)
         {
             await context.Output.WriteLineAsync(
-                $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}. Make one now with 'cluster backup "
-                    + "run': the restored state was saved during a run, so until then that run counts as failed."
+                $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}."
             );
         }
 

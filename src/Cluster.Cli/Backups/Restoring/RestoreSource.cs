@@ -1,5 +1,7 @@
 using Cluster.Cli.Backups.Catalog;
 using Cluster.Cli.Volumes.Backups;
+using Cluster.Model.Backups;
+using Cluster.Model.Time;
 
 namespace Cluster.Cli.Backups.Restoring;
 
@@ -38,6 +40,10 @@ internal sealed record RestoreSource(ClusterBackup Backup, SavedState State, Bac
         return options.IsStateOnly ? source : source with { Volumes = source.FindVolumes(options) };
     }
 
+    /// <summary>Returns the progress of a restore that has yet to do anything.</summary>
+    public PendingRestore NewRestore() =>
+        new(Backup.Id) { CompletedAt = Backup.IsComplete ? ClusterTime.FromUtc(Backup.Record!.TakenAt) : default };
+
     public VolumeBackup SnapshotOf(SavedVolume volume) => Catalog.Snapshots.First(one => one.Id == volume.Snapshot);
 
     private void Check(RestoreOptions options)
@@ -70,7 +76,7 @@ internal sealed record RestoreSource(ClusterBackup Backup, SavedState State, Bac
             VolumeBackup snapshot = Catalog.FindSnapshot(Backup, volume)
                 ?? throw new CliException(
                     $"the repository has no backup of volume {volume.Name} of {volume.Node}: choose another backup, "
-                        + $"or go on without it with --skip-volume {volume.Name}"
+                        + $"or continue without it with --skip-volume {volume.Name}"
                 );
             volumes.Add(volume with { Snapshot = snapshot.Id });
         }

@@ -22,7 +22,7 @@ public sealed class RestoreHoldTests
     {
         Scene.AddNode();
         _old.AddService("web", null, 2);
-        PendingRestore restore = new("abc") { Volumes = Labels.Empty.With("snapshot", "w1") };
+        PendingRestore restore = new("abc") { CompletedAt = Scene.Now, Volumes = Labels.Empty.With("snapshot", "w1") };
 
         using MemoryStream content = new(_old.Save().WithRestore(restore));
         StoreSnapshot state = StateReader.Read(content, CancellationToken.None);

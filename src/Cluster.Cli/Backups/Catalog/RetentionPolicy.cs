@@ -48,6 +48,10 @@ internal sealed record RetentionPolicy(ImmutableDictionary<string, int> Counts)
         return kept;
     }
 
+    /// <summary>Returns the options of <c>restic forget</c>, which suit backups that are one snapshot each.</summary>
+    public string[] ToResticOptions() =>
+        [.. Periods.Where(Counts.ContainsKey).Select(period => $"--keep-{period}={Counts[period]}")];
+
     public override string ToString() =>
         string.Join(',', Periods.Where(Counts.ContainsKey).Select(period => $"{period}={Counts[period]}"));
 

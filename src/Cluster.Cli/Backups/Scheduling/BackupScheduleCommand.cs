@@ -23,11 +23,10 @@ internal sealed class BackupScheduleCommand : CliCommand
     private const string PasswordCharacters = "abcdefghijkmnpqrstuvwxyz23456789";
     private const int PasswordLength = 32;
 
-    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
-
     private readonly Option<string> _address;
-    private readonly Option<string> _timeout;
-    private readonly Dictionary<string, Option<string>> _keep = [];
+    private readonly BackupRunFlags _run = new(
+        $"Any --keep flag replaces all rules (default: {RetentionPolicy.Default})"
+    );
     private readonly CredentialFlags _credentials = new();
     private readonly ScheduleFlags _schedule = new(isUpdate: false);
 
@@ -44,28 +43,16 @@ internal sealed class BackupScheduleCommand : CliCommand
             "--to",
             "Repository: s3:https://SERVER/BUCKET, sftp:USER@SERVER:/PATH, or a /DIRECTORY that all nodes share"
         );
-        foreach (Option option in _credentials.Options.Concat(_schedule.Options))
+        foreach (Option option in _credentials.Options.Concat(_schedule.Options).Concat(_run.Options))
         {
             Add(option);
         }
-
-        foreach (string period in RetentionPolicy.Periods)
-        {
-            string description =
-                period == "last"
-                    ? "Number of most recent backups to keep. Any --keep flag replaces all rules "
-                        + $"(default: {RetentionPolicy.Default})"
-                    : $"Number of {period} backups to keep";
-            _keep[period] = Text($"--keep-{period}", description);
-        }
-
-        _timeout = Text("--timeout", "Time after which a run fails, or 0 for no limit (default: 12h)");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        RetentionPolicy? keep = ReadKeep(flags);
-        TimeSpan? timeout = ReadTimeout(flags);
+        RetentionPolicy? keep = _run.ReadKeep(flags);
+        TimeSpan? timeout = _run.ReadTimeout(flags);
         SavedState state = await SavedState.ReadAsync(daemon, ct);
         if (state.FeatureLevel < FeatureLevels.Third)
         {
@@ -165,40 +152,6 @@ internal sealed class BackupScheduleCommand : CliCommand
             ct
         );
         return password;
-    }
-
-    private RetentionPolicy? ReadKeep(ParseResult flags)
-    {
-        List<string> rules = [];
-        foreach ((string period, Option<string> option) in _keep)
-        {
-            if (flags.GetValue(option) is not { } text)
-            {
-                continue;
-            }
-
-            if (!int.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out int count) || count < 1)
-            {
-                throw new CliException($"{option.Name} {text}: must be a number, at least 1");
-            }
-
-            rules.Add($"{period}={count}");
-        }
-
-        return rules.Count > 0 ? RetentionPolicy.Parse(string.Join(',', rules)) : null;
-    }
-
-    private TimeSpan? ReadTimeout(ParseResult flags)
-    {
-        if (flags.GetValue(_timeout) is not { } text)
-        {
-            return null;
-        }
-
-        TimeSpan timeout = GoDuration.Parse(text).OrFail(_timeout.Name);
-        return timeout >= TimeSpan.Zero && timeout <= MaxTimeout
-            ? timeout
-            : throw new CliException($"{_timeout.Name} {text}: must be between 0 and {GoDuration.Format(MaxTimeout)}");
     }
 
     /// <param name="job">The stored job.</param>

@@ -1,8 +1,6 @@
-using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Services;
 using Cluster.Cli.Services.Flags;
-using Cluster.Model;
 using Cluster.Model.Validation;
 using Cluster.Model.Volumes;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
@@ -12,12 +10,9 @@ namespace Cluster.Cli.Volumes.Backups;
 /// <summary><c>volume backup create</c>: backs up a volume once, or creates a job that does so on a schedule.</summary>
 internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
 {
-    private static readonly string[] Periods = ["last", "hourly", "daily", "weekly", "monthly", "yearly"];
-
     private readonly Argument<string> _volume;
     private readonly Option<string> _name;
-    private readonly Option<string> _timeout;
-    private readonly Option<string>[] _keep;
+    private readonly BackupRunFlags _run = new("With any --keep flag, backups that match none of them are deleted");
     private readonly ScheduleFlags _schedule = new(isUpdate: false);
 
     public VolumeBackupCreateCommand(CliContext context)
@@ -31,13 +26,10 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
     {
         _volume = One("VOLUME", "Volume name");
         _name = Text("--name", "Name of the scheduled job (default: backup-VOLUME)");
-        _timeout = Text("--timeout", "Time after which a backup fails, such as 30m; 0 for no limit (default: 12h)");
-        foreach (Option option in _schedule.Options)
+        foreach (Option option in _schedule.Options.Concat(_run.Options))
         {
             Add(option);
         }
-
-        _keep = [.. Periods.Select(period => Text($"--keep-{period}", DescribeKeep(period)))];
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -45,11 +37,8 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
         string volume = flags.GetRequiredValue(_volume);
         BackupSettings settings = new()
         {
-            Keep =
-            [
-                .. _keep.Where(option => flags.GetValue(option) is not null).Select(option => KeepOf(flags, option)),
-            ],
-            Timeout = TimeoutOf(flags.GetValue(_timeout)),
+            Keep = _run.ReadKeep(flags)?.ToResticOptions() ?? [],
+            Timeout = _run.ReadTimeout(flags) ?? BackupJobs.DefaultTimeout,
         };
         BackupRepository repository = await ReadRepositoryAsync(flags, daemon, volume, ct);
         string name = flags.GetValue(_name) ?? NameOf(volume);
@@ -99,33 +88,8 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
         }
     }
 
-    private static string DescribeKeep(string period) =>
-        period == "last"
-            ? "Number of most recent backups to keep. With any --keep flag, backups that match none of them are deleted"
-            : $"Number of {period} backups to keep";
-
     private static string NameOf(string volume) =>
         HumanText.Shorten($"backup-{volume.Replace('.', '-')}", SpecLimits.MaxName).TrimEnd('\u2026', '-', '_');
-
-    private static string KeepOf(ParseResult flags, Option<string> option)
-    {
-        string? text = flags.GetValue(option);
-        bool isValid = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0;
-        return isValid ? $"{option.Name}={text}" : throw new CliException($"{option.Name} {text}: must be at least 1");
-    }
-
-    private static TimeSpan TimeoutOf(string? text)
-    {
-        if (text is null)
-        {
-            return BackupJobs.DefaultTimeout;
-        }
-
-        Result<TimeSpan> timeout = GoDuration.Parse(text);
-        return timeout.IsOk && timeout.Value >= TimeSpan.Zero
-            ? timeout.Value
-            : throw new CliException($"--timeout {text}: must be a duration such as 30m or 6h, or 0 for no limit");
-    }
 
     private async Task WarnOfFullCopiesAsync(VolumeNode node, string volume)
     {

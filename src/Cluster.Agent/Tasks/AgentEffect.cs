@@ -48,7 +48,7 @@ public abstract record AgentEffect
     /// <summary>Replaces the tasks that the watchdog knows. Later effects wait until it does.</summary>
     public sealed record GuardTasks(IReadOnlyList<GuardedTask> Tasks) : AgentEffect;
 
-    /// <summary>The shutdown may go on. Has a result for each replicated volume whose primary is this node.</summary>
+    /// <summary>The shutdown may continue. Has a result for each replicated volume whose primary is this node.</summary>
     public sealed record FinalSyncEnded(IReadOnlyList<FinalSyncResult> Results) : AgentEffect;
 
     public sealed record Send(long Session, AgentMessage Message) : AgentEffect;

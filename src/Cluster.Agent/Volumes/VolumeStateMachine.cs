@@ -105,7 +105,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private string Problem =>
         VolumeProblems.Find(new(Assignment.Name, Assignment.Identity), _listing is { Exists: true } ? _listing.Identity : null) ?? "";
 
-    /// <summary>A move cannot go on without the data. A replicated volume that is in use fails over instead.</summary>
+    /// <summary>A move cannot continue without the data. A replicated volume that is in use fails over instead.</summary>
     private bool IsStuck => IsMissing && (Assignment.Duty is VolumeDuty.Seal or VolumeDuty.Prepare
         || (Assignment.Duty == VolumeDuty.Write && Assignment.Every == TimeSpan.Zero));
 

@@ -257,10 +257,6 @@ internal abstract class VolumeCommand : CliCommand
     protected Argument<string?> Optional(string name, string description) =>
         Added(new Argument<string?>(name) { Description = description, Arity = ArgumentArity.ZeroOrOne });
 
-    /// <summary>Makes a name for a snapshot from the time in UTC.</summary>
-    protected string Stamp() =>
-        Context.Time.GetUtcNow().ToString("yyyyMMdd-HHmmss", System.Globalization.CultureInfo.InvariantCulture);
-
     /// <summary>Returns null if the name does not mean a volume of a CSI driver.</summary>
     protected Task<Model.Csi.CsiVolume?> FindCsiAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct) =>
         CsiVolumeLists.FindAsync(daemon, name, flags.GetValue(NodeFlag), ct);

@@ -22,7 +22,8 @@ internal sealed class SnapshotCreateCommand : VolumeCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        (string volume, string name) = (flags.GetRequiredValue(_volume), flags.GetValue(_name) ?? Stamp());
+        string volume = flags.GetRequiredValue(_volume);
+        string name = flags.GetValue(_name) ?? VolumeSnapshotNames.Dated(Context.Time.GetUtcNow());
         if (await FindCsiAsync(flags, daemon, volume, ct) is { } csi)
         {
             await new CsiVolumeActions(daemon).CreateSnapshotAsync(csi, name, flags.GetValue(_options) ?? [], ct);
@@ -150,7 +151,7 @@ internal sealed class VolumeRestoreCommand : VolumeCommand
         VolumeRequest request = new() { Action = VolumeAction.Restore, Volume = volume, Snapshot = snapshot };
         if (flags.GetValue(_to) is { } target)
             request.NewVolume = target.Length > 0 ? target : throw new CliException("--to is empty");
-        else if (node.Find(volume) is not null) request.KeepAs = $"before-restore-{Stamp()}";
+        else if (node.Find(volume) is not null) request.KeepAs = VolumeSnapshotNames.BeforeRestore(Context.Time.GetUtcNow());
 
         // A second volume of one name would let a service start on either.
         string created = flags.GetValue(_to) ?? volume;

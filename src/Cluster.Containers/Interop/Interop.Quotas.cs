@@ -66,8 +66,8 @@ internal static partial class Interop
             Kind = projectQuota,
             Fields = softAndHardLimits,
             Project = project,
-            MostBlocks = bytes / QuotaBlockBytes,
-            MostFiles = files,
+            MaxBlocks = bytes / QuotaBlockBytes,
+            MaxFiles = files,
         };
         if (!ControlQuota(directory, SetProjectLimits, project, ref quota))
         {
@@ -124,10 +124,10 @@ internal static partial class Interop
         public uint Project;
 
         [FieldOffset(8)]
-        public long MostBlocks;
+        public long MaxBlocks;
 
         [FieldOffset(24)]
-        public long MostFiles;
+        public long MaxFiles;
 
         [FieldOffset(40)]
         public long UsedBlocks;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Scheduler;
 
@@ -346,8 +345,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
 
     private string NameOf(NodeId node) => VolumeTexts.NameOf(view, node);
 
-    private string Dated(string word) =>
-        string.Create(CultureInfo.InvariantCulture, $"{word}-{context.Now.ToUtc():yyyyMMdd-HHmmss}");
+    private string Dated(string reason) => VolumeSnapshotNames.Dated(reason, context.Now.ToUtc());
 
     /// <summary>Changes all volumes of the group, and creates the records that they lack.</summary>
     private void Change(Func<VolumeRecord, VolumeRecord> change)

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Cluster.Control.Volumes;
 
 /// <summary>
@@ -46,10 +44,7 @@ internal static class StaleVolumes
         VolumeRecord record = VolumeGroup
             .Of(transaction, original.NodeId, original.Name)
             .RecordOf(transaction, original.Name);
-        string snapshot = string.Create(
-            CultureInfo.InvariantCulture,
-            $"lost-{transaction.Now.ToUtc():yyyyMMdd-HHmmss}"
-        );
+        string snapshot = VolumeSnapshotNames.Dated("lost", transaction.Now.ToUtc());
 
         // The last failover has promised a snapshot on a machine that was removed since.
         if (record.Loss is { IsKept: false, Snapshot.Length: > 0 } loss && !transaction.GetNode(loss.NodeId).IsMember())

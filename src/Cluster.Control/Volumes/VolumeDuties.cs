@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Cluster.Control.Volumes;
 
 /// <summary>Derives from a volume's record what each node must do.</summary>
@@ -17,8 +15,7 @@ internal static class VolumeDuties
             Every = volume.HasCopies ? volume.Policy.Every : TimeSpan.Zero,
             IsMoving = TakesPartInMove(volume, node),
         };
-        string replaced =
-            string.Create(CultureInfo.InvariantCulture, $"replaced-{volume.Since.ToUtc():yyyyMMdd-HHmmss}");
+        string replaced = VolumeSnapshotNames.Dated("replaced", volume.Since.ToUtc());
         if (node == volume.NodeId && !volume.IsDeleted)
         {
             return duty with

@@ -52,7 +52,7 @@ internal static class VolumeRelease
         // Claims on data that is lost would keep the new volume off the node.
         bool isLost = IsLostOnItsNode(transaction, volume);
         VolumeClaim[] others = [.. volume.Claims.Where(claim => claim.Key != released)];
-        if (!isLost && !others.All(claim => VolumeTargets.IsBackup(transaction.FindServiceByName(claim.Key.Service)))) return;
+        if (!isLost && !others.All(claim => VolumeTargets.IsVolumeBackup(transaction.FindServiceByName(claim.Key.Service)))) return;
         foreach (VolumeClaim claim in others) transaction.Put(VolumeClaims.Released(transaction, claim, transaction.Now));
 
         // Without the record its replicas stay as they are, and the new volume gets its own.

@@ -137,7 +137,7 @@ internal sealed class VolumeTargets
         if (home.Spec.Availability == NodeAvailability.Drain)
         {
             bool hasData = group.Records(view).Any(static volume => volume.HasCopies || volume.KeepsTasks)
-                || (group.Slots.Any(slot => !IsBackup(view.GetService(slot.ServiceId))) && IsClaimed());
+                || (group.Slots.Any(slot => !IsVolumeBackup(view.GetService(slot.ServiceId))) && IsClaimed());
             return hasData ? $"{home.Name} is drained" : null;
         }
 
@@ -151,9 +151,9 @@ internal sealed class VolumeTargets
 
     /// <summary>Returns the services that have a say in where the volumes are. Backup jobs have none.</summary>
     private static IEnumerable<ServiceRecord> UsersOf(StoreView view, VolumeGroup group) =>
-        group.Services(view).Where(static service => !IsBackup(service));
+        group.Services(view).Where(static service => !IsVolumeBackup(service));
 
-    public static bool IsBackup(ServiceRecord? service) => service is { Spec.Mode: ServiceMode.ReplicatedJob }
+    public static bool IsVolumeBackup(ServiceRecord? service) => service is { Spec.Mode: ServiceMode.ReplicatedJob }
         && service.Spec.Labels.Get(VolumeSnapshotNames.BackupLabel) is not null;
 
     /// <summary>Counts the service's tasks on a node, and those that follow other volumes there.</summary>

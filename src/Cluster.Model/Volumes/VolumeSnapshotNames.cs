@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Cluster.Model.Volumes;
 
 /// <summary>The names that have a meaning for snapshots and backups of volumes.</summary>
@@ -11,6 +13,15 @@ public static class VolumeSnapshotNames
 
     /// <summary>Each node makes this image from its own restic. No registry can have this name.</summary>
     public const string ResticImage = "cluster.invalid/restic:local";
+
+    /// <summary>Returns the default name of a snapshot that is taken at this time.</summary>
+    public static string Dated(DateTimeOffset time) => time.UtcDateTime.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
+
+    /// <summary>Returns the name of a snapshot that keeps replaced data, such as <c>lost-20260101-030000</c>.</summary>
+    public static string Dated(string reason, DateTimeOffset time) => $"{reason}-{Dated(time)}";
+
+    /// <summary>Returns the name of the snapshot that keeps the files which a restore replaces.</summary>
+    public static string BeforeRestore(DateTimeOffset time) => Dated("before-restore", time);
 
     /// <summary>Whether a snapshot belongs to the copies and moves that the managers direct.</summary>
     public static bool IsCopy(string snapshot) => snapshot.StartsWith(CopyStamp.Prefix, StringComparison.Ordinal);

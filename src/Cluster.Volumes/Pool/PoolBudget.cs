@@ -16,13 +16,13 @@ internal static class PoolBudget
     public const long Step = 128 * MiB;
 
     /// <summary>What XFS withholds by default, to finish its own transactions when it is full.</summary>
-    private const long LeastWithheld = 32 * MiB;
+    private const long MinWithheld = 32 * MiB;
 
     /// <summary>What an image without holes withholds for moves.</summary>
     private const long SolidReserve = 256 * MiB;
 
     /// <summary>Not even a move takes this last part of the disk.</summary>
-    private const long LeastDiskFree = 32 * MiB;
+    private const long MinDiskFree = 32 * MiB;
 
     /// <summary>A file of ext4 is smaller than 16 TiB.</summary>
     private const long LargestSize = 15 * 1024 * GiB;
@@ -76,11 +76,11 @@ internal static class PoolBudget
     }
 
     /// <summary>The same while a move uses the reserve. The pool must have been synced.</summary>
-    public static long WithheldDuringLoan(ImageUsage usage) => Withheld(usage, usage.DiskFree - LeastDiskFree);
+    public static long WithheldDuringLoan(ImageUsage usage) => Withheld(usage, usage.DiskFree - MinDiskFree);
 
     public static long WithheldFromSolid(ImageUsage usage, bool isLent) =>
         Withheld(usage, offered: isLent ? usage.Free : usage.Free - SolidReserve);
 
     private static long Withheld(ImageUsage usage, long offered) =>
-        Math.Max(usage.Free - Math.Max(offered, 0), LeastWithheld);
+        Math.Max(usage.Free - Math.Max(offered, 0), MinWithheld);
 }

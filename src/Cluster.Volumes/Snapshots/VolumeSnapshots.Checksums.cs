@@ -22,7 +22,7 @@ internal sealed partial class VolumeSnapshots
 
             // The replica comes first, because its repair also repairs the files that it shares with others.
             SnapshotVerdict? replica = await VerifyReplicaAsync(verifier, request, ct);
-            List<SnapshotVerdict> verdicts = await OnThreadAsync(() => verifier.VerifyUserSnapshots(ct));
+            List<SnapshotVerdict> verdicts = await BlockingWork.RunAsync(() => verifier.VerifyUserSnapshots(ct));
             if (replica is not null)
             {
                 verdicts.Insert(0, replica);
@@ -44,7 +44,7 @@ internal sealed partial class VolumeSnapshots
         });
 
     public Task RequireSoundAsync(string volume, string snapshot, string path, CancellationToken ct) =>
-        GuardAsync($"read volume {volume}", () => OnThreadAsync(() =>
+        GuardAsync($"read volume {volume}", () => BlockingWork.RunAsync(() =>
             {
                 pool.Attach();
                 SnapshotStore shelf = StateOf(volume).Shelf;
@@ -117,7 +117,7 @@ internal sealed partial class VolumeSnapshots
     /// <param name="readsContent">False finds only files that are missing or have another size.</param>
     /// <param name="ct">Cancels the operation.</param>
     private Task<HeldSnapshot?> HoldFormerAsync(string volume, bool readsContent, CancellationToken ct) =>
-        OnThreadAsync(() =>
+        BlockingWork.RunAsync(() =>
         {
             VolumeState state = StateOf(volume);
             SnapshotStore shelf = state.Shelf;

@@ -60,7 +60,7 @@ internal sealed partial class VolumeSnapshots
         GuardAsync($"read volume {volume}", async () =>
     {
         using HeldSnapshot source = await HoldAsync(volume, null, ct);
-        using WorkDirectory work = await OnThreadAsync(pool.Begin);
+        using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
         string view = Path.Combine(pool.Views, $"{container}-{volume}");
         await BuildAsync(volume, source, work, ct);
         await File.WriteAllLinesAsync(Path.Combine(work.Path, "tags"), TagsOf(volume, source.Manifest).Format(), ct);
@@ -101,13 +101,13 @@ internal sealed partial class VolumeSnapshots
         }
 
         using HeldSnapshot source = await HoldAsync(volume, snapshot, ct);
-        using WorkDirectory directory = await OnThreadAsync(pool.Begin);
+        using WorkDirectory directory = await BlockingWork.RunAsync(pool.Begin);
         await work(await BuildAsync(volume, source, directory, ct));
         return true;
     }
 
     private Task<string> BuildAsync(string volume, HeldSnapshot source, WorkDirectory work, CancellationToken ct) =>
-        OnThreadAsync(() =>
+        BlockingWork.RunAsync(() =>
     {
         string tree = Directory.CreateDirectory(Path.Combine(work.Path, "tree")).FullName;
         TreeCheckout.Build(source.Manifest, StateOf(volume).Shelf, tree, ct);

@@ -33,7 +33,7 @@ internal sealed partial class VolumeSnapshots
     }
 
     public Task<IVolumeStage> StageAsync(string volume, long sizeBytes, CancellationToken ct) =>
-        GuardAsync($"restore volume {volume}", () => OnThreadAsync(() =>
+        GuardAsync($"restore volume {volume}", () => BlockingWork.RunAsync(() =>
             {
                 pool.Attach();
                 bool exists = store.Has(Checked(volume));
@@ -64,7 +64,7 @@ internal sealed partial class VolumeSnapshots
                 finally
                 {
                     // After the swap, these are the replaced files.
-                    await OnThreadAsync(() => Try(() => VolumeStore.DeleteTree(tree)));
+                    await BlockingWork.RunAsync(() => Try(() => VolumeStore.DeleteTree(tree)));
                 }
 
                 async Task<bool> SwapAsync(string spare, int usesBefore, VolumeState replaced)

@@ -37,17 +37,17 @@ internal sealed partial class VolumeSnapshots
                 }
 
                 await RequireStoppedAsync(volume, ct);
-                using WorkDirectory work = await OnThreadAsync(pool.Begin);
+                using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
                 string spare = store.CreateSpare(pool.IsMounted ? pool.Trees : null);
                 try
                 {
-                    await OnThreadAsync(() => CopyToEnrolledTree(volume, spare));
+                    await BlockingWork.RunAsync(() => CopyToEnrolledTree(volume, spare));
                     await SwapAsync(volume, spare, state, ct);
                     return true;
                 }
                 finally
                 {
-                    await OnThreadAsync(() => Try(() => VolumeStore.DeleteTree(spare)));
+                    await BlockingWork.RunAsync(() => Try(() => VolumeStore.DeleteTree(spare)));
                 }
             },
             ct

@@ -35,7 +35,7 @@ internal sealed partial class VolumeSnapshots
 
     public Task SendAsync(
         string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct) =>
-        GuardAsync($"send volume {volume}", () => OnThreadAsync(() =>
+        GuardAsync($"send volume {volume}", () => BlockingWork.RunAsync(() =>
         {
             SnapshotStore shelf = StateOf(volume).Shelf;
             TransferRequest request = TransferRequest.Parse(bases);

@@ -131,7 +131,7 @@ internal sealed partial class VolumeSnapshots(
 
     public Task PrepareAsync(string volume, CancellationToken ct) => InTurnAsync(volume, "prepare", async state =>
     {
-        using WorkDirectory work = await OnThreadAsync(pool.Begin);
+        using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
         if (store.Has(volume) && (!pool.IsMounted || !pool.CanShare || store.IsLinked(volume))) return true;
         int uses = await RequireUnusedAsync(volume, ct);
         if (!store.Has(volume))
@@ -216,7 +216,7 @@ internal sealed partial class VolumeSnapshots(
     }, ct);
 
     public Task RemoveAsync(string volume, string name, CancellationToken ct) =>
-        GuardAsync($"remove snapshot {name} of volume {volume}", () => OnThreadAsync(() =>
+        GuardAsync($"remove snapshot {name} of volume {volume}", () => BlockingWork.RunAsync(() =>
         {
             pool.Attach();
             bool keepsSpares = VolumeSnapshotNames.IsCopy(name) && pool.CanShare && !pool.IsAlmostFull;
@@ -229,13 +229,13 @@ internal sealed partial class VolumeSnapshots(
         if (state.Shelf.Find(name) is { } present) return Describe(volume, name, present);
         string root = PathOf(volume);
         Labels labels = store.IdentityOf(volume).AddTo(volume, store.SettingsOf(volume).Labels);
-        using WorkDirectory work = await OnThreadAsync(pool.Begin);
+        using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
         using HeldSnapshot? former = await HoldFormerAsync(volume, readsContent: IsTransient(name), ct);
         using TreeCapture capture = new(root, work.Path, state.Shelf, former?.Manifest, state.Known, pool, time);
         long since = time.GetTimestamp();
         (DateTimeOffset at, bool isConsistent, TimeSpan paused) = await CaptureAsync(volume, capture, ct);
         ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
-        await OnThreadAsync(() =>
+        await BlockingWork.RunAsync(() =>
         {
             CapturedChecksums checksums = new(state.Shelf, former?.Manifest, capture, work.Path);
             List<TreeEntry> entries = IsTransient(name) ? capture.Entries : checksums.Add(ct);
@@ -257,7 +257,7 @@ internal sealed partial class VolumeSnapshots(
         {
             IReadOnlyList<string> running = await runningAsync(volume, ct);
             (DateTimeOffset At, bool IsConsistent, TimeSpan Paused) result =
-                await OnThreadAsync(() => LostWritesException.KillOnLoss(running, () => Capture(capture, running, ct)));
+                await BlockingWork.RunAsync(() => LostWritesException.KillOnLoss(running, () => Capture(capture, running, ct)));
             if (!result.IsConsistent || !(await runningAsync(volume, ct)).Except(running).Any()) return result;
         }
 
@@ -306,7 +306,7 @@ internal sealed partial class VolumeSnapshots(
         Dictionary<ulong, KnownFile> known = [];
         await ReplaceAsync(
             target, uses, held.Manifest.Labels, identify(StoredIdentity.FromLabels(volume, held.Manifest.Labels)),
-            tree => OnThreadAsync(() => known = TreeCheckout.Build(held.Manifest, shelf, tree, pool, ct)), ct);
+            tree => BlockingWork.RunAsync(() => known = TreeCheckout.Build(held.Manifest, shelf, tree, pool, ct)), ct);
         if (target == volume) (StateOf(volume).Last, StateOf(volume).Known) = (name, known);
         return true;
     }
@@ -319,13 +319,13 @@ internal sealed partial class VolumeSnapshots(
     private async Task ReplaceAsync(
         string volume, int uses, Labels labels, StoredIdentity identity, Func<string, Task> fillAsync, CancellationToken ct)
     {
-        using WorkDirectory? work = pool.IsMounted ? await OnThreadAsync(pool.Begin) : null;
+        using WorkDirectory? work = pool.IsMounted ? await BlockingWork.RunAsync(pool.Begin) : null;
         string spare = store.CreateSpare(work is null ? null : pool.Trees);
         try
         {
             pool.Quotas.Enroll(spare);
             await fillAsync(spare + "/");
-            await OnThreadAsync(() =>
+            await BlockingWork.RunAsync(() =>
             {
                 LimitSpare(volume, spare, labels);
                 Interop.SyncFileSystem(spare);
@@ -339,7 +339,7 @@ internal sealed partial class VolumeSnapshots(
         }
         finally
         {
-            await OnThreadAsync(() => Try(() => VolumeStore.DeleteTree(spare)));
+            await BlockingWork.RunAsync(() => Try(() => VolumeStore.DeleteTree(spare)));
         }
     }
 
@@ -417,11 +417,6 @@ internal sealed partial class VolumeSnapshots(
             throw new RuntimeException($"cannot {what}: {e.Message}", IsTemporary: e is IOException, e);
         }
     }
-
-    private static Task<T> OnThreadAsync<T>(Func<T> work) => Task.Factory.StartNew(
-        work, CancellationToken.None,
-        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-        TaskScheduler.Default);
 
     private static string Checked(string name) => VolumeStore.IsName(name) ? name : throw new RuntimeException(
         $"'{name}' is not a valid name: letters, digits, '_', '.' and '-', the first a letter or digit",

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Backups.Catalog;
 using Cluster.Cli.Volumes;
 using Cluster.Cli.Volumes.Backups;
 using Cluster.Model.Backups;
 using PendingRestore = Cluster.Model.Backups.PendingRestore;
+using VolumeSnapshotNames = Cluster.Model.Volumes.VolumeSnapshotNames;
 
 namespace Cluster.Cli.Backups.Restoring;
 
@@ -110,8 +110,7 @@ internal sealed class VolumeRestores(
         }
 
         VolumeBackup snapshot = source.SnapshotOf(volume);
-        string stamp = context.Time.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
-        string? keepAs = exists ? $"before-restore-{stamp}" : null;
+        string? keepAs = exists ? VolumeSnapshotNames.BeforeRestore(context.Time.GetUtcNow()) : null;
         await context.Output.WriteLineAsync($"Restoring volume {volume.Name} on {nodeName}");
         DownloadProgress meter = new(context, volume.Name, snapshot.About.SizeBytes);
         await using (StagedRestore staged = await client.DownloadAsync(snapshot, node, volume.Name, meter.Report, ct))

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Grpc.Core;
+using VolumeSnapshotNames = Cluster.Model.Volumes.VolumeSnapshotNames;
 
 namespace Cluster.Cli.Volumes.Backups;
 
@@ -163,7 +164,7 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
         async Task CommitAsync(StagedRestore staged)
         {
             mayHaveChanged = true;
-            string? keepAs = exists ? $"before-restore-{Stamp()}" : null;
+            string? keepAs = exists ? VolumeSnapshotNames.BeforeRestore(Context.Time.GetUtcNow()) : null;
             try
             {
                 await staged.CommitAsync(keepAs, ct);

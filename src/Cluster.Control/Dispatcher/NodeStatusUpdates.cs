@@ -55,6 +55,16 @@ public static class NodeStatusUpdates
         return true;
     }
 
+    /// <summary>
+    /// Drains the node, and still stores its description, which shows whether its volumes have moved away. An invalid
+    /// description does not keep it from leaving.
+    /// </summary>
+    public static Result<NodeRecord> MarkLeaving(WorkingTransaction transaction, NodeId id, NodeDescription description, string address)
+    {
+        _ = MarkReady(transaction, id, description, address);
+        return Drain(transaction, id);
+    }
+
     /// <summary>Drains a node that is about to leave: its tasks move elsewhere and it gets no new ones.</summary>
     public static Result<NodeRecord> Drain(WorkingTransaction transaction, NodeId id)
     {

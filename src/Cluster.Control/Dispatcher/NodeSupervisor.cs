@@ -97,7 +97,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         return departure switch
         {
             LeaveState.Left => NodeStatusUpdates.MarkLeft(transaction, session.NodeId),
-            LeaveState.Leaving => NodeStatusUpdates.Drain(transaction, session.NodeId),
+            LeaveState.Leaving => NodeStatusUpdates.MarkLeaving(transaction, session.NodeId, description, address),
             _ => NodeStatusUpdates.MarkReady(transaction, session.NodeId, description, address),
         };
     }

@@ -106,5 +106,6 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000000010, "a task waited for a removed node to return its volume, and named no command"),
         new(1000000000015, "a replicated volume had no identity until its first replica, so a stale copy could be adopted"),
         new(1000000000098, "a rejoin took the claims away from a failover, which then went on for ever"),
+        new(1000000000119, "the description of a leaving node was dropped, so a volume that had moved away counted as stale for ever"),
     ];
 }

@@ -34,8 +34,8 @@ public sealed class NodeNewsTests
         await using IDispatcherSession session = await agent.OpenAsync(new SessionHello(description, 0, 0, 0), CancellationToken.None);
         await session.SendAsync(new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "2" }, LeaveState.None), CancellationToken.None);
         await session.SendAsync(
-            new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "2" }, LeaveState.Leaving), CancellationToken.None);
-        await session.SendAsync(new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "2" }, LeaveState.Left), CancellationToken.None);
+            new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "3" }, LeaveState.Leaving), CancellationToken.None);
+        await session.SendAsync(new AgentMessage.NodeStatusUpdate(description with { EngineVersion = "3" }, LeaveState.Left), CancellationToken.None);
         try
         {
             await foreach (ManagerMessage _ in session.ReadAsync(CancellationToken.None))
@@ -49,7 +49,7 @@ public sealed class NodeNewsTests
         }
 
         Cluster.Api.V1.Node node = (await leader.NodesAsync()).Single(node => node.Id == id.ToString());
-        Assert.Equal("2", node.Description.EngineVersion);
+        Assert.Equal("3", node.Description.EngineVersion);
         Assert.Equal(Cluster.Api.V1.NodeAvailability.Drain, node.Spec.Availability);
         Assert.Equal((Cluster.Api.V1.NodeState.Down, "left the cluster"), (node.Status.State, node.Status.Message));
     }

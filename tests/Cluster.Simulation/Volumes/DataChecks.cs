@@ -232,7 +232,7 @@ internal sealed class DataChecks
             former is null || !Writes(former, after.Name, content.Origin), Breach.TwoWriters,
                 $"{after.Name} fails over while {former?.Name} writes to it");
         if (content.Includes(latest) || former?.Contents.Offers(latest) != true) return;
-        bool wasLive = former.Contents.Volumes.GetValueOrDefault(after.Name)?.Content == latest;
+        bool wasLive = before.SealedEpoch == 0 && former.Contents.Volumes.GetValueOrDefault(after.Name)?.Content == latest;
         _lost.Add(new(former.Contents, after.Id, after.Name, after.Loss!, latest, state.Incarnation, wasLive));
     }
 
@@ -278,7 +278,7 @@ internal sealed class DataChecks
                 + $"[{holders}] {volume.Error} {(isNews ? volume.Event!.Message : "")}");
     }
 
-    /// <param name="WasLive">False if the node had sealed the volume for a move.</param>
+    /// <param name="WasLive">False if the node had sealed the volume for a move, or had been told to.</param>
     private sealed record LostWrites(
         DiskContents Disk, VolumeId Record, string Volume, VolumeLoss Loss, Content Content, ulong Incarnation, bool WasLive);
 }

@@ -84,8 +84,17 @@ internal sealed class DataLineage(SimulationWorld world, DataPromises promises)
             return Excuse("the newer data was unknown");
         }
 
-        bool looksCurrent = IsRolledBack(content) && volume.Identity == required.WrittenAs;
-        return looksCurrent ? Excuse("a disk was rolled back within a generation") : required;
+        if (!IsRolledBack(content))
+        {
+            return required;
+        }
+
+        if (volume.Identity == required.WrittenAs)
+        {
+            return Excuse("a disk was rolled back within a generation");
+        }
+
+        return promises.IsKnown(required.WrittenAs) ? required : Excuse("a disk went back together with the cluster");
     }
 
     private bool Counts(Content content) =>

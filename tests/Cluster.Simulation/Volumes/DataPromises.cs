@@ -77,6 +77,13 @@ internal sealed class DataPromises
             }
             else if (change.After is VolumeRecord record)
             {
+                // After a release, the record of a replicated volume learns the identity before any claim does.
+                bool isNew = (change.Before as VolumeRecord)?.Identity.Id != record.Identity.Id;
+                if (isNew && _origins.TryGetValue(record.Identity.Id, out Content? origin) && !IsPromised(origin))
+                {
+                    chosen.Add(new(record.NodeId, record.Name, record.Identity));
+                }
+
                 NoteRecord(record, batch.Version, isCommand);
             }
         }

@@ -23,6 +23,9 @@ internal static class ReplicaPlacement
     {
         if (volume is not { Phase: VolumePhase.Settled, LostAt.IsNone: true }
             || view.GetNode(volume.NodeId) is not { Status.State: NodeState.Ready } home) return volume;
+
+        // While the primary lacks the data, any replica may be the last good one, and a new one would get other data.
+        if (ClaimedVolume.Find(view, home.Id, volume.Name) is { } claimed && VolumeProblems.Exists(view, claimed)) return volume;
         int wanted = Math.Max(0, volume.Policy.Copies - 1), up = 0;
         List<VolumeHolder> sound = [];
         foreach (VolumeHolder holder in volume.Holders.Where(static holder => !holder.IsLeaving))

@@ -178,6 +178,20 @@ public sealed class VolumeIdentityTests
     }
 
     [Fact]
+    public void Replaces_no_replica_while_the_primary_lacks_the_data()
+    {
+        _scene.Replicate();
+        _scene.Report(_scene.A, Live(Older));
+
+        _scene.Control.Drain(_scene.B);
+        _scene.Settle();
+        Assert.Equal([_scene.B], _scene.Record.Holders.Select(static holder => holder.NodeId));
+
+        _scene.Report(_scene.A, Live(First));
+        Assert.NotNull(_scene.Record.FindHolder(_scene.C));
+    }
+
+    [Fact]
     public void Begins_a_new_epoch_when_the_primary_is_behind_a_replica()
     {
         _scene.Replicate();

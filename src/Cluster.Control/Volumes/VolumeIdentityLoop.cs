@@ -94,7 +94,8 @@ internal sealed class VolumeIdentityLoop : IControlLoop
             return true;
         }
 
-        return before.Status.State != after.Status.State
+        return before.Name != after.Name
+            || before.Status.State != after.Status.State
             || before.Status.HasLeft != after.Status.HasLeft
             || before.Status.IsUnheard != after.Status.IsUnheard
             || before.Description.HeldVolumes != after.Description.HeldVolumes

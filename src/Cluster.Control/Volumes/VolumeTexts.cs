@@ -49,8 +49,8 @@ public static class VolumeTexts
 
         bool isUp = node is { Status.State: not NodeState.Down };
 
-        // Only the primary can return a volume, so that makes no progress without it.
-        bool isFailingOver = !volume.LostAt.IsNone && volume.Phase != VolumePhase.Returning;
+        // Without the primary, neither a requested move nor a return makes progress.
+        bool isFailingOver = !volume.LostAt.IsNone && volume.IsClosed && volume.Phase != VolumePhase.Returning;
         if (Progress(view, volume) is { Length: > 0 } progress && (isUp || isFailingOver))
             return ($"volume {name} {progress}", volume.Move is not null
                 || volume.Event is not { Action: VolumeEvent.Blocked });

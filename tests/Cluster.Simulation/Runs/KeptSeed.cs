@@ -107,5 +107,8 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000000015, "a replicated volume had no identity until its first replica, so a stale copy could be adopted"),
         new(1000000000098, "a rejoin took the claims away from a failover, which then went on for ever"),
         new(1000000000119, "the description of a leaving node was dropped, so a volume that had moved away counted as stale for ever"),
+        new(1000000000427, "while a primary had only older data, the replica with the newest data was replaced and deleted"),
+        new(1000000000455, "the message of a volume that waited for a node kept that node's former name"),
+        new(1000000000489, "a task waited for a requested move from a removed node, and named no command"),
     ];
 }

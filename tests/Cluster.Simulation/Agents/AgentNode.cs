@@ -153,8 +153,8 @@ internal sealed class AgentNode
     {
         if (!IsRunning) return;
         _world.Trace.Line(Name, losesState ? "agent dies and loses its state" : "agent dies");
-        _rebootTime = null;
         _agent!.Kill(losesState);
+        _rebootTime = null;
         Disk?.AgentEnded();
 
         // After it: what was under way has reached the runtime.

@@ -41,7 +41,9 @@ internal sealed partial class WorkloadDriver
     {
         foreach (NodeRecord node in view.Nodes)
         {
-            if (_world.Agents.All(agent => agent.Id != node.Id)) RemoveByForce(node);
+            bool isGone = _world.Agents.All(agent => agent.Id != node.Id);
+            if (isGone && node.Spec.Role == NodeRole.Manager) Issue(ChangeRole(node));
+            else if (isGone) RemoveByForce(node);
             else if (node.Spec.Availability != NodeAvailability.Active) Issue(SetAvailability(node, NodeAvailability.Active));
         }
 

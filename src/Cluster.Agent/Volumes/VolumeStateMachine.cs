@@ -92,7 +92,10 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
             bool needsData = Assignment.Duty is VolumeDuty.Write or VolumeDuty.Clean or VolumeDuty.Hold or VolumeDuty.Seal
                 or VolumeDuty.Return or VolumeDuty.Prepare;
             if (!needsData || _listing is null || IsSealed) return false;
-            if (Assignment.MustExist && !_listing.Exists) return true;
+
+            // A new volume may have been created and reported after the listing was made.
+            bool isListingOlder = _listedFor.IsNone && !Assignment.Identity.IsNone;
+            if (Assignment.MustExist && !_listing.Exists && !isListingOlder) return true;
 
             // The managers may have learned of a higher generation after the listing was made.
             return _isListed && !Holds(Assignment.Identity) && !Holds(_listedFor);
@@ -126,7 +129,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         (_advice, _isDone, _failures, _lastRound, NotBefore, _takenAt) = (null, false, 0, null, default, default);
         if (next.Duty is not (VolumeDuty.Write or VolumeDuty.Hold)) (_isPrepared, _needsRestart) = (false, false);
         _hasTriedToPrepare = _isPrepared;
-        if (next.Duty != VolumeDuty.Write) FinalSnapshot = default;
+        FinalSnapshot = default; // in the new epoch, replicas may not fetch it
         _isListed = false; // users may have created or removed the volume since the last look
         return Operation switch
         {
@@ -182,7 +185,8 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 
         if (ended.Action != VolumeAction.List) _failures = 0;
         if (ended.Action == VolumeAction.Take) _takenAt = _beganAt;
-        if (ended.IsFinal && Assignment.Duty == VolumeDuty.Write) FinalSnapshot = CopyStamp.Parse(Assignment.Id, ended.Snapshot);
+        CopyStamp stamp = CopyStamp.Parse(Assignment.Id, ended.Snapshot);
+        if (ended.IsFinal && Assignment.Duty == VolumeDuty.Write && stamp.Epoch == Assignment.Epoch) FinalSnapshot = stamp;
         if (ended.Action == VolumeAction.Pull) _pulled = ended.Images;
         if (ended.Action == VolumeAction.Restore && ended.KeepAs == Assignment.KeepAs
             && Assignment.Duty is VolumeDuty.Arrive or VolumeDuty.Return) _isDone = true;

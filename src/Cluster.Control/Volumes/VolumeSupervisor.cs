@@ -188,8 +188,9 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         // down takes no other, and would conclude from the request that a replica has its final snapshot.
         bool IsFailing(NodeId node) => home.FinalSnapshot.IsNone && Current(node) is { Duty: VolumeDuty.Follow, Error.Length: > 0 };
 
+        // A replica that is ahead of a primary whose disk has gone back does not have its final snapshot.
         bool HasNewest(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow } status
-            && !home.Newest.IsAfter(status.Newest);
+            && (home.FinalSnapshot.IsNone ? !home.Newest.IsAfter(status.Newest) : status.Newest == home.Newest);
     }
 
     /// <summary>

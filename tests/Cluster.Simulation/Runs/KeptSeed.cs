@@ -110,5 +110,6 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000000427, "while a primary had only older data, the replica with the newest data was replaced and deleted"),
         new(1000000000455, "the message of a volume that waited for a node kept that node's former name"),
         new(1000000000489, "a task waited for a requested move from a removed node, and named no command"),
+        new(1000000000711, "a primary whose disk had gone back took a replica that was ahead for one that had its final snapshot"),
     ];
 }

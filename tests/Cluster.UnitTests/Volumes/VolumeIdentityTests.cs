@@ -251,6 +251,25 @@ public sealed class VolumeIdentityTests
         Assert.False(advice.WantsSnapshot);
     }
 
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(7, false)]
+    public void Tells_a_primary_only_of_a_replica_with_exactly_its_final_snapshot(int number, bool isReplicated)
+    {
+        _scene.Replicate();
+        _scene.Control.Change(tx => tx.Put(_scene.Record.Enter(VolumePhase.Settled, tx.Now)));
+        VolumeRecord volume = _scene.Record;
+        VolumeSupervisor supervisor = new();
+        CopyStamp last = new(volume.Epoch - 1, 3);
+        VolumeStatus replica = new(volume.Id, volume.Epoch, VolumeDuty.Follow) { Newest = new(last.Epoch, number) };
+        VolumeStatus primary = new(volume.Id, volume.Epoch, VolumeDuty.Write) { Newest = last, FinalSnapshot = last };
+        _scene.Control.Do(tx => supervisor.Take(tx, _scene.B, [replica]));
+
+        VolumeAdvice advice = Assert.Single(_scene.Control.Do(tx => supervisor.Take(tx, _scene.A, [primary])));
+
+        Assert.Equal(isReplicated, advice.WantsSnapshot);
+    }
+
     [Fact]
     public void Names_a_way_out_when_the_node_that_should_return_a_volume_is_gone()
     {

@@ -75,6 +75,33 @@ public sealed class VolumeStateMachineTests
         Assert.True(machine.Status().IsMissing);
     }
 
+    [Fact]
+    public void A_volume_that_was_created_after_the_listing_is_not_missing()
+    {
+        VolumeStateMachine machine = Listed(Assignment with { Identity = default }, Listing(default));
+
+        machine.Assign(Assignment with { MustExist = true });
+        Assert.False(machine.Status().IsMissing);
+        Assert.Equal(VolumeAction.List, machine.Begin(isInUse: false, Now)?.Action);
+
+        machine.End(error: null, Listing(default), isInUse: false, Now);
+        Assert.True(machine.Status().IsMissing);
+    }
+
+    [Fact]
+    public void A_new_epoch_needs_a_new_final_snapshot()
+    {
+        VolumeStateMachine machine = Listed(Assignment, Listing(Own));
+        machine.WantsFinalSnapshot = true;
+        Assert.True(machine.Begin(isInUse: false, Now)?.IsFinal);
+        machine.End(error: null, Listing(Own), isInUse: false, Now);
+        Assert.Equal(Assignment.Epoch, machine.FinalSnapshot.Epoch);
+
+        machine.Assign(Assignment with { Epoch = Assignment.Epoch + 1 });
+
+        Assert.True(machine.FinalSnapshot.IsNone);
+    }
+
     [Theory]
     [InlineData(VolumeDuty.Arrive, 500)]
     [InlineData(VolumeDuty.Return, 0)]

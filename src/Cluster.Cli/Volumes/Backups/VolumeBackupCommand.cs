@@ -5,6 +5,8 @@ namespace Cluster.Cli.Volumes.Backups;
 /// <summary>A command that runs restic as a job of the cluster.</summary>
 internal abstract class VolumeBackupCommand : VolumeCommand
 {
+    private readonly bool _reads;
+
     protected VolumeBackupCommand(
         CliContext context,
         string name,
@@ -15,6 +17,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         : base(context, name, description, aliases)
     {
         CleansUp = true;
+        _reads = addressFlag == "--from";
         Repository = new RepositoryFlags(addressFlag, " (default: that of the volume's backup job)");
         foreach (Option option in Repository.Options)
         {
@@ -46,15 +49,22 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         ];
 
         // The cluster's schedule backs up every volume of a service.
+        BackupRepository[] ofCluster =
+        [
+            .. services
+                .Where(static spec => spec.Labels.Get(Model.Backups.BackupLabels.Schedule) is not null)
+                .Select(BackupRepository.Of)
+                .Where(one => address is null || one.Address == address),
+        ];
         if (known.Length == 0)
         {
-            known =
-            [
-                .. services
-                    .Where(static spec => spec.Labels.Get(Model.Backups.BackupLabels.Schedule) is not null)
-                    .Select(BackupRepository.Of)
-                    .Where(one => address is null || one.Address == address),
-            ];
+            known = ofCluster;
+        }
+        else if (_reads && known is [var own] && ofCluster is [var other] && own.Address != other.Address)
+        {
+            await Context.Error.WriteLineAsync(
+                $"note: this uses {own.Address}; the cluster's backups may be newer: add '--from {other.Address}'"
+            );
         }
 
         string because =

@@ -2,8 +2,8 @@ namespace Cluster.Model.Volumes;
 
 /// <summary>
 /// The shell scripts of the jobs that run restic. They run in dash and in BusyBox, with restic 0.14 or later, and use
-/// no other programs than <c>cat</c> and <c>sleep</c>. The image of a node of the previous version lacks <c>sleep</c>,
-/// so there they neither time out nor wait for locks.
+/// no other programs than <c>cat</c>, <c>sleep</c> and <c>flock</c>. The image of a node of the previous version has
+/// only <c>cat</c>, so there they neither time out nor wait for locks.
 /// </summary>
 public static class BackupScripts
 {
@@ -37,6 +37,11 @@ public static class BackupScripts
     /// <summary>Further tags of a backup, separated by commas.</summary>
     public const string TagsVariable = "BACKUP_TAGS";
 
+    /// <summary>If set, a job creates no repository, and ends with <see cref="NoRepositoryCode"/> instead.</summary>
+    public const string MustExistVariable = "BACKUP_MUST_EXIST";
+
+    public const string NoRepositoryCode = "10";
+
     /// <summary>The ssh command line for an SFTP repository.</summary>
     public const string SftpVariable = "BACKUP_SFTP";
 
@@ -53,12 +58,13 @@ public static class BackupScripts
     /// <item><c>run_locking ARGUMENTS</c> also removes stale locks, and waits for those of other jobs.</item>
     /// <item><c>open_repository</c> fails unless the repository responds within a minute and the password fits.</item>
     /// <item><c>create_repository</c> does the same, but creates a repository where there is none.</item>
+    /// <item><c>confirm_creation</c> fails if another job has created the same repository at the same time.</item>
     /// <item><c>expire ARGUMENTS</c> runs <c>restic forget --prune</c>, unless the repository stays locked.</item>
     /// <item><c>note TEXT</c> and <c>fail TEXT</c>.</item>
     /// </list>
     /// </summary>
     public const string Prelude = $$"""
-        tmp=${TMPDIR:-/tmp} child= watcher=
+        tmp=${TMPDIR:-/tmp} child= watcher= created=
         note() { echo "{{NotePrefix}}$*" >&2; }
         fail() { echo "$*" >&2; exit 1; }
         said() { case $(cat "$tmp/errors") in *"$1"*) return 0; esac; return 1; }
@@ -112,8 +118,28 @@ public static class BackupScripts
         create_repository() {
             : >"$tmp/opening"
             [ "$RESTIC_REPOSITORY" != {{Repository}} ] || [ -w {{Repository}} ] || fail 'the repository is read-only'
-            has_repository || run init --quiet >/dev/null
+            has_repository || initialize
             : >"$tmp/opened"
+        }
+
+        # Two runs of 'restic init' at once leave two keys, and only one of them fits.
+        initialize() {
+            [ -z "${{MustExistVariable}}" ] || { cat "$tmp/errors" >&2; exit {{NoRepositoryCode}}; }
+            if [ "$RESTIC_REPOSITORY" = {{Repository}} ]; then
+                exec 9>>{{Repository}}/cluster-lock
+                flock 9 2>/dev/null || true
+            fi
+            if ! has_repository; then
+                run init --quiet >/dev/null
+                created=yes
+            fi
+            exec 9>&-
+        }
+        confirm_creation() {
+            [ -n "$created" ] || return 0
+            run list keys --no-lock --quiet >"$tmp/keys"
+            set -- $(cat "$tmp/keys")
+            [ $# -le 1 ] || fail 'two jobs have created this repository at once and damaged it: use an empty location'
         }
 
         # restic removes its lock when it is interrupted.
@@ -183,6 +209,7 @@ public static class BackupScripts
         done
         create_repository
         run_locking backup --force --host "$volume" --tag "$tags" {{Data}}
+        confirm_creation
         [ $# != 0 ] || exit 0
         if [ -z "$own" ]; then
             note 'no backup is deleted until this node is upgraded: it cannot tell which backups belong to the volume'
@@ -195,6 +222,7 @@ public static class BackupScripts
     public const string Check = """
         create_repository
         attempt cat config >/dev/null || said 'already locked' || give_up
+        confirm_creation
         """;
 
     /// <summary>Takes the filters of <c>restic snapshots</c>.</summary>

@@ -52,8 +52,13 @@ public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelpe
         cluster service create -q --name app --restart-condition none --mount source=shop,target=/data \
             --entrypoint sh lab/web:1 -c 'trap exit TERM; while :; do sleep 0.1; done'
 
-        # Both versions have the same size and time.
-        write one; cluster volume backup create --to "${repository[@]}" shop
+        # Both commands find no repository.
+        write one; cluster volume backup create --to "${repository[@]}" shop & other=$!
+        cluster volume backup create --to "${repository[@]}" shop
+        wait $other
+        [[ $(ls repository/keys | wc -l) == 1 ]]
+
+        # This version has the same size and time.
         write two; cluster volume backup create --to "${repository[@]}" --keep-last 1 shop
         fails 'does not exist' cluster volume backup create --to "$PWD/none" --secret password --schedule @daily shop
         fails 'wrong password' cluster volume backup create --to "$PWD/repository" --secret wrong --schedule @daily shop
@@ -107,8 +112,14 @@ public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelpe
 
         echo hello >file; cluster volume load --node w1 site < <(tar -c file)
         fails 'Host key verification failed' cluster volume backup create --to "${repository[@]}" --host-key-secret other site
+
+        # Both commands find no repository.
+        cluster volume backup create --to "${repository[@]}" --host-key-secret host site & other=$!
         cluster volume backup create --to "${repository[@]}" --host-key-secret host --schedule '0 0 29 2 *' site
+        wait $other
+        [[ $(ls repository/keys | wc -l) == 1 ]]
         cluster volume backup create site
+        [[ $(cluster volume backup ls -q site | wc -l) == 2 ]]
         cluster volume backup restore --node m1 site again
         [[ $(cluster volume save again | tar -xO ./file) == hello ]]
 

@@ -101,7 +101,7 @@ internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext contex
         try
         {
             job = JobRunner.On(isManager ? BackupSchedule.WithCli(job) : job, node.Id.ToString());
-            await _jobs.RunOnceAsync(job, progress: null, ct);
+            await new RepositoryCreation(daemon, context, repository).RunAsync(job, ct);
         }
         catch (CliException e)
         {

@@ -31,6 +31,8 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
 
     public bool IsSftp => Address.StartsWith(SftpAddress.Prefix, StringComparison.Ordinal);
 
+    public bool IsMounted => !IsS3 && !IsSftp;
+
     /// <summary>Reads the repository from the spec of a backup job.</summary>
     public static BackupRepository Of(ServiceSpec job) =>
         new(
@@ -85,10 +87,9 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         TimeSpan timeout
     )
     {
-        bool isMounted = !IsS3 && !IsSftp;
         List<string> variables =
         [
-            $"RESTIC_REPOSITORY={(isMounted ? BackupScripts.Repository : Address)}",
+            $"RESTIC_REPOSITORY={(IsMounted ? BackupScripts.Repository : Address)}",
             $"RESTIC_PASSWORD_FILE=/run/secrets/{BackupScripts.PasswordFile}",
             "RESTIC_CACHE_DIR=/tmp/cache",
             BackupJobs.TimeoutSetting(timeout),
@@ -109,7 +110,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
                 Command = BackupJobs.CommandOf(script),
                 Args = [.. arguments],
                 Env = [.. variables],
-                Mounts = isMounted ? [.. mounts, RepositoryMount()] : [.. mounts],
+                Mounts = IsMounted ? [.. mounts, RepositoryMount()] : [.. mounts],
                 Secrets = Secrets(),
             },
         };

@@ -46,7 +46,11 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
     /// <param name="progress">Gets the number of bytes that a restore has written, or is null.</param>
     /// <param name="ct">Stops the job.</param>
     /// <exception cref="CliException">The job has failed.</exception>
-    public async Task<string> RunOnceAsync(ServiceSpec job, Action<long>? progress, CancellationToken ct)
+    public async Task<string> RunOnceAsync(ServiceSpec job, Action<long>? progress, CancellationToken ct) =>
+        (await TryOnceAsync(job, progress, ct)).OutputOrFail();
+
+    /// <summary>The same, but a job that fails is an outcome too.</summary>
+    public async Task<JobOutcome> TryOnceAsync(ServiceSpec job, Action<long>? progress, CancellationToken ct)
     {
         ct.ThrowIfCancellationRequested();
 
@@ -63,12 +67,12 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
             TaskRecord task = await WaitAsync(service, progress, ct);
             if (task.Status.State != TaskState.Complete)
             {
-                throw new CliException(await ExplainAsync(task, ct));
+                return new JobOutcome(task, Output: "", Error: await ExplainAsync(task, ct));
             }
 
             StringBuilder output = new();
             await ReadLogAsync(task, tail: -1, line => output.Append(line).Append('\n'), static _ => { }, ct);
-            return output.ToString();
+            return new JobOutcome(task, output.ToString(), Error: null);
         }
         finally
         {
@@ -76,7 +80,7 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
         }
     }
 
-    private async Task RemoveAsync(Service service, CancellationToken ct)
+    public async Task RemoveAsync(Service service, CancellationToken ct)
     {
         using CancellationTokenSource limit = new(RemovalTimeout, context.Time);
         try
@@ -272,4 +276,12 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
             output(Encoding.UTF8.GetString(outputLine.ToArray()));
         }
     }
+}
+
+/// <param name="Task">The job's task, which has ended.</param>
+/// <param name="Output">What it has printed on standard output.</param>
+/// <param name="Error">Why it has failed, or null.</param>
+internal sealed record JobOutcome(TaskRecord Task, string Output, string? Error)
+{
+    public string OutputOrFail() => Error is null ? Output : throw new CliException(Error);
 }

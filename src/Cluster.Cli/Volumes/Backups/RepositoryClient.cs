@@ -15,6 +15,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(15);
 
     private readonly JobRunner _jobs = new(daemon, context);
+    private readonly RepositoryCreation _creation = new(daemon, context, repository);
 
     /// <summary>Fails unless the node can write to the repository. Creates the repository where there is none.</summary>
     public async Task CheckAsync(string? nodeId, CancellationToken ct)
@@ -22,7 +23,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
         ServiceSpec job = repository.Job(_jobs.TemporaryName("check"), BackupScripts.Check, [], [], CheckTimeout);
         try
         {
-            await _jobs.RunOnceAsync(JobRunner.On(job, nodeId), progress: null, ct);
+            await _creation.RunAsync(JobRunner.On(job, nodeId), ct);
         }
         catch (CliException e)
         {
@@ -47,7 +48,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
     )
     {
         ServiceSpec job = repository.Backup(_jobs.TemporaryName("backup"), volume, settings);
-        string output = await _jobs.RunOnceAsync(JobRunner.On(job, nodeId), progress: null, ct);
+        string output = await _creation.RunAsync(JobRunner.On(job, nodeId), ct);
         return new BackupResult(SavedLine().Match(output).Groups[1].Value, output.Trim());
     }
 

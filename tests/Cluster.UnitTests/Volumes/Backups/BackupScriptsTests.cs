@@ -43,6 +43,27 @@ public sealed class BackupScriptsTests : IDisposable
         Assert.Contains("no backup is deleted", result.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Only_one_of_several_jobs_creates_a_directory_repository()
+    {
+        string config = _sandbox.PathOf("repository/config");
+        FakeRestic($"case $1 in cat) [ -e {config} ] ;; init) sleep 0.5; : >{config} ;; esac");
+
+        ScriptResult[] results = await Task.WhenAll(
+            Enumerable.Range(0, 4).Select(_ => _sandbox.RunAsync(Backup(new())))
+        );
+
+        Assert.All(results, static result => result.OrFail());
+        Assert.Single(Calls, static call => call.StartsWith("init", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Fails_when_another_job_has_created_the_repository_too()
+    {
+        FakeRestic("case $1 in cat) exit 1 ;; list) echo one; echo two ;; esac");
+        (await _sandbox.RunAsync(Backup(new()))).AssertFailed("two jobs have created this repository at once");
+    }
+
     /// <summary>A watcher that survives keeps the output open. Ignoring TERM stands for a signal that it loses.</summary>
     [Fact]
     public async Task Ends_its_watcher_even_if_that_misses_TERM()

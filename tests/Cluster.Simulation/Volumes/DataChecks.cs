@@ -140,6 +140,9 @@ internal sealed class DataChecks
             if (volume.Move is null && DiskOf(volume.NodeId) is null
                 && state.VolumesOfNode(volume.NodeId).Any(static one => !one.IsGuarded)) continue;
 
+            // A return waits for its node unless a task needs the volume. RecoveryChecks removes that node.
+            if (volume.Phase == VolumePhase.Returning && DiskOf(volume.NodeId) is null) continue;
+
             // The operator has to decide about these. RecoveryChecks sees to it that the decision helps.
             if (volume.Move is null && NeedsOperator(state, volume)) continue;
             bool isBlocked = volume.Event is { Action: VolumeEvent.Blocked };

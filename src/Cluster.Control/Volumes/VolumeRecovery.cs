@@ -74,11 +74,15 @@ internal static class VolumeRecovery
             return [node];
         }
 
-        // A move takes the volume off its node. Only a failover leaves one behind that looks current.
+        // A failover leaves a volume behind that looks current. A move does not, unless the node's disk has gone back
+        // with the cluster, as in a snapshot of a virtual machine. For that case, nodes are awaited until they are down.
         bool isThere = ReportedVolumes.StateOf(view, volume) is DataState.Present or DataState.Unknown;
         bool mayHaveFailedOver =
             volume.Record is { HasCopies: true } || node?.LiveVolume(volume.Name) is { Snapshot.Length: > 0 };
-        return isThere && !mayHaveFailedOver ? [] : ReportedVolumes.UnheardNodes(view);
+        IEnumerable<NodeRecord> unheard = ReportedVolumes.UnheardNodes(view);
+        return isThere && !mayHaveFailedOver
+            ? unheard.Where(static one => one.Status.State != NodeState.Down)
+            : unheard;
     }
 
     /// <summary>Confirms the volume where its newest data is, or leaves it waiting.</summary>

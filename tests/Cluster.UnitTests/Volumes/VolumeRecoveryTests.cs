@@ -1,4 +1,5 @@
 using Cluster.Control.Volumes;
+using Cluster.Model.States;
 using Cluster.Model.Volumes;
 using Xunit;
 using static Cluster.UnitTests.Volumes.VolumeScene;
@@ -11,15 +12,32 @@ public sealed class VolumeRecoveryTests
     private readonly VolumeScene _scene = new();
 
     [Fact]
-    public void Starts_as_soon_as_the_node_of_a_plain_volume_has_reported_it()
+    public void Starts_on_a_plain_volume_once_the_other_nodes_have_reported_or_are_down()
     {
         _scene.Recover();
         _scene.Restart();
         Assert.Contains("volume data waits for a, which may have newer", _scene.WhyWaiting(), StringComparison.Ordinal);
 
         _scene.Report(_scene.A, Live(First));
+        _scene.Report(_scene.C);
+        Assert.Contains("volume data waits for b,", _scene.WhyWaiting(), StringComparison.Ordinal);
+
+        _scene.Control.SetState(_scene.B, NodeState.Down);
+        _scene.Settle();
 
         Assert.Equal(_scene.A, _scene.RunningOn(_scene.Db));
+    }
+
+    [Fact]
+    public void Follows_a_moved_volume_although_its_former_node_has_gone_back_too()
+    {
+        _scene.Recover();
+        _scene.Restart();
+        _scene.Report(_scene.A, Live(First));
+        _scene.Report(_scene.C);
+        _scene.Report(_scene.B, Live(Newer));
+
+        Assert.Equal(_scene.B, _scene.RunningOn(_scene.Db));
     }
 
     [Fact]

@@ -60,6 +60,7 @@ internal static class ClaimCodec
         proto.MissingOn = claim.MissingOn;
         proto.Identity = claim.Identity.ToProto();
         proto.Unconfirmed = claim.IsUnconfirmed;
+        proto.MinGeneration = claim.MinGeneration;
         return proto;
     }
 
@@ -69,6 +70,7 @@ internal static class ClaimCodec
     {
         Identity = proto.Identity.ToModel(),
         IsUnconfirmed = proto.Unconfirmed,
+        MinGeneration = proto.MinGeneration,
         MissingOn = proto.MissingOn,
     };
 

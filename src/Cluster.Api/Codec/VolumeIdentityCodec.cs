@@ -33,7 +33,13 @@ public static class VolumeIdentityCodec
     }
 
     public static V1.ExpectedVolume ToProto(ExpectedVolume model) =>
-        new() { Name = model.Name, Identity = model.Identity.ToProto() };
+        new()
+        {
+            Name = model.Name,
+            Identity = model.Identity.ToProto(),
+            RaiseTo = model.RaiseTo,
+        };
 
-    public static ExpectedVolume ToModel(V1.ExpectedVolume proto) => new(proto.Name, proto.Identity.ToModel());
+    public static ExpectedVolume ToModel(V1.ExpectedVolume proto) =>
+        new(proto.Name, proto.Identity.ToModel()) { RaiseTo = proto.RaiseTo };
 }

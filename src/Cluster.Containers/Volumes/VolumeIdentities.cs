@@ -58,8 +58,11 @@ internal sealed class VolumeIdentities(string directory, Func<string, StoredIden
         }
     }
 
-    /// <summary>Raises the generation of a volume that has arrived from another node. Returns whether it did.</summary>
-    public bool BeginUse(string name)
+    /// <summary>
+    /// Raises the generation of a volume that has arrived from another node, or is below the minimum. Returns whether
+    /// it did.
+    /// </summary>
+    public bool BeginUse(string name, long minimum)
     {
         if (!HasFile(name))
         {
@@ -69,12 +72,15 @@ internal sealed class VolumeIdentities(string directory, Func<string, StoredIden
         lock (_lock)
         {
             Trees trees = Review(name);
-            if (trees.Identity.NextGeneration == 0)
+            if (
+                trees.Identity.IsNone
+                || (trees.Identity.NextGeneration == 0 && trees.Identity.Identity.Generation >= minimum)
+            )
             {
                 return false;
             }
 
-            Write(name, trees.With(trees.Current, trees.Identity.Raise(minimum: 0)));
+            Write(name, trees.With(trees.Current, trees.Identity.Raise(minimum)));
             return true;
         }
     }

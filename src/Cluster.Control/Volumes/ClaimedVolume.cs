@@ -31,6 +31,14 @@ internal sealed class ClaimedVolume
 
     public bool IsUnconfirmed => Record is { IsUnconfirmed: true } || Claims.Any(static claim => claim.IsUnconfirmed);
 
+    /// <summary>The generation that an adoption has asked for and the node has yet to report, or 0.</summary>
+    public long PendingGeneration =>
+        Claims
+            .Select(static claim => claim.MinGeneration)
+            .Where(min => min > Identity.Generation)
+            .DefaultIfEmpty()
+            .Max();
+
     /// <summary>Whether a move or failover has the data, so that the node's report says nothing about it.</summary>
     public bool IsInTransit => Record is { IsClosed: true };
 

@@ -56,9 +56,20 @@ public static class VolumeAdoption
             }
 
             volume.Reassign(transaction, target, live.Identity, new TransactionWriter(transaction));
+            RequestNewGeneration(transaction, volume, node);
         }
 
         return volume.Claims.Select(static claim => claim.Key.Service).Distinct().ToList();
+    }
+
+    /// <summary>Otherwise a recovered cluster would prefer a surviving copy of the data that the user has given up.</summary>
+    private static void RequestNewGeneration(WorkingTransaction transaction, ClaimedVolume replaced, NodeId node)
+    {
+        long generation = replaced.Identity.Next(VolumeIdentity.GenerationAt(transaction.Now.ToUtc())).Generation;
+        foreach (VolumeClaim claim in ClaimedVolume.Find(transaction, node, replaced.Name)!.Claims)
+        {
+            transaction.Put(claim with { MinGeneration = generation });
+        }
     }
 
     private static Result<ClaimedVolume> Choose(StoreView view, string name, NodeRecord target, string formerNode)

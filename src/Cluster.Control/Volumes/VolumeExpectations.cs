@@ -17,7 +17,10 @@ internal static class VolumeExpectations
             .Select(name => ClaimedVolume.Find(view, node, name))
             .OfType<ClaimedVolume>()
             .Where(volume => !volume.IsNew && (identifiesVolumes || !volume.Identity.IsNone))
-            .Select(static volume => new ExpectedVolume(volume.Name, volume.Identity))
+            .Select(static volume => new ExpectedVolume(volume.Name, volume.Identity)
+            {
+                RaiseTo = volume.PendingGeneration,
+            })
             .ToValueList();
     }
 
@@ -38,12 +41,12 @@ internal static class VolumeExpectations
                 return true;
             }
 
-            ClaimedVolume? volume = ClaimedVolume.Find(view, task.NodeId, name);
-            if (volume is not null && VolumeProblems.Exists(view, volume))
+            if (view.GetNode(task.NodeId) is { } node && VolumeProblems.Block(view, node, name))
             {
                 return true;
             }
 
+            ClaimedVolume? volume = ClaimedVolume.Find(view, task.NodeId, name);
             ExpectedVolume? expected = task.Volumes.FirstOrDefault(one => one.Name == name);
             if (expected is not null && (volume is null || !volume.Identity.Satisfies(expected.Identity)))
             {

@@ -55,6 +55,7 @@ public static class AssignmentDigest
             hash.Add("expected volume");
             hash.Add(volume.Name);
             hash.Add(volume.Identity.ToString());
+            hash.Add(volume.RaiseTo);
         }
 
         return Finish(hash);

@@ -8,7 +8,7 @@ namespace Cluster.Model.Volumes;
 /// </summary>
 /// <param name="Id">Random, and the same in all replicas, snapshots and backups of the volume.</param>
 /// <param name="Generation">
-/// Grows when another node begins to write the volume, or its content is restored. It is derived from the time, so
+/// Grows when another node begins to write the volume, or it is restored or adopted. It is derived from the time, so
 /// that it keeps growing when the cluster is restored to an older state.
 /// </param>
 public readonly record struct VolumeIdentity(UInt128 Id, long Generation)

@@ -111,5 +111,8 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000000455, "the message of a volume that waited for a node kept that node's former name"),
         new(1000000000489, "a task waited for a requested move from a removed node, and named no command"),
         new(1000000000711, "a primary whose disk had gone back took a replica that was ahead for one that had its final snapshot"),
+        new(1000000001218, "a restored cluster preferred the data that an adoption had given up"),
+        new(1000000001234, "a task waited for a volume that had become stale, and kept it from being retired"),
+        new(1000000001316, "a manager that went back with its disk started on a volume that had moved to a running node"),
     ];
 }

@@ -40,7 +40,7 @@ internal sealed class SimulatedDisk
         machine.Prepared += id =>
         {
             foreach (string name in NamesOf(id)) Create(name);
-            foreach (string name in NamesOf(id)) BeginUse(name);
+            foreach (string name in NamesOf(id)) BeginUse(id, name);
             foreach (string name in NamesOf(id)) Checks.Promises.Mounted(id, name, Volumes[name].Content.Origin);
         };
         machine.Started += id =>
@@ -283,11 +283,13 @@ internal sealed class SimulatedDisk
         DescribeLater();
     }
 
-    /// <summary>A volume that has arrived from another node gets its generation at the first use.</summary>
-    private void BeginUse(string name)
+    /// <summary>A volume that has arrived from another node, or was adopted, gets its generation at the first use.</summary>
+    private void BeginUse(TaskId task, string name)
     {
-        if (Volumes[name] is not { NextGeneration: > 0 } volume) return;
-        Volumes[name] = new(volume.Content, volume.Identity.Next(volume.NextGeneration));
+        StoredVolume volume = Volumes[name];
+        long minimum = _machine.Containers[task].Plan.ExpectedVolumes.FirstOrDefault(one => one.Name == name)?.RaiseTo ?? 0;
+        if (volume.NextGeneration == 0 && volume.Identity.Generation >= minimum) return;
+        Volumes[name] = new(volume.Content, volume.Identity.Next(Math.Max(volume.NextGeneration, minimum)));
         DescribeLater();
     }
 

@@ -159,6 +159,15 @@ public sealed class StoredIdentityTests : IDisposable
     }
 
     [Fact]
+    public async Task Raises_its_generation_once_after_an_adoption()
+    {
+        await MountAsync(_one, _first, raiseTo: 500);
+        await MountAsync(_one, _first, raiseTo: 500);
+
+        Assert.Equal(_first with { Generation = 500 }, IdentityOn(_one));
+    }
+
+    [Fact]
     public async Task Keeps_its_id_and_raises_its_generation_in_a_restore_by_a_user()
     {
         await _one.Snapshots.TakeAsync(Db, "one", None);
@@ -288,11 +297,11 @@ public sealed class StoredIdentityTests : IDisposable
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    private static Task<string> MountAsync(SnapshotNode node, VolumeIdentity? expected)
+    private static Task<string> MountAsync(SnapshotNode node, VolumeIdentity? expected, long raiseTo = 0)
     {
         VolumeUse use = new(Db, "/data", IsReadOnly: false, Copies: false)
         {
-            Expected = expected is { } identity ? new ExpectedVolume(Db, identity) : null,
+            Expected = expected is { } identity ? new ExpectedVolume(Db, identity) { RaiseTo = raiseTo } : null,
         };
         return node.Store.EnsureAsync(use, new OverlayMount("", []), "", None);
     }

@@ -154,8 +154,10 @@ internal sealed class VolumeIdentityLoop : IControlLoop
         {
             _unsettled.Add(volume.NodeId);
 
-            // The volume itself is better than any replica that a failover has yet to choose.
-            bool mayFollow = !volume.IsInTransit || volume.Record is { Phase: VolumePhase.Asking };
+            // The volume itself is better than any replica that a failover has yet to choose, and a node that is gone
+            // returns nothing.
+            bool mayFollow =
+                !volume.IsInTransit || volume.Record is { Phase: VolumePhase.Asking or VolumePhase.Returning };
             if (mayFollow && VolumeSuccession.FindNode(transaction, volume) is { } successor)
             {
                 volume.Reassign(transaction, successor, successor.LiveVolume(volume.Name)!.Identity, context);

@@ -114,5 +114,6 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000001218, "a restored cluster preferred the data that an adoption had given up"),
         new(1000000001234, "a task waited for a volume that had become stale, and kept it from being retired"),
         new(1000000001316, "a manager that went back with its disk started on a volume that had moved to a running node"),
+        new(1000000001464, "a volume that had failed to seal was not followed when its machine rejoined under another name"),
     ];
 }

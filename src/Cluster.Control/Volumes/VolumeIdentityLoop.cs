@@ -15,8 +15,12 @@ internal sealed class VolumeIdentityLoop : IControlLoop
     /// <summary>The claims with a new node. Their slots may have tasks that have yet to start on other nodes.</summary>
     private readonly SortedSet<VolumeClaimKey> _placed = [];
 
+    /// <summary>The names of volumes with a newly known id. Other nodes' volumes with that id are stale from now on.</summary>
+    private readonly SortedSet<string> _identified = new(StringComparer.Ordinal);
+
     public void Reset()
     {
+        _identified.Clear();
         _unsettled.Clear();
         _placed.Clear();
     }
@@ -36,10 +40,12 @@ internal sealed class VolumeIdentityLoop : IControlLoop
                     _placed.Add(claim.Key);
                 }
 
+                NoteIdentity(claim.Key.Volume, (change.Before as VolumeClaim)?.Identity, claim.Identity);
                 break;
             case VolumeRecord volume:
                 queue.Nodes.Add(volume.NodeId);
                 queue.Nodes.Add((change.Before as VolumeRecord ?? volume).NodeId);
+                NoteIdentity(volume.Name, (change.Before as VolumeRecord)?.Identity, volume.Identity);
                 break;
             default:
                 return;
@@ -50,7 +56,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        QueueNodesOfPlacedSlots(transaction, queue);
+        QueueAffectedNodes(transaction, queue);
         if (!ClaimedVolume.AreIdentified(transaction))
         {
             queue.Nodes.Clear();
@@ -61,11 +67,13 @@ internal sealed class VolumeIdentityLoop : IControlLoop
             // The loop's own writes queue the node again, until no step is left.
             NodeId node = queue.Nodes.Min;
             queue.Nodes.Remove(node);
-            if (!node.IsNone && !Reconcile(transaction, node, queue, context))
+            if (!node.IsNone && !Reconcile(transaction, node, context))
             {
                 queue.Nodes.Add(node);
                 break;
             }
+
+            QueueAffectedNodes(transaction, queue);
         }
 
         return ReconcileResult.Done with
@@ -74,7 +82,15 @@ internal sealed class VolumeIdentityLoop : IControlLoop
         };
     }
 
-    private void QueueNodesOfPlacedSlots(StoreView view, WorkQueue queue)
+    private void NoteIdentity(string name, VolumeIdentity? before, VolumeIdentity after)
+    {
+        if (!after.IsNone && after.Id != before?.Id)
+        {
+            _identified.Add(name);
+        }
+    }
+
+    private void QueueAffectedNodes(StoreView view, WorkQueue queue)
     {
         foreach (VolumeClaimKey key in _placed)
         {
@@ -84,7 +100,16 @@ internal sealed class VolumeIdentityLoop : IControlLoop
             }
         }
 
+        if (_identified.Count > 0)
+        {
+            IEnumerable<NodeRecord> holders = view.Nodes.Where(node =>
+                node.Description.HeldVolumes.Any(held => _identified.Contains(held.Name))
+            );
+            queue.Nodes.UnionWith(holders.Select(static node => node.Id));
+        }
+
         _placed.Clear();
+        _identified.Clear();
     }
 
     private static bool ChangesData(NodeRecord? before, NodeRecord? after)
@@ -105,7 +130,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
     }
 
     /// <returns>False if the budget ran out.</returns>
-    private bool Reconcile(WorkingTransaction transaction, NodeId id, WorkQueue queue, ReconcileContext context)
+    private bool Reconcile(WorkingTransaction transaction, NodeId id, ReconcileContext context)
     {
         _unsettled.Remove(id);
         foreach (string name in ClaimedVolume.NamesOn(transaction, id))
@@ -121,7 +146,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
                 return false;
             }
 
-            Review(transaction, volume, queue, context);
+            Review(transaction, volume, context);
         }
 
         if (transaction.GetNode(id) is not { Status.HasLeft: false } node)
@@ -132,7 +157,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
         return RetireStaleVolumes(transaction, node, context) && ReplaceOutdatedTasks(transaction, id, context);
     }
 
-    private void Review(WorkingTransaction transaction, ClaimedVolume volume, WorkQueue queue, ReconcileContext context)
+    private void Review(WorkingTransaction transaction, ClaimedVolume volume, ReconcileContext context)
     {
         DataState state = ReportedVolumes.StateOf(transaction, volume);
         if (volume.IsUnconfirmed)
@@ -162,14 +187,6 @@ internal sealed class VolumeIdentityLoop : IControlLoop
             {
                 volume.Reassign(transaction, successor, successor.LiveVolume(volume.Name)!.Identity, context);
             }
-        }
-
-        // Other nodes' volumes with a newly known id are stale from now on.
-        VolumeIdentity identity = ClaimedVolume.Find(transaction, volume.NodeId, volume.Name)?.Identity ?? default;
-        if (identity.Id != volume.Identity.Id)
-        {
-            IEnumerable<NodeRecord> others = transaction.Nodes.Where(node => node.LiveVolume(volume.Name) is not null);
-            queue.Nodes.UnionWith(others.Select(static node => node.Id));
         }
     }
 

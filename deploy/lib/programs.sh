@@ -51,7 +51,7 @@ build_unless_cached() {
 compile_native() {
     local directory=$1 build_id=$2 project log=$out/native.log
     install_packages "${compiler_packages[@]}"
-    step "compiling the native binaries: takes about 4 minutes on two cores, and is cached until the source or the SDK changes"
+    step "compiling the native binaries: takes about 10 minutes on two cores, and is cached until the source or the SDK changes"
     for project in Cluster.Daemon Cluster.Cli; do
         dotnet_as_caller restore "$top/src/$project" --locked-mode -v q </dev/null >&2 ||
             die "packages could not be restored: check the network and nuget.config, then try again"

@@ -127,7 +127,8 @@ public static class BackupScripts
             [ -z "${{MustExistVariable}}" ] || { cat "$tmp/errors" >&2; exit {{NoRepositoryCode}}; }
             if [ "$RESTIC_REPOSITORY" = {{Repository}} ]; then
                 exec 9>>{{Repository}}/cluster-lock
-                flock 9 2>/dev/null || true
+                ! command -v flock >/dev/null || flock 9 ||
+                    fail 'the directory cannot be locked to create a repository: run "restic init" there first'
             fi
             if ! has_repository; then
                 run init --quiet >/dev/null

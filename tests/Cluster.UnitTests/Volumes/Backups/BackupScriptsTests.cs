@@ -58,6 +58,17 @@ public sealed class BackupScriptsTests : IDisposable
     }
 
     [Fact]
+    public async Task Creates_no_repository_in_a_directory_that_cannot_be_locked()
+    {
+        FakeRestic("[ $1 != cat ]");
+        _sandbox.Fake("flock", "exit 1");
+
+        (await _sandbox.RunAsync(Backup(new()))).AssertFailed("the directory cannot be locked");
+
+        Assert.StartsWith("cat config", Assert.Single(Calls), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Fails_when_another_job_has_created_the_repository_too()
     {
         FakeRestic("case $1 in cat) exit 1 ;; list) echo one; echo two ;; esac");

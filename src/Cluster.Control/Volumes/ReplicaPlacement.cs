@@ -21,11 +21,11 @@ internal static class ReplicaPlacement
     public static VolumeRecord Review(
         WorkingTransaction view, NodeSet load, VolumeGroup group, VolumeRecord volume, ref ClusterTime? due)
     {
-        if (volume is not { Phase: VolumePhase.Settled, LostAt.IsNone: true }
-            || view.GetNode(volume.NodeId) is not { Status.State: NodeState.Ready } home) return volume;
+        if (volume.Phase != VolumePhase.Settled || view.GetNode(volume.NodeId) is not { } home) return volume;
 
-        // While the primary lacks the data, any replica may be the last good one, and a new one would get other data.
-        if (ClaimedVolume.Find(view, home.Id, volume.Name) is { } claimed && VolumeProblems.Exists(view, claimed)) return volume;
+        // Any replica may now be the last good one, and a new one would get other data or none.
+        if (home.Status.State == NodeState.Down || LacksData(view, volume)) return KeepReplicas(volume);
+        if (!volume.LostAt.IsNone || home.Status.State != NodeState.Ready) return volume;
         int wanted = Math.Max(0, volume.Policy.Copies - 1), up = 0;
         List<VolumeHolder> sound = [];
         foreach (VolumeHolder holder in volume.Holders.Where(static holder => !holder.IsLeaving))
@@ -66,5 +66,19 @@ internal static class ReplicaPlacement
                 .Take(missing),
         ];
         return chosen.Aggregate(volume, static (sum, node) => sum.With(new(node.Id)));
+    }
+
+    private static bool LacksData(StoreView view, VolumeRecord volume) =>
+        ClaimedVolume.Find(view, volume.NodeId, volume.Name) is { } claimed && VolumeProblems.Exists(view, claimed);
+
+    /// <summary>Cancels the deletion of the replicas that still exist, as on a node that was down when it was ordered.</summary>
+    private static VolumeRecord KeepReplicas(VolumeRecord volume)
+    {
+        foreach (VolumeHolder holder in volume.Holders.Where(static holder => holder is { IsLeaving: true, Copy: not null }))
+        {
+            volume = volume.With(holder with { IsLeaving = false });
+        }
+
+        return volume;
     }
 }

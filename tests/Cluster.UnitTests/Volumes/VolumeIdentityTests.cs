@@ -193,6 +193,33 @@ public sealed class VolumeIdentityTests
         Assert.NotNull(_scene.Record.FindHolder(_scene.C));
     }
 
+    [Theory]
+    [InlineData("is down")]
+    [InlineData("has no data")]
+    [InlineData("has older data")]
+    public void Keeps_a_leaving_replica_while_the_primary(string trouble)
+    {
+        _scene.Replicate();
+        _scene.Control.Do(static transaction => VolumeCommands.Update(transaction, "data", default, 1, null));
+        _scene.Settle();
+        Assert.Equal(VolumeDuty.Drop, VolumeDuties.Of(_scene.Record, _scene.B)!.Duty);
+
+        if (trouble == "is down")
+        {
+            _scene.Control.SetState(_scene.A, NodeState.Down);
+            _scene.Settle();
+        }
+        else
+        {
+            _scene.Report(_scene.A, trouble == "has no data" ? [] : [Live(Older)]);
+        }
+
+        Assert.Equal(VolumeDuty.Follow, VolumeDuties.Of(_scene.Record, _scene.B)!.Duty);
+
+        _scene.Report(_scene.A, Live(First));
+        Assert.Equal(VolumeDuty.Drop, VolumeDuties.Of(_scene.Record, _scene.B)!.Duty);
+    }
+
     [Fact]
     public void Begins_a_new_epoch_when_the_primary_is_behind_a_replica()
     {

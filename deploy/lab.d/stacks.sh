@@ -34,7 +34,8 @@ deploy_stack() {
         openssl rand -hex 16 | on_node cluster secret create "$3" - >/dev/null ||
         die "the secret '$3' could not be created: see the message above"
     step "deploying the stack $1 from deploy/stacks/$2"
-    if ! on_node timeout 300 cluster stack deploy -c "$here/stacks/$2" "$1" >&2; then
+    # The limit only ends a deploy that is stuck. On a busy machine, a healthy one takes twenty times as long as on an idle one.
+    if ! on_node timeout 15m cluster stack deploy -c "$here/stacks/$2" "$1" >&2; then
         on_node cluster stack ps "$1" >&2 || true
         die "the stack '$1' did not start: see its tasks above and '$lab_command logs m1'"
     fi

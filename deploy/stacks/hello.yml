@@ -16,7 +16,7 @@ services:
       test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://127.0.0.1/cgi-bin/ready.cgi"]
       interval: 10s
       timeout: 5s
-      start_period: 1m
+      start_period: 5m
       start_interval: 2s
     depends_on: [counter]
     deploy:

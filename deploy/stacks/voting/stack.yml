@@ -22,7 +22,7 @@ services:
       test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://127.0.0.1:8000/"]
       interval: 10s
       timeout: 5s
-      start_period: 1m
+      start_period: 5m
       start_interval: 1s
     deploy:
       replicas: 2
@@ -40,7 +40,7 @@ services:
     healthcheck:
       test: ["CMD", "redis-cli", "ping"]
       interval: 10s
-      start_period: 1m
+      start_period: 5m
       start_interval: 1s
     # A volume stays on its node, and who needs it stays there too.
     deploy: &where-the-data-is
@@ -74,7 +74,7 @@ services:
     healthcheck:
       test: ["CMD", "pg_isready", "-U", "postgres"]
       interval: 10s
-      start_period: 2m
+      start_period: 10m # the first start creates the database, and would begin again if it were killed
       start_interval: 1s
     deploy: *where-the-data-is
 

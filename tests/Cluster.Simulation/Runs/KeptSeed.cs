@@ -110,10 +110,11 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000000427, "while a primary had only older data, the replica with the newest data was replaced and deleted"),
         new(1000000000455, "the message of a volume that waited for a node kept that node's former name"),
         new(1000000000489, "a task waited for a requested move from a removed node, and named no command"),
-        new(1000000000711, "a primary whose disk had gone back took a replica that was ahead for one that had its final snapshot"),
+        new(1000000000711, "a primary whose disk was rolled back took a replica that was ahead for one that had its final snapshot"),
         new(1000000001218, "a restored cluster preferred the data that an adoption had given up"),
         new(1000000001234, "a task waited for a volume that had become stale, and kept it from being retired"),
-        new(1000000001316, "a manager that went back with its disk started on a volume that had moved to a running node"),
+        new(1000000001316, "a manager that was rolled back with its disk started on a volume that had moved to a running node"),
         new(1000000001464, "a volume that had failed to seal was not followed when its machine rejoined under another name"),
+        new(1000000001531, "the check took a stale volume for the chosen one when a claim on its node named a newer generation"),
     ];
 }

@@ -124,10 +124,13 @@ internal sealed class DataChecks
             if (volume.Phase != before.Phase) _world.Volumes!.Entered(volume);
         }
 
+        Lineage.NoteDownNodes(state);
         foreach (ChosenVolume chosen in Promises.Committed(batch, state))
         {
-            if (DiskOf(chosen.Node)?.Volumes.GetValueOrDefault(chosen.Name) is { } held && held.Identity.Id == chosen.Identity.Id)
-                Lineage.GoOnWith(held.Content);
+            if (DiskOf(chosen.Node)?.Volumes.GetValueOrDefault(chosen.Name) is not { } held) continue;
+
+            // A claim may name a newer generation than its node has, until it follows that data.
+            if (held.Identity.Id == chosen.Identity.Id && held.Identity.Satisfies(chosen.Identity)) Lineage.GoOnWith(held.Content);
         }
     }
 

@@ -1,4 +1,5 @@
 using Cluster.Model.Ids;
+using Cluster.Model.States;
 using Cluster.Simulation.Agents;
 using Cluster.Simulation.World;
 using Cluster.Store;
@@ -21,6 +22,9 @@ internal sealed class DataLineage(SimulationWorld world, DataPromises promises)
 
     /// <summary>The nodes that the last recovered state knew, with the disks that they had then.</summary>
     private readonly List<(NodeId Node, DiskContents Disk)> _witnesses = [];
+
+    /// <summary>The nodes that have been down since the last recovery, so that the cluster did not wait for them.</summary>
+    private readonly HashSet<NodeId> _wereDown = [];
 
     public Content LatestOf(Content origin) => _latest.GetValueOrDefault(origin, origin);
 
@@ -49,11 +53,17 @@ internal sealed class DataLineage(SimulationWorld world, DataPromises promises)
     public void Recovered(StoreSnapshot start)
     {
         _witnesses.Clear();
+        _wereDown.Clear();
         foreach (AgentNode agent in world.Agents.Where(agent => start.GetNode(agent.Id) is not null))
         {
             AddWitness(agent);
         }
     }
+
+    public void NoteDownNodes(StoreSnapshot state) =>
+        _wereDown.UnionWith(
+            state.Nodes.Where(static node => node.Status.State == NodeState.Down).Select(static node => node.Id)
+        );
 
     public void AddWitness(AgentNode agent) => _witnesses.Add((agent.Id, agent.Contents));
 
@@ -94,12 +104,17 @@ internal sealed class DataLineage(SimulationWorld world, DataPromises promises)
             return Excuse("a disk was rolled back within a generation");
         }
 
-        return promises.IsKnown(required.WrittenAs) ? required : Excuse("a disk went back together with the cluster");
+        bool couldBeKnown =
+            promises.IsKnown(required.WrittenAs)
+            || _witnesses.Exists(witness => !_wereDown.Contains(witness.Node) && Offers(witness, required));
+        return couldBeKnown ? required : Excuse("a disk was rolled back with the cluster");
     }
 
     private bool Counts(Content content) =>
-        promises.IsKnown(content.WrittenAs)
-        || _witnesses.Exists(witness => IsStillMember(witness.Node) && witness.Disk.Offers(content));
+        promises.IsKnown(content.WrittenAs) || _witnesses.Exists(witness => Offers(witness, content));
+
+    private bool Offers((NodeId Node, DiskContents Disk) witness, Content content) =>
+        IsStillMember(witness.Node) && witness.Disk.Offers(content);
 
     private bool IsStillMember(NodeId node) =>
         world.History.Head.GetNode(node) is not null && world.Agents.Any(agent => agent.Id == node);

@@ -19,9 +19,7 @@ internal static class RestoredRun
             return;
         }
 
-        ServiceRecord? service = transaction.Services.FirstOrDefault(static service =>
-            !service.Removing && service.Spec.Labels.Get(BackupLabels.Schedule) is not null
-        );
+        ServiceRecord? service = BackupLabels.FindScheduledJob(transaction.Services);
         if (service is not { Job: { Present: { State: JobRunState.Running } run } job })
         {
             return;

@@ -1,3 +1,4 @@
+using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 
@@ -23,6 +24,10 @@ public static class BackupLabels
     public const string Cli = "cluster.backup.cli";
 
     public const string CliPath = "/opt/cluster/cluster";
+
+    /// <summary>Returns the scheduled job that backs up the whole cluster, or null.</summary>
+    public static ServiceRecord? FindScheduledJob(IEnumerable<ServiceRecord> services) =>
+        services.FirstOrDefault(static service => !service.Removing && service.Spec.Labels.Get(Schedule) is not null);
 
     /// <summary>Whether the service writes backups, of a volume or of the cluster.</summary>
     public static bool IsBackup(ServiceSpec service) => BackupJob.Of(service.Labels) is not null;

@@ -235,7 +235,7 @@ internal sealed class ClusterRestore(
             );
         }
 
-        if (BackupSchedule.FindJob(services) is { } job)
+        if (BackupLabels.FindScheduledJob(services) is { } job)
         {
             await context.Output.WriteLineAsync(
                 $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}."

@@ -31,13 +31,8 @@ internal sealed record BackupSchedule(BackupRepository Repository, RetentionPoli
         );
     }
 
-    public static ServiceRecord? FindJob(IEnumerable<ServiceRecord> services) =>
-        services.FirstOrDefault(static service =>
-            !service.Removing && service.Spec.Labels.Get(BackupLabels.Schedule) is not null
-        );
-
     public static ServiceRecord RequireJob(IEnumerable<ServiceRecord> services) =>
-        FindJob(services)
+        BackupLabels.FindScheduledJob(services)
         ?? throw new CliException("no backup is scheduled: run 'cluster backup schedule --to REPOSITORY' first");
 
     public static async Task<ServiceRecord> RequireJobAsync(DaemonConnection daemon, CancellationToken ct) =>

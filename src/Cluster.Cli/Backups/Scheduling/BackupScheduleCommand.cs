@@ -4,6 +4,7 @@ using Cluster.Cli.Backups.Catalog;
 using Cluster.Cli.Services.Flags;
 using Cluster.Cli.Volumes.Backups;
 using Cluster.Model;
+using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;
@@ -59,7 +60,7 @@ internal sealed class BackupScheduleCommand : CliCommand
             throw new CliException(FeatureLevels.TooLow("backups cannot be scheduled").Message);
         }
 
-        ServiceSpec? present = BackupSchedule.FindJob(state.Services)?.Spec;
+        ServiceSpec? present = BackupLabels.FindScheduledJob(state.Services)?.Spec;
         BackupSchedule? before = present is null ? null : BackupSchedule.Of(present);
         string address = flags.GetValue(_address)
             ?? before?.Repository.Address

@@ -1,12 +1,11 @@
-using Cluster.Model.Specs;
+using Cluster.Model.Backups;
+using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Volumes.Backups;
 
 /// <summary>A command that runs restic as a job of the cluster.</summary>
 internal abstract class VolumeBackupCommand : VolumeCommand
 {
-    private readonly bool _reads;
-
     protected VolumeBackupCommand(
         CliContext context,
         string name,
@@ -17,7 +16,6 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         : base(context, name, description, aliases)
     {
         CleansUp = true;
-        _reads = addressFlag == "--from";
         Repository = new RepositoryFlags(addressFlag, " (default: that of the volume's backup job)");
         foreach (Option option in Repository.Options)
         {
@@ -26,6 +24,9 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     }
 
     protected RepositoryFlags Repository { get; }
+
+    /// <summary>Whether the command reads existing backups, so that newer ones in another repository matter.</summary>
+    protected virtual bool ReadsBackups => true;
 
     /// <summary>Takes what the flags leave open from the volume's backup job, or else from the cluster's.</summary>
     protected async Task<BackupRepository> ReadRepositoryAsync(
@@ -36,12 +37,14 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     )
     {
         string? address = Repository.AddressOf(flags);
-        IEnumerable<ServiceSpec> services = (await daemon.ListServicesAsync(ct)).Select(static one =>
-            one.Service.ToModel().Spec
-        );
+        ServiceRecord[] services =
+        [
+            .. (await daemon.ListServicesAsync(ct)).Select(static one => one.Service.ToModel()),
+        ];
         BackupRepository[] known =
         [
             .. services
+                .Select(static service => service.Spec)
                 .Where(spec => spec.Labels.Get(BackupRepository.VolumeLabel) == volume)
                 .Select(BackupRepository.Of)
                 .Where(one => address is null || one.Address == address)
@@ -49,22 +52,21 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         ];
 
         // The cluster's schedule backs up every volume of a service.
-        BackupRepository[] ofCluster =
-        [
-            .. services
-                .Where(static spec => spec.Labels.Get(Model.Backups.BackupLabels.Schedule) is not null)
-                .Select(BackupRepository.Of)
-                .Where(one => address is null || one.Address == address),
-        ];
-        if (known.Length == 0)
+        ServiceRecord? clusterJob = BackupLabels.FindScheduledJob(services);
+        BackupRepository? ofCluster = clusterJob is null ? null : BackupRepository.Of(clusterJob.Spec);
+        if (ofCluster is not null && (address is null || ofCluster.Address == address))
         {
-            known = ofCluster;
-        }
-        else if (_reads && known is [var own] && ofCluster is [var other] && own.Address != other.Address)
-        {
-            await Context.Error.WriteLineAsync(
-                $"note: this uses {own.Address}; the cluster's backups may be newer: add '--from {other.Address}'"
-            );
+            if (known.Length == 0)
+            {
+                known = [ofCluster];
+            }
+            else if (ReadsBackups && known is [var own] && own.Address != ofCluster.Address)
+            {
+                await Context.Error.WriteLineAsync(
+                    $"note: this uses {own.Address}; the cluster's backups may be newer: "
+                        + $"add '--from {ofCluster.Address}'"
+                );
+            }
         }
 
         string because =

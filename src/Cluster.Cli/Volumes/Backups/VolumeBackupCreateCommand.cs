@@ -32,6 +32,8 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
         }
     }
 
+    protected override bool ReadsBackups => false;
+
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string volume = flags.GetRequiredValue(_volume);

@@ -60,7 +60,7 @@ internal static class ClaimCodec
         proto.MissingOn = claim.MissingOn;
         proto.Identity = claim.Identity.ToProto();
         proto.Unconfirmed = claim.IsUnconfirmed;
-        proto.MinGeneration = claim.MinGeneration;
+        proto.PendingGeneration = claim.PendingGeneration;
         return proto;
     }
 
@@ -70,7 +70,7 @@ internal static class ClaimCodec
     {
         Identity = proto.Identity.ToModel(),
         IsUnconfirmed = proto.Unconfirmed,
-        MinGeneration = proto.MinGeneration,
+        PendingGeneration = proto.PendingGeneration,
         MissingOn = proto.MissingOn,
     };
 

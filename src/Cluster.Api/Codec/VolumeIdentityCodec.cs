@@ -37,9 +37,9 @@ public static class VolumeIdentityCodec
         {
             Name = model.Name,
             Identity = model.Identity.ToProto(),
-            RaiseTo = model.RaiseTo,
+            PendingGeneration = model.PendingGeneration,
         };
 
     public static ExpectedVolume ToModel(V1.ExpectedVolume proto) =>
-        new(proto.Name, proto.Identity.ToModel()) { RaiseTo = proto.RaiseTo };
+        new(proto.Name, proto.Identity.ToModel()) { PendingGeneration = proto.PendingGeneration };
 }

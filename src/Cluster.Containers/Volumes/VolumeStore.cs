@@ -53,7 +53,7 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
     {
         string path = Path.Combine(directory, volume.Name);
         if (volume.Expected is { } expected) RequireExpected(expected);
-        if (_identities.BeginUse(volume.Name, volume.Expected?.RaiseTo ?? 0)) Changed?.Invoke();
+        if (_identities.BeginUse(volume.Name, volume.Expected?.PendingGeneration ?? 0)) Changed?.Invoke();
         if (IsReady(volume) && !_notes.IsOutdated(volume)) return path;
         await _making.WaitAsync(ct);
         try

@@ -62,12 +62,6 @@ public static class NodeStatusUpdates
     public static Result<NodeRecord> MarkLeaving(WorkingTransaction transaction, NodeId id, NodeDescription description, string address)
     {
         _ = MarkReady(transaction, id, description, address);
-        return Drain(transaction, id);
-    }
-
-    /// <summary>Drains a node that is about to leave: its tasks move elsewhere and it gets no new ones.</summary>
-    public static Result<NodeRecord> Drain(WorkingTransaction transaction, NodeId id)
-    {
         if (transaction.GetNode(id) is not { } node) return NodeAdmission.Removed(id);
         NodeSpec drained = node.Spec with { Availability = NodeAvailability.Drain };
         if (node.Spec != drained) transaction.Put(node with { Spec = drained });

@@ -34,8 +34,8 @@ internal sealed class ClaimedVolume
     /// <summary>The generation that an adoption has asked for and the node has yet to report, or 0.</summary>
     public long PendingGeneration =>
         Claims
-            .Select(static claim => claim.MinGeneration)
-            .Where(min => min > Identity.Generation)
+            .Select(static claim => claim.PendingGeneration)
+            .Where(pending => pending > Identity.Generation)
             .DefaultIfEmpty()
             .Max();
 

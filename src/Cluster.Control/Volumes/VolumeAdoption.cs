@@ -68,7 +68,7 @@ public static class VolumeAdoption
         long generation = replaced.Identity.Next(VolumeIdentity.GenerationAt(transaction.Now.ToUtc())).Generation;
         foreach (VolumeClaim claim in ClaimedVolume.Find(transaction, node, replaced.Name)!.Claims)
         {
-            transaction.Put(claim with { MinGeneration = generation });
+            transaction.Put(claim with { PendingGeneration = generation });
         }
     }
 

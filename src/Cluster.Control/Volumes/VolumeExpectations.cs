@@ -19,7 +19,7 @@ internal static class VolumeExpectations
             .Where(volume => !volume.IsNew && (identifiesVolumes || !volume.Identity.IsNone))
             .Select(static volume => new ExpectedVolume(volume.Name, volume.Identity)
             {
-                RaiseTo = volume.PendingGeneration,
+                PendingGeneration = volume.PendingGeneration,
             })
             .ToValueList();
     }

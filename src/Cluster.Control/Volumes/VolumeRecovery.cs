@@ -74,7 +74,7 @@ internal static class VolumeRecovery
             return [node];
         }
 
-        // A failover leaves a volume behind that looks current. A move does not, unless the node's disk has gone back
+        // A failover leaves a volume behind that looks current. A move does not, unless the node's disk was rolled back
         // with the cluster, as in a snapshot of a virtual machine. For that case, nodes are awaited until they are down.
         bool isThere = ReportedVolumes.StateOf(view, volume) is DataState.Present or DataState.Unknown;
         bool mayHaveFailedOver =

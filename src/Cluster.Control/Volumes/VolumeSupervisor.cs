@@ -112,7 +112,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         time + (view.GetNode(volume.NodeId)?.Status.ClockSkew ?? TimeSpan.Zero);
 
     /// <summary>
-    /// A primary whose disk has gone back in time would give new snapshots the names that replicas have for other data.
+    /// A primary whose disk was rolled back would give new snapshots the names that replicas have for other data.
     /// A new epoch gives them other names.
     /// </summary>
     private static bool IsBehindReplica(VolumeRecord volume, VolumeStatus status, Heard heard) =>
@@ -188,7 +188,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         // down takes no other, and would conclude from the request that a replica has its final snapshot.
         bool IsFailing(NodeId node) => home.FinalSnapshot.IsNone && Current(node) is { Duty: VolumeDuty.Follow, Error.Length: > 0 };
 
-        // A replica that is ahead of a primary whose disk has gone back does not have its final snapshot.
+        // A replica that is ahead of a primary whose disk was rolled back does not have its final snapshot.
         bool HasNewest(NodeId node) => Current(node) is { Duty: VolumeDuty.Follow } status
             && (home.FinalSnapshot.IsNone ? !home.Newest.IsAfter(status.Newest) : status.Newest == home.Newest);
     }

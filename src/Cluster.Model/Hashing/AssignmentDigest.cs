@@ -55,7 +55,7 @@ public static class AssignmentDigest
             hash.Add("expected volume");
             hash.Add(volume.Name);
             hash.Add(volume.Identity.ToString());
-            hash.Add(volume.RaiseTo);
+            hash.Add(volume.PendingGeneration);
         }
 
         return Finish(hash);

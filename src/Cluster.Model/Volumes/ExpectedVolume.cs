@@ -5,5 +5,5 @@ namespace Cluster.Model.Volumes;
 public sealed record ExpectedVolume(string Name, VolumeIdentity Identity)
 {
     /// <summary>The node raises a lower generation to this before the task uses the volume.</summary>
-    public long RaiseTo { get; init; }
+    public long PendingGeneration { get; init; }
 }

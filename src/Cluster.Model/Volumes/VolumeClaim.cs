@@ -20,7 +20,7 @@ public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime 
     /// Set by an adoption. The next task raises the data's generation to this, so that the adopted data is newer than any
     /// copy of what it replaces. Stored from <see cref="FeatureLevels.Third"/> on.
     /// </summary>
-    public long MinGeneration { get; init; }
+    public long PendingGeneration { get; init; }
 
     /// <summary>Whether the cluster was recovered from an older state, so that the data may be elsewhere by now.</summary>
     public bool IsUnconfirmed { get; init; }

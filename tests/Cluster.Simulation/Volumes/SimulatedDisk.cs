@@ -287,7 +287,7 @@ internal sealed class SimulatedDisk
     private void BeginUse(TaskId task, string name)
     {
         StoredVolume volume = Volumes[name];
-        long minimum = _machine.Containers[task].Plan.ExpectedVolumes.FirstOrDefault(one => one.Name == name)?.RaiseTo ?? 0;
+        long minimum = _machine.Containers[task].Plan.ExpectedVolumes.FirstOrDefault(one => one.Name == name)?.PendingGeneration ?? 0;
         if (volume.NextGeneration == 0 && volume.Identity.Generation >= minimum) return;
         Volumes[name] = new(volume.Content, volume.Identity.Next(Math.Max(volume.NextGeneration, minimum)));
         DescribeLater();

@@ -161,8 +161,8 @@ public sealed class StoredIdentityTests : IDisposable
     [Fact]
     public async Task Raises_its_generation_once_after_an_adoption()
     {
-        await MountAsync(_one, _first, raiseTo: 500);
-        await MountAsync(_one, _first, raiseTo: 500);
+        await MountAsync(_one, _first, pendingGeneration: 500);
+        await MountAsync(_one, _first, pendingGeneration: 500);
 
         Assert.Equal(_first with { Generation = 500 }, IdentityOn(_one));
     }
@@ -297,11 +297,13 @@ public sealed class StoredIdentityTests : IDisposable
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    private static Task<string> MountAsync(SnapshotNode node, VolumeIdentity? expected, long raiseTo = 0)
+    private static Task<string> MountAsync(SnapshotNode node, VolumeIdentity? expected, long pendingGeneration = 0)
     {
         VolumeUse use = new(Db, "/data", IsReadOnly: false, Copies: false)
         {
-            Expected = expected is { } identity ? new ExpectedVolume(Db, identity) { RaiseTo = raiseTo } : null,
+            Expected = expected is { } identity
+                ? new ExpectedVolume(Db, identity) { PendingGeneration = pendingGeneration }
+                : null,
         };
         return node.Store.EnsureAsync(use, new OverlayMount("", []), "", None);
     }

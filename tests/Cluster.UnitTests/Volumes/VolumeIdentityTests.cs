@@ -60,7 +60,7 @@ public sealed class VolumeIdentityTests
         Assert.Equal(_scene.A, _scene.RunningOn(_scene.Db));
         Assert.Equal(found, _scene.Claim.Identity);
         ExpectedVolume expected = Assert.Single(_scene.Control.CurrentOf(_scene.Db)[0].Volumes);
-        Assert.InRange(expected.RaiseTo, First.Generation + 1, long.MaxValue);
+        Assert.InRange(expected.PendingGeneration, First.Generation + 1, long.MaxValue);
     }
 
     [Fact]

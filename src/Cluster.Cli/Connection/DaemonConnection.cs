@@ -11,8 +11,6 @@ namespace Cluster.Cli.Connection;
 /// <summary>A connection to the services of the local daemon or a remote manager.</summary>
 internal sealed class DaemonConnection : ClusterConnection
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
-
     private readonly CliContext _context;
     private readonly string? _socket;
     private readonly string _contextName;
@@ -118,27 +116,7 @@ internal sealed class DaemonConnection : ClusterConnection
                 $"the identity of {_contextName} is damaged ({e.Message}): use another copy of the file, or a new one from 'cluster cert issue'");
         }
 
-        return new RpcChannel(new RpcChannelOptions { Address = FirstReachable(identity.Managers), Tls = tls });
-    }
-
-    private static RpcAddress FirstReachable(IReadOnlyList<string> managers)
-    {
-        foreach (string manager in managers)
-        {
-            RpcAddress address = RpcAddress.Parse(manager);
-            try
-            {
-                using Socket probe = new(SocketType.Stream, ProtocolType.Tcp);
-                IAsyncResult connecting = probe.BeginConnect(address.Host, address.Port, null, null);
-                if (connecting.AsyncWaitHandle.WaitOne(ProbeTimeout) && probe.Connected) return address;
-            }
-            catch (SocketException)
-            {
-                // Try the next manager.
-            }
-        }
-
-        throw new CliException($"no manager of the context responds ({string.Join(", ", managers)}): is the network up, and port 2377/tcp open?");
+        return new RpcChannel(new RpcChannelOptions { Address = ManagerProbe.FirstReachable(identity.Managers), Tls = tls });
     }
 
     private string? WhyNobodyListens()

@@ -1,0 +1,65 @@
+using System.Net;
+using System.Net.Sockets;
+using Cluster.Rpc;
+
+namespace Cluster.Cli.Connection;
+
+/// <summary>
+/// Finds a manager that accepts connections. The caller's thread waits in the kernel: an asynchronous connect completes
+/// on the thread pool, so a busy pool would make a healthy manager look unreachable.
+/// </summary>
+internal static class ManagerProbe
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    /// <exception cref="CliException">No manager accepts a connection.</exception>
+    public static RpcAddress FirstReachable(IReadOnlyList<string> managers) =>
+        managers.Select(RpcAddress.Parse).FirstOrDefault(IsReachable)
+        ?? throw new CliException(
+            $"no manager of the context responds ({string.Join(", ", managers)}): "
+                + "is the network up, and port 2377/tcp open?"
+        );
+
+    private static bool IsReachable(RpcAddress manager) =>
+        Resolve(manager.Host).Any(address => Accepts(new IPEndPoint(address, manager.Port)));
+
+    /// <summary>Returns no addresses if the name is unknown, or the resolver does not respond in time.</summary>
+    private static IPAddress[] Resolve(string host)
+    {
+        if (IPAddress.TryParse(host, out IPAddress? address))
+        {
+            return [address];
+        }
+
+        Task<IPAddress[]> lookup = Dns.GetHostAddressesAsync(host);
+        Task.WaitAny([lookup], Timeout);
+        return lookup.IsCompletedSuccessfully ? lookup.Result : [];
+    }
+
+    private static bool Accepts(IPEndPoint endPoint)
+    {
+        try
+        {
+            using Socket probe = new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+            StartConnecting(probe, endPoint);
+            return probe.Poll(Timeout, SelectMode.SelectWrite)
+                && probe.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is 0;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    private static void StartConnecting(Socket probe, IPEndPoint endPoint)
+    {
+        try
+        {
+            probe.Connect(endPoint);
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
+        {
+            // The kernel continues the handshake.
+        }
+    }
+}

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
 
@@ -21,6 +22,7 @@ internal sealed class PageLoad : IAsyncDisposable
     private readonly IPEndPoint[] _hosts;
     private readonly int[] _answered;
     private readonly List<PageRequest> _requests = [];
+    private readonly HashSet<string> _servers = [];
     private readonly CancellationTokenSource _ending = new();
     private readonly long _begin = TimeProvider.System.GetTimestamp();
     private readonly Task _running;
@@ -54,6 +56,13 @@ internal sealed class PageLoad : IAsyncDisposable
             return silent.Count == 0 ? null : $"not: {string.Join(' ', silent)}";
         }, ct);
     }
+
+    /// <summary>Waits until this many different tasks have responded.</summary>
+    public Task ReachesTasksAsync(int count, CancellationToken ct) => Eventually.HoldsAsync($"{count} tasks respond", Limit, async _ =>
+    {
+        var reached = await _thread.RunAsync(() => Task.FromResult(_servers.Count));
+        return reached >= count ? null : $"only {reached} have responded";
+    }, ct);
 
     /// <summary>Ends the requests, when the last has its answer.</summary>
     public async Task<PageReport> StopAsync()
@@ -116,7 +125,7 @@ internal sealed class PageLoad : IAsyncDisposable
     }
 
     /// <summary>Null: it was answered in full. The server closes the connection behind its answer.</summary>
-    private static async Task<string?> FetchAsync(IPEndPoint host)
+    private async Task<string?> FetchAsync(IPEndPoint host)
     {
         using var timeout = new CancellationTokenSource(Timeout, TimeProvider.System);
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -129,6 +138,13 @@ internal sealed class PageLoad : IAsyncDisposable
             length += more;
         }
 
-        return answer.AsSpan().StartsWith("HTTP/1.1 200 "u8) ? null : $"an answer of {length} bytes";
+        if (!answer.AsSpan().StartsWith("HTTP/1.1 200 "u8))
+        {
+            return $"an answer of {length} bytes";
+        }
+
+        // The page starts with the host name of its container.
+        _servers.Add(Encoding.ASCII.GetString(answer, 0, length).Split("\r\n\r\n")[^1].Split(' ')[0]);
+        return null;
     }
 }

@@ -57,7 +57,7 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
         await load.IsAnsweredAsync(ct);
         var report = await load.StopAsync();
         output.WriteLine($"changed: {report}");
-        Assert.Empty(report.Failures);
+        AssertNone(report.Failures, "while the service was changed");
 
         async Task DoAsync(string what, string[] command)
         {
@@ -75,6 +75,8 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
     {
         await using var load = await PageLoad.StartAsync(lab, Port, rate);
         await load.IsAnsweredAsync(ct);
+        // The replacements after a drain may still be starting, and a port that has never accepted a connection refuses at once.
+        await load.ReachesTasksAsync(replicas, ct);
         var victim = (await lab.ContainersAsync(ct)).First(container => container.State == "RUNNING");
         var begin = TimeProvider.System.GetUtcNow();
         const string kill = "kill -KILL $0; while grep -qs '^State:.[^ZX]' /proc/$0/status; do :; done; date +%s%3N";
@@ -88,7 +90,7 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
         await load.IsAnsweredAsync(ct);
         var report = await load.StopAsync();
         output.WriteLine($"lost a task: {report}");
-        Assert.Empty(report.Failures.Where(request => request.Begin > gone || request.Begin + request.Time < begin));
+        AssertNone([.. report.Failures.Where(request => request.Begin > gone || request.Begin + request.Time < begin)], "before or after the kill");
     }
 
     public async Task RemoveAsync(CancellationToken ct)
@@ -97,6 +99,9 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
         (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
         await OnEveryHostAsync(["ctr", "images", "rm", "docker.io/" + NextImage], ct);
     }
+
+    private static void AssertNone(IReadOnlyList<PageRequest> failures, string when) =>
+        Assert.True(failures.Count == 0, $"{failures.Count} requests failed {when}:\n{string.Join('\n', failures)}");
 
     private static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
 

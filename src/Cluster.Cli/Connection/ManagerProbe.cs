@@ -23,17 +23,17 @@ internal static class ManagerProbe
     private static bool IsReachable(RpcAddress manager) =>
         Resolve(manager.Host).Any(address => Accepts(new IPEndPoint(address, manager.Port)));
 
-    /// <summary>Returns no addresses if the name is unknown, or the resolver does not respond in time.</summary>
+    /// <summary>Returns no addresses if the name cannot be resolved.</summary>
     private static IPAddress[] Resolve(string host)
     {
-        if (IPAddress.TryParse(host, out IPAddress? address))
+        try
         {
-            return [address];
+            return IPAddress.TryParse(host, out IPAddress? address) ? [address] : Dns.GetHostAddresses(host);
         }
-
-        Task<IPAddress[]> lookup = Dns.GetHostAddressesAsync(host);
-        Task.WaitAny([lookup], Timeout);
-        return lookup.IsCompletedSuccessfully ? lookup.Result : [];
+        catch (SocketException)
+        {
+            return [];
+        }
     }
 
     private static bool Accepts(IPEndPoint endPoint)

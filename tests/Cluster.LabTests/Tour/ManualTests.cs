@@ -18,6 +18,7 @@ public sealed class ManualTests(SmallLabFixture fixture, ITestOutputHelper outpu
     [InlineData("volumes")]
     [InlineData("secrets")]
     [InlineData("images")]
+    [InlineData("builds")]
     [InlineData("one-machine")]
     public async Task The_commands_of_a_page_run_as_they_stand(string page) => await fixture.RunAsync(output, async (lab, ct) =>
     {

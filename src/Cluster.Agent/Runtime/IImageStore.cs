@@ -117,7 +117,11 @@ public interface IClusterImages
 /// <param name="Reference">The image.</param>
 /// <param name="Digest">The part's digest. Empty means the manifest that the reference resolves to.</param>
 /// <param name="Offset">The offset to start at.</param>
-public readonly record struct ImagePart(string Reference, string Digest, long Offset);
+public readonly record struct ImagePart(string Reference, string Digest, long Offset)
+{
+    /// <summary>Also asks nodes that have the image from its registry. Only nodes that need the image get it so.</summary>
+    public bool IsFallback { get; init; }
+}
 
 /// <summary>Selects images. A criterion that is not set matches every image.</summary>
 public sealed record ImageFilter

@@ -51,7 +51,7 @@ internal sealed class StackDeployCommand : CliCommand
         ComposeResult file =
             StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? []);
         file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
-        (Dictionary<string, string> built, bool hasBuilt) = await BuildAsync(file, flags, daemon, ct);
+        Dictionary<string, string> built = await BuildAsync(file, flags, daemon, ct);
         StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = flags.GetValue(_prune), DryRun = flags.GetValue(_dryRun) };
         DeployStackResponse response = await DeployAsync(request, daemon, ct);
@@ -75,7 +75,6 @@ internal sealed class StackDeployCommand : CliCommand
             await DependencyFlags.NoteMissingChecksAsync(
                 daemon, Context, spec.Services.SelectMany(static service => service.DependsOn).Distinct(), ct);
         if (!request.DryRun) await TraefikStacks.WarnAsync(daemon, Context, spec.Services, ct);
-        if (hasBuilt) await BuiltImageTags.RemoveUnusedAsync(daemon, response.Stack, ct);
         if (request.DryRun || flags.GetValue(_detach)) return;
         string[] deployed = [.. spec.Services.Select(static service => service.Name)];
         StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet)) { Advise = () => AdviseRollbackAsync(response, daemon, ct) };
@@ -99,10 +98,8 @@ internal sealed class StackDeployCommand : CliCommand
         return isUndone ? null : $"'cluster stack rollback {deployed.Stack.Name}' rolls back the whole deployment";
     }
 
-    /// <returns>
-    /// For each image that comes from a build, its name with its digest; and whether any was built now.
-    /// </returns>
-    private async Task<(Dictionary<string, string> Images, bool HasBuilt)> BuildAsync(
+    /// <returns>For each image that comes from a build, its name with its digest.</returns>
+    private async Task<Dictionary<string, string>> BuildAsync(
         ComposeResult file, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         StackBuilder builder = new(Context, daemon, flags.GetValue(_quiet));
@@ -122,7 +119,7 @@ internal sealed class StackDeployCommand : CliCommand
                     && image.StartsWith(FamiliarOf(build) + "@", StringComparison.Ordinal)) images[build.Image] = image;
             }
 
-            return (images, false);
+            return images;
         }
 
         // Builds take minutes: a stack that the managers would refuse is refused before them.
@@ -132,10 +129,9 @@ internal sealed class StackDeployCommand : CliCommand
         foreach (ComposeBuild build in builds)
         {
             images[build.Image] = $"{FamiliarOf(build)}@{await builder.BuildAsync(build, ct)}";
-            await BuiltImageTags.AddAsync(daemon, file.Stack!.Name, images[build.Image], ct);
         }
 
-        return (images, builds.Count > 0);
+        return images;
     }
 
     private static string FamiliarOf(ComposeBuild build) => ImageReference.Parse(build.Image).Value.Familiar;

@@ -39,6 +39,13 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
         }
     }
 
+    /// <summary>Pulls an image by its digest from this source alone.</summary>
+    public async Task<string> PullFromAsync(IImageSource source, ImageReference image, PullMeter meter, CancellationToken ct)
+    {
+        (DescriptorDocument target, byte[] content) = await source.ManifestAsync(image, image.Digest, ct);
+        return await TakeAsync(image, source, target, content, meter, ct);
+    }
+
     /// <summary>Resolves the image's name to a digest, on other nodes or in its registry.</summary>
     public async Task<string> ResolveAsync(ImageReference image, CancellationToken ct)
     {
@@ -73,7 +80,7 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
             ImageReference exactly = image.Digest is null ? ImageReference.Parse($"{image.Canonical}@{target.Digest}").Value : image;
             await downloader.FetchAsync(source, exactly, target, content, lease, meter, ct);
             await installer.UnpackAsync(image.Familiar, target, lease, ct);
-            await installer.NameAsync(image.Canonical, target, source is MirroredRegistry ? ImageOrigin.Registry : ImageOrigin.Node, ct);
+            await installer.NameAsync(image.Canonical, target, source is PeerSource peers ? peers.Origin : ImageOrigin.Registry, ct);
             await leases.ReleaseAsync(lease, collect: false);
             return target.Digest!;
         }

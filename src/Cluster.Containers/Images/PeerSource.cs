@@ -9,6 +9,12 @@ internal sealed class PeerSource(IClusterImages cluster) : IImageSource
     /// <summary>The default for an index, since a document need not declare its media type.</summary>
     private const string IndexType = "application/vnd.oci.image.index.v1+json";
 
+    /// <summary>Whether the nodes stand in for the image's registry, which has failed.</summary>
+    public bool IsFallback { get; init; }
+
+    /// <summary>A registry's image stays one wherever it came from, so that it is not offered to every node.</summary>
+    public ImageOrigin Origin => IsFallback ? ImageOrigin.Registry : ImageOrigin.Node;
+
     public string NameFor(ImageReference image) => "the cluster";
 
     public async Task<(DescriptorDocument Descriptor, byte[] Content)> ManifestAsync(ImageReference image, string? digest, CancellationToken ct)
@@ -31,7 +37,7 @@ internal sealed class PeerSource(IClusterImages cluster) : IImageSource
     /// <summary>Waits for the first chunk, which shows whether the part is available.</summary>
     private async Task<Stream> OpenAsync(ImagePart part, CancellationToken ct)
     {
-        IAsyncEnumerator<ReadOnlyMemory<byte>> pieces = cluster.ReadAsync(part, ct).GetAsyncEnumerator(ct);
+        IAsyncEnumerator<ReadOnlyMemory<byte>> pieces = cluster.ReadAsync(part with { IsFallback = IsFallback }, ct).GetAsyncEnumerator(ct);
         PeerStream stream = new(pieces);
         try
         {

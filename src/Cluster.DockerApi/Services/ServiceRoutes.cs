@@ -141,7 +141,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         string[] names =
             [.. spec.Container.Images().Where(name => ImageReference.Parse(name).OrRefuse().Digest is null || (isStale && name == own))];
         if (names.Length == 0) return (spec, null);
-        ResolveImagesRequest request = new() { References = { names }, PreferKnown = before is not null };
+        ResolveImagesRequest request = new() { References = { names } };
         ResolvedImage[] images = [.. (await node.Control.ResolveImagesAsync(request, node.Soon(ct))).Images];
         Dictionary<string, PinnedImage> pins = names.Zip(images).ToDictionary(static pair => pair.First, static pair => pair.Second.ToModel());
         string warnings = string.Join("; ", images.Where(static image => image.Warning.Length > 0).Select(static image => $"image {image.Warning}"));

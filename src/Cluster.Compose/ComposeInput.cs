@@ -24,6 +24,12 @@ public sealed record ComposeInput
     /// <summary>The base directory for relative paths and for <c>.env</c>.</summary>
     public required string Directory { get; init; }
 
+    /// <summary>
+    /// The absolute paths of files with variables, which are read instead of <c>.env</c>. Later files override earlier
+    /// ones.
+    /// </summary>
+    public IReadOnlyList<string> VariableFiles { get; init; } = [];
+
     /// <summary>Null means the file's <c>name</c>.</summary>
     public string? StackName { get; init; }
 

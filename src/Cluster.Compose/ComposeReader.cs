@@ -73,20 +73,29 @@ public static class ComposeReader
         }
     }
 
-    /// <summary>Looks up the caller's variables first, then those in the <c>.env</c> next to the file.</summary>
+    /// <summary>Looks up the caller's variables first, then those in its variable files or in the <c>.env</c> next to the file.</summary>
     private static Func<string, string?> Variables(ComposeInput input, ProblemList problems)
     {
-        string path = Path.GetFullPath(DotEnvFile.UsualName, Path.GetFullPath(input.Directory));
-        try
+        bool areNamed = input.VariableFiles.Count > 0;
+        IReadOnlyList<string> paths = areNamed ? input.VariableFiles : [Path.GetFullPath(DotEnvFile.UsualName, Path.GetFullPath(input.Directory))];
+        Dictionary<string, string> own = new(StringComparer.Ordinal);
+        foreach (string path in paths)
         {
-            if (input.ReadFile(path) is not { } content) return input.Environment;
-            Dictionary<string, string> own = DotEnvFile.Read(content, path, input.Environment, problems);
-            return name => input.Environment(name) ?? own.GetValueOrDefault(name);
+            try
+            {
+                if (input.ReadFile(path) is { } content)
+                {
+                    foreach ((string name, string value) in DotEnvFile.Read(content, path, input.Environment, problems, own.GetValueOrDefault))
+                        own[name] = value;
+                }
+                else if (areNamed) problems.ErrorIn(path, 1, "no such file (--env-file)");
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                problems.ErrorIn(path, 1, $"this cannot be read: {e.Message}");
+            }
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            problems.ErrorIn(path, 1, $"this cannot be read: {e.Message}");
-            return input.Environment;
-        }
+
+        return name => input.Environment(name) ?? own.GetValueOrDefault(name);
     }
 }

@@ -6,6 +6,7 @@ namespace Cluster.Cli.Stacks;
 internal sealed class StackConfigCommand : CliCommand
 {
     private readonly Option<string[]> _file = StackFile.CreateOption();
+    private readonly Option<string[]> _variables = StackFile.CreateVariablesOption();
     private readonly Option<string[]> _profiles;
     private readonly Option<bool> _skipInterpolation;
 
@@ -13,6 +14,7 @@ internal sealed class StackConfigCommand : CliCommand
         : base(context, "config", "Check Compose files, and print the merged result")
     {
         Add(_file);
+        Add(_variables);
         _profiles = Texts("--profile", "Include services of this profile (also: COMPOSE_PROFILES)");
         _skipInterpolation = Switch("--skip-interpolation", "Do not interpolate variables");
     }
@@ -20,6 +22,6 @@ internal sealed class StackConfigCommand : CliCommand
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         DocumentForm form = flags.GetValue(_skipInterpolation) ? DocumentForm.WithVariables : DocumentForm.Replaced;
-        return Output.WriteAsync(StackFile.Print(Context, flags.GetValue(_file), flags.GetValue(_profiles) ?? [], form));
+        return Output.WriteAsync(StackFile.Print(Context, flags.GetValue(_file), flags.GetValue(_profiles) ?? [], form, flags.GetValue(_variables)));
     }
 }

@@ -16,6 +16,7 @@ namespace Cluster.Cli.Stacks;
 internal sealed class StackDeployCommand : CliCommand
 {
     private readonly Option<string[]> _file = StackFile.CreateOption();
+    private readonly Option<string[]> _variables = StackFile.CreateVariablesOption();
     private readonly Option<string[]> _profiles;
     private readonly Option<bool> _build;
     private readonly Option<bool> _prune;
@@ -31,6 +32,7 @@ internal sealed class StackDeployCommand : CliCommand
         : base(context, "deploy", "Deploy or update a stack from a Compose file, such as: cluster stack deploy -c stack.yml app", "up")
     {
         Add(_file);
+        Add(_variables);
         _profiles = Texts("--profile", "Deploy services of this profile too (also: COMPOSE_PROFILES)");
         _build = Switch("--build", "Build the images of all services with 'build' on this manager first");
         _prune = Switch("--prune", "Remove services and other objects that are no longer in the file");
@@ -49,7 +51,7 @@ internal sealed class StackDeployCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         ComposeResult file =
-            StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? []);
+            StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? [], flags.GetValue(_variables));
         file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
         Dictionary<string, string> built = await BuildAsync(file, flags, daemon, ct);
         StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);

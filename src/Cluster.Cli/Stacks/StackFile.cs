@@ -19,23 +19,34 @@ internal static class StackFile
         Arity = ArgumentArity.OneOrMore,
     };
 
+    public static Option<string[]> CreateVariablesOption() => new("--env-file")
+    {
+        Description = "File with variables for the Compose file, instead of .env; later files override earlier ones",
+    };
+
     /// <param name="context">Provides standard input, variables and stderr.</param>
     /// <param name="paths">Each is a path or <c>-</c>. Later files override earlier ones.</param>
     /// <param name="stackName">Null means the name in the file.</param>
     /// <param name="profiles">The profiles that enable optional services.</param>
+    /// <param name="variableFiles">Files that take the place of <c>.env</c>.</param>
     public static ComposeResult Read(
-        CliContext context, IReadOnlyList<string>? paths, string? stackName, IReadOnlyList<string> profiles) =>
-        Read(context, paths, input => input with { StackName = stackName, Profiles = profiles });
+        CliContext context, IReadOnlyList<string>? paths, string? stackName, IReadOnlyList<string> profiles, string[]? variableFiles = null) =>
+        Read(context, paths, input => input with { StackName = stackName, Profiles = profiles, VariableFiles = FullPaths(variableFiles) });
 
     /// <summary>
     /// Returns one document that is equivalent to all the files when it is read from standard input in the same
     /// directory.
     /// </summary>
-    public static string Print(CliContext context, IReadOnlyList<string>? paths, IReadOnlyList<string> profiles, DocumentForm form) =>
+    public static string Print(
+        CliContext context, IReadOnlyList<string>? paths, IReadOnlyList<string> profiles, DocumentForm form, string[]? variableFiles) =>
         Read(context, paths, input => input with
         {
             Profiles = profiles, Document = form, DocumentDirectory = form == DocumentForm.Replaced ? "." : null,
+            VariableFiles = FullPaths(variableFiles),
         }).Document!;
+
+    private static string[] FullPaths(string[]? variableFiles) =>
+        [.. (variableFiles ?? []).Select(static path => path.Length > 0 ? Path.GetFullPath(path) : throw new CliException("--env-file: is empty"))];
 
     private static ComposeResult Read(CliContext context, IReadOnlyList<string>? paths, Func<ComposeInput, ComposeInput> complete)
     {

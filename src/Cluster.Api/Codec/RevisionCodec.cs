@@ -13,6 +13,7 @@ public static class RevisionCodec
         Networks = { model.Networks.Select(NetworkCodec.ToProto) },
         FileIds = { model.Secrets.Select(static id => id.ToString()) },
         Outcome = model.Outcome,
+        Release = model.Release?.ToProto(),
     };
 
     public static Revision ToModel(this V1.Revision proto) => new()
@@ -24,6 +25,7 @@ public static class RevisionCodec
         Networks = FieldReader.List(proto.Networks, "networks", NetworkCodec.ToModel),
         Secrets = proto.FileIds.Select(static id => FieldReader.RequiredId<SecretId>(id, "file_ids")).ToValueList(),
         Outcome = proto.Outcome,
+        Release = proto.Release?.ToModel(),
     };
 
     public static V1.RevisionStamp ToProto(this RevisionStamp model) => new() { Number = model.Number, AtTicks = model.At.Ticks, By = model.By };

@@ -11,6 +11,7 @@ public static class StackCodec
         Removing = model.Removing,
         Revision = model.Revision == RevisionStamp.None ? null : model.Revision.ToProto(),
         LeavingNetworkIds = { model.Leaving.Select(static id => id.ToString()) },
+        Release = model.Release?.ToProto(),
     };
 
     public static StackRecord ToModel(this V1.Stack proto) => new()
@@ -21,6 +22,7 @@ public static class StackCodec
         Removing = proto.Removing,
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
         Leaving = proto.LeavingNetworkIds.Select(static id => FieldReader.RequiredId<NetworkId>(id, "leaving_network_ids")).ToValueList(),
+        Release = proto.Release?.ToModel(),
     };
 }
 

@@ -3,7 +3,7 @@ namespace Cluster.Control.Api;
 /// <summary>Keeps the earlier revisions of services and stacks. The history is deleted with its owner.</summary>
 public static class RevisionHistory
 {
-    /// <summary>The number of revisions kept per service or stack; older ones are deleted.</summary>
+    /// <summary>The number of revisions kept per service or stack; older ones are deleted, except a stack's last working release.</summary>
     public const int Kept = 10;
 
     /// <summary>Returns the service's revisions, oldest first and the current one last.</summary>
@@ -18,6 +18,7 @@ public static class RevisionHistory
         Key = new(stack.Id.Value, stack.Revision.Number),
         At = stack.Revision.At,
         By = stack.Revision.By,
+        Release = stack.Release,
         Services = StackMembers.ServicesOf(view, stack.Name).Where(static service => !service.Removing).Select(static service => service.Spec)
             .OrderBy(static spec => spec.Name, StringComparer.Ordinal).ToValueList(),
         Networks = StackMembers.NetworksOf(view, stack.Name).Where(network => !stack.Leaving.Contains(network.Id))
@@ -39,8 +40,12 @@ public static class RevisionHistory
     internal static void Keep(StoreView view, Revision revision, IRowWriter writer)
     {
         writer.Put(null, revision);
-        foreach (Revision old in view.RevisionsOf(revision.Key.Owner).TakeWhile(old => old.Key.Number <= revision.Key.Number - Kept))
-            writer.Delete(old);
+        Revision[] all = [.. view.RevisionsOf(revision.Key.Owner)];
+
+        // However many releases fail, a stack can return to the last one that worked.
+        Revision? lastWorking = all.LastOrDefault(StackReleases.HasWorked);
+        foreach (Revision old in all.TakeWhile(old => old.Key.Number <= revision.Key.Number - Kept))
+            if (old.Key != lastWorking?.Key) writer.Delete(old);
     }
 
     internal static void Forget(StoreView view, UInt128 owner, IRowWriter writer)

@@ -24,46 +24,25 @@ public static class StackCommands
     /// </summary>
     /// <param name="transaction">Is left unchanged on error.</param>
     /// <param name="prune">Whether to also remove the stack's objects that are not in the spec.</param>
-    public static Result<StackDeployment> Deploy(WorkingTransaction transaction, StackSpec spec, bool prune, IIdSource ids)
+    /// <param name="commit">The Git commit that the spec comes from, if any.</param>
+    public static Result<StackDeployment> Deploy(WorkingTransaction transaction, StackSpec spec, bool prune, IIdSource ids, string commit = "")
     {
-        if (StackSpecValidator.Validate(spec) is { } error) return error;
-        StackRecord? stack = transaction.FindStackByName(spec.Name);
-        if (stack is { Removing: true })
-            return ClusterError.FailedPrecondition(
-                $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone");
-        Revision? former = stack is null ? null : RevisionHistory.Present(transaction, stack);
-        Savepoint before = transaction.Mark();
-        StackDeployer deployer = new(transaction, spec, ids);
-        if (deployer.Deploy(prune) is { } refused)
-        {
-            transaction.RollbackTo(before);
-            return refused with { Message = $"stack {spec.Name} was not deployed: {refused.Message}" };
-        }
-
-        StackRecord next = stack ?? new StackRecord { Id = new StackId(ids.Next()), Name = spec.Name };
-        if (stack is null) next = next with { Revision = new RevisionStamp(1, transaction.Now, transaction.Actor) };
-        else if (deployer.Changes.Count > 0) next = next with { Revision = next.Revision.Next(transaction.Now, transaction.Actor) };
-        if (former is not null && next.Revision.Number != former.Key.Number)
-            RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
-        transaction.Put(next with { Leaving = deployer.Leaving(next) });
-        return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
+        if (commit.Length > StackRelease.MaxCommitLength || !commit.All(char.IsAsciiHexDigit))
+            return ClusterError.Invalid($"commit: must be a Git commit's hash of up to {StackRelease.MaxCommitLength} hexadecimal digits");
+        return Apply(transaction, spec, prune, ids, commit, restored: 0);
     }
 
-    /// <summary>
-    /// Restores the stack's state from before its last deployment, removing objects added since. A second rollback
-    /// undoes the first.
-    /// </summary>
+    /// <summary>Restores an earlier revision of the stack, removing objects added since.</summary>
     /// <param name="transaction">Is left unchanged on error.</param>
     /// <param name="id">The stack's id.</param>
-    /// <param name="revision">The revision to restore instead; 0 selects the previous one.</param>
+    /// <param name="revision">The revision to restore; 0 selects the latest earlier one that worked.</param>
     /// <param name="ids">Supplies ids for recreated objects.</param>
     public static Result<StackDeployment> Rollback(WorkingTransaction transaction, StackId id, int revision, IIdSource ids)
     {
         if (transaction.GetStack(id) is not { } stack) return Lookup.NotFound("stack", id.ToString());
-        int number = revision == 0 ? stack.Revision.Number - 1 : revision;
-        if (transaction.GetRevision(new(id.Value, number)) is not { } former)
-            return ClusterError.NotFound(
-                $"stack {stack.Name} has no revision {number} to roll back to: 'cluster stack history {stack.Name}' lists its revisions");
+        Revision? former = revision == 0 ? StackReleases.FindRollbackTarget(transaction, stack) : transaction.GetRevision(new(id.Value, revision));
+        if (former is null) return NoRollbackTarget(transaction, stack, revision);
+        int number = former.Key.Number;
         SecretRecord?[] files = [.. former.Secrets.Select(transaction.GetSecret)];
         if (files.Contains(null))
             return ClusterError.FailedPrecondition(
@@ -75,7 +54,57 @@ public static class StackCommands
             Secrets = files.Select(static file => file!.ToSpec()).ToValueList(),
             Services = former.Services.Select(ServiceBinding.Unbind).ToValueList(),
         };
-        return Deploy(transaction, spec, prune: true, ids);
+        return Apply(transaction, spec, prune: true, ids, former.Release?.Commit ?? "", restored: number);
+    }
+
+    /// <param name="restored">The revision that a rollback restores, or 0.</param>
+    private static Result<StackDeployment> Apply(
+        WorkingTransaction transaction, StackSpec spec, bool prune, IIdSource ids, string commit, int restored)
+    {
+        if (StackSpecValidator.Validate(spec) is { } error) return error;
+        StackRecord? stack = transaction.FindStackByName(spec.Name);
+        if (stack is { Removing: true })
+            return ClusterError.FailedPrecondition(
+                $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone");
+        Revision? former = stack is null ? null : StackReleases.Close(transaction, stack, transaction.Now);
+        Savepoint before = transaction.Mark();
+        StackDeployer deployer = new(transaction, spec, ids);
+        if (deployer.Deploy(prune) is { } refused)
+        {
+            transaction.RollbackTo(before);
+            return refused with { Message = $"stack {spec.Name} was not deployed: {refused.Message}" };
+        }
+
+        StackRecord present = stack ?? new StackRecord { Id = new StackId(ids.Next()), Name = spec.Name };
+        bool recordsReleases = transaction.Cluster is { FeatureLevel: >= FeatureLevels.Third };
+        StackRelease release = StackReleases.Begin(transaction, spec, deployer.Changes) with { Commit = commit, RestoredRevision = restored };
+        StackRecord next = present with
+        {
+            Revision = new RevisionStamp(stack is null ? 1 : stack.Revision.Number + 1, transaction.Now, transaction.Actor),
+            Release = recordsReleases ? release : null,
+        };
+        if (stack is not null && deployer.Changes.Count == 0 && !EndsFailure(transaction, stack, next)) next = stack;
+        else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
+        transaction.Put(next with { Leaving = deployer.Leaving(next) });
+        return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
+    }
+
+    /// <summary>
+    /// After a failed release has rolled back by itself, deploying the old spec changes nothing. It is a new release
+    /// all the same, because the stack no longer counts as failed.
+    /// </summary>
+    private static bool EndsFailure(WorkingTransaction transaction, StackRecord stack, StackRecord next) =>
+        stack.Release is { State: ReleaseState.Failed }
+        && StackReleases.OutcomeOf(transaction, next, transaction.Now).State != ReleaseState.Failed;
+
+    private static ClusterError NoRollbackTarget(StoreView view, StackRecord stack, int revision)
+    {
+        string history = $"'cluster stack history {stack.Name}' lists its revisions";
+        if (revision == 0 && view.RevisionsOf(stack.Id.Value).Any())
+            return ClusterError.FailedPrecondition(
+                $"stack {stack.Name} has no earlier release that worked: {history}, and --to REVISION restores one anyway");
+        int number = revision == 0 ? stack.Revision.Number - 1 : revision;
+        return ClusterError.NotFound($"stack {stack.Name} has no revision {number} to roll back to: {history}");
     }
 
     /// <summary>

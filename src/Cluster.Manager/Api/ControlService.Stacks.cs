@@ -20,7 +20,7 @@ internal sealed partial class ControlService
         if (request.DryRun) return await PlanAsync(spec, request.Prune, context.CancellationToken);
         RequestId requestId = ReadRequestId(request.RequestId);
         StackDeployment deployment = (await control.SubmitAsync(
-            ActorOf(context), requestId, StackCommands.DeployRequest, tx => StackCommands.Deploy(tx, spec, request.Prune, ids),
+            ActorOf(context), requestId, StackCommands.DeployRequest, tx => StackCommands.Deploy(tx, spec, request.Prune, ids, request.Commit),
             context.CancellationToken)).OrThrow();
         return new DeployStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
     });

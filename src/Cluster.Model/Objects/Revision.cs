@@ -28,6 +28,9 @@ public sealed record Revision
     /// since <see cref="FeatureLevels.Second"/>.
     /// </summary>
     public string Outcome { get; init; } = "";
+
+    /// <summary>See <see cref="StackRecord.Release"/>. Null for a service.</summary>
+    public StackRelease? Release { get; init; }
 }
 
 /// <param name="Owner">The id of the service or stack.</param>

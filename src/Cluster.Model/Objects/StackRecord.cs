@@ -21,6 +21,12 @@ public sealed record StackRecord
     public RevisionStamp Revision { get; init; } = RevisionStamp.None;
 
     /// <summary>
+    /// The deployment that made <see cref="Revision"/>. Null if it was made below <see cref="FeatureLevels.Third"/>, or
+    /// by a Docker client.
+    /// </summary>
+    public StackRelease? Release { get; init; }
+
+    /// <summary>
     /// Networks that a deployment has dropped from the stack. Each is deleted once nothing is attached to it.
     /// </summary>
     public ValueList<NetworkId> Leaving { get; init; } = [];

@@ -1,0 +1,134 @@
+using Cluster.Control.Orchestrator;
+
+namespace Cluster.Control.Api;
+
+/// <summary>Decides how the deployments of a stack ended, and which of them a rollback restores.</summary>
+public static class StackReleases
+{
+    private const int MaxReasonLength = 500;
+
+    /// <summary>Combines the outcomes of the services of the stack's latest deployment.</summary>
+    public static ServiceOutcome OutcomeOf(StoreView view, StackRecord stack, ClusterTime now)
+    {
+        ValueList<string> leftovers = stack.Release?.Leftovers ?? [];
+        ServiceOutcome combined = new(ReleaseState.Succeeded);
+        IEnumerable<ServiceRecord> services = StackMembers
+            .ServicesOf(view, stack.Name)
+            .Where(service => !leftovers.Contains(service.Spec.Name));
+        foreach (ServiceRecord service in services)
+        {
+            ServiceOutcome outcome = ServiceOutcome.Of(view, service, stack.Revision.At, now);
+            if (outcome.State == ReleaseState.Failed)
+            {
+                return outcome with { Reason = Shorten(outcome.Reason) };
+            }
+
+            if (outcome.State == ReleaseState.Deploying)
+            {
+                combined = new(
+                    ReleaseState.Deploying,
+                    DecidedAt: ReconcileResult.Earlier(combined.DecidedAt, outcome.DecidedAt)
+                );
+            }
+            else if (combined is { State: ReleaseState.Succeeded, Reason: "" })
+            {
+                combined = outcome with { Reason = Shorten(outcome.Reason) };
+            }
+        }
+
+        return combined;
+    }
+
+    /// <summary>
+    /// Returns the latest earlier revision that worked. Revisions without a recorded outcome, which earlier versions
+    /// stored, are assumed to have worked. If none did, it is the latest one that is not known to have failed.
+    /// </summary>
+    public static Revision? FindRollbackTarget(StoreView view, StackRecord stack)
+    {
+        Revision[] earlier = [.. view.RevisionsOf(stack.Id.Value)];
+        return earlier.LastOrDefault(HasWorked)
+            ?? earlier.LastOrDefault(static revision => revision.Release?.State != ReleaseState.Failed);
+    }
+
+    internal static bool HasWorked(Revision revision) => revision.Release is null or { State: ReleaseState.Succeeded };
+
+    /// <summary>Returns the stack's current revision as the history keeps it when another deployment begins.</summary>
+    internal static Revision Close(StoreView view, StackRecord stack, ClusterTime now)
+    {
+        Revision revision = RevisionHistory.Present(view, stack);
+        if (stack.Release is not { } release)
+        {
+            return revision;
+        }
+
+        if (release.State == ReleaseState.Deploying)
+        {
+            ServiceOutcome outcome = OutcomeOf(view, stack, now);
+            bool isUndecided = outcome.State == ReleaseState.Deploying;
+            release = release with
+            {
+                State = isUndecided ? ReleaseState.Superseded : outcome.State,
+                Reason = outcome.Reason,
+            };
+        }
+
+        if (release.State != ReleaseState.Succeeded)
+        {
+            return revision with { Release = release };
+        }
+
+        return revision with
+        {
+            Release = release,
+            Services = revision.Services.Select(spec => LastWorkingSpec(view, spec)).ToValueList(),
+        };
+    }
+
+    /// <summary>Describes a deployment that has just been written.</summary>
+    internal static StackRelease Begin(StoreView view, StackSpec spec, IReadOnlyList<StackChange> changes)
+    {
+        HashSet<string> changed = changes
+            .Where(static change => change.Member == StackMember.Service)
+            .Select(static change => change.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        HashSet<string> deployed = spec
+            .Services.Select(static service => service.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        return new StackRelease
+        {
+            Images = spec
+                .Services.Where(service => changed.Contains(service.Name))
+                .Select(static service => service.Container.Image)
+                .Distinct(StringComparer.Ordinal)
+                .Take(StackRelease.MaxImages)
+                .ToValueList(),
+            Leftovers = StackMembers
+                .ServicesOf(view, spec.Name)
+                .Where(service => !service.Removing && !deployed.Contains(service.Spec.Name))
+                .Select(static service => service.Spec.Name)
+                .Order(StringComparer.Ordinal)
+                .ToValueList(),
+        };
+    }
+
+    /// <summary>A service update after the release, which has not completed, is not part of what worked.</summary>
+    private static ServiceSpec LastWorkingSpec(StoreView view, ServiceSpec spec) =>
+        view.FindServiceByName(spec.Name)
+            is {
+                Update: { State: UpdateState.Updating or UpdateState.Paused, CompletedAt.IsNone: true },
+                PreviousSpec: { } previous,
+            }
+            ? previous
+            : spec;
+
+    private static string Shorten(string reason)
+    {
+        if (reason.Length <= MaxReasonLength)
+        {
+            return reason;
+        }
+
+        int length = char.IsHighSurrogate(reason[MaxReasonLength - 1]) ? MaxReasonLength - 1 : MaxReasonLength;
+        return $"{reason[..length]}…";
+    }
+}

@@ -1,0 +1,52 @@
+namespace Cluster.Model.Objects;
+
+/// <summary>
+/// What one deployment of a stack brought, and how it ended. Stored since <see cref="FeatureLevels.Third"/>.
+/// </summary>
+public sealed record StackRelease
+{
+    /// <summary>The maximum number of <see cref="Images"/>.</summary>
+    public const int MaxImages = 10;
+
+    /// <summary>The maximum length of <see cref="Commit"/>: a SHA-256 hash in hexadecimal.</summary>
+    public const int MaxCommitLength = 64;
+
+    public ReleaseState State { get; init; }
+
+    /// <summary>Why the release failed. For one that succeeded, what could not be verified, if anything.</summary>
+    public string Reason { get; init; } = "";
+
+    /// <summary>The Git commit that was deployed. Empty if the deployment did not name one.</summary>
+    public string Commit { get; init; } = "";
+
+    /// <summary>The revision that a rollback restored. 0 for other deployments.</summary>
+    public int RestoredRevision { get; init; }
+
+    /// <summary>
+    /// The images of the services that the deployment created or updated. The revision's specs do not tell them once
+    /// an update was rolled back.
+    /// </summary>
+    public ValueList<string> Images { get; init; } = [];
+
+    /// <summary>
+    /// Services of the stack that the deployment did not mention and did not prune. They do not affect
+    /// <see cref="State"/>.
+    /// </summary>
+    public ValueList<string> Leftovers { get; init; } = [];
+}
+
+/// <summary>The outcome of a <see cref="StackRelease"/>.</summary>
+public enum ReleaseState
+{
+    /// <summary>Some service does not match its spec yet.</summary>
+    Deploying,
+
+    /// <summary>All services have matched their specs. Later faults do not change this.</summary>
+    Succeeded,
+
+    /// <summary>An update paused or was rolled back, a job failed, or a task keeps exiting.</summary>
+    Failed,
+
+    /// <summary>Another deployment began before this one had an outcome.</summary>
+    Superseded,
+}

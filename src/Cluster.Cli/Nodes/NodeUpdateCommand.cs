@@ -24,7 +24,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         _name = Text("--name", "With NODE: rename the node; constraints on node.hostname use this name");
         _availability = Text("--availability", "With NODE: active, pause (no new tasks) or drain (no new tasks, and running ones are rescheduled)");
         _addLabels = Texts("--label-add", "With NODE: add or update a label, key=value");
-        _removeLabels = Texts("--label-rm", "With NODE: remove a label by its key");
+        _removeLabels = Texts("--label-rm", "With NODE: remove a label: its key, or key=value");
         _role = Text("--role", "With NODE: worker or manager");
         _wait = Switch("--wait", "With --availability drain: wait until no tasks run on the node");
         Add(_timeout);
@@ -101,7 +101,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         if (flags.GetValue(_role) is { } role) spec.Role = NodeText.ParseRole(role);
         foreach ((string key, string value) in LabelSyntax.Parse(flags.GetValue(_addLabels) ?? []).OrFail().Items) spec.Labels[key] = value;
         foreach (string key in flags.GetValue(_removeLabels) ?? [])
-            if (!spec.Labels.Remove(key)) throw new CliException($"the node has no label '{key}'");
+            if (!spec.Labels.Remove(LabelSyntax.KeyOf(key, spec.Labels.ContainsKey))) throw new CliException($"the node has no label '{key}'");
     }
 }
 

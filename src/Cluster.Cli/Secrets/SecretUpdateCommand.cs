@@ -33,7 +33,7 @@ internal sealed class SecretUpdateCommand : CliCommand
     {
         (_kind, _noun) = (kind, SecretReferenceSyntax.Name(kind));
         _addLabels = Texts("--label-add", "Add or update a label, key=value");
-        _removeLabels = Texts("--label-rm", "Remove a label by its key");
+        _removeLabels = Texts("--label-rm", "Remove a label: its key, or key=value");
         _refresh = Text("--refresh", "rolling (new containers, using each service's update settings), or live: running containers see the new file");
         _signal = Text("--signal", "With --refresh live: signal to send to the containers afterwards, such as SIGHUP");
         _detach = Switch("--detach", "Do not wait for the services to be updated", "-d");
@@ -98,7 +98,7 @@ internal sealed class SecretUpdateCommand : CliCommand
         SortedDictionary<string, string> labels = new(file.Labels.Items.ToDictionary(), StringComparer.Ordinal);
         foreach ((string key, string value) in LabelSyntax.Parse(flags.GetValue(_addLabels) ?? []).OrFail().Items) labels[key] = value;
         foreach (string key in flags.GetValue(_removeLabels) ?? [])
-            if (!labels.Remove(key)) throw new CliException($"{_noun} {file.Name} has no label '{key}'");
+            if (!labels.Remove(LabelSyntax.KeyOf(key, labels.ContainsKey))) throw new CliException($"{_noun} {file.Name} has no label '{key}'");
         return labels;
     }
 }

@@ -18,4 +18,8 @@ public static class LabelSyntax
 
         return labels;
     }
+
+    /// <summary>Returns the key that a flag such as <c>--label-rm</c> means: it takes <c>key</c> or <c>key=value</c>.</summary>
+    /// <param name="exists">Whether a label has this key. A key from the API may itself contain an equals sign.</param>
+    public static string KeyOf(string entry, Func<string, bool> exists) => exists(entry) ? entry : entry.Split('=')[0].Trim();
 }

@@ -15,7 +15,9 @@ internal sealed class DependencyFlags : SpecFlags
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => spec with
     {
-        DependsOn = _services.Apply(flags, spec.DependsOn, _services.Added(flags).Select(Parse), static dependency => dependency.Service),
+        DependsOn = _services.Apply(
+            spec.DependsOn, _services.Removed(flags).Select(static text => Parse(text).Service), _services.Added(flags).Select(Parse),
+            static dependency => dependency.Service),
     };
 
     /// <summary>Notes each dependency on the health of a service that defines no health check.</summary>

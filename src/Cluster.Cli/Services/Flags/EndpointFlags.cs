@@ -52,7 +52,9 @@ internal sealed class EndpointFlags : SpecFlags
         string target = port.TargetPort.ToString(CultureInfo.InvariantCulture);
         string protocol = "/" + PortSyntax.Name(port.Protocol);
         string published = string.Create(CultureInfo.InvariantCulture, $"{port.PublishedPort}:{target}");
-        return name == target || name == target + protocol || name == published || name == published + protocol;
+        if (name == target || name == target + protocol || name == published || name == published + protocol) return true;
+        return PortSyntax.Parse(name).OrFail().Any(given => given.TargetPort == port.TargetPort && given.Protocol == port.Protocol
+            && (given.PublishedPort == 0 || given.PublishedPort == port.PublishedPort));
     }
 
     private static NetworkMode? ModeOf(string name) => name switch
@@ -73,7 +75,7 @@ internal sealed class EndpointFlags : SpecFlags
         NetworkMode mode = modes.Length == 1 ? ModeOf(modes[0])!.Value : removed[true].Any() ? NetworkMode.Bridge : spec.Network;
         return (mode, _networks.Apply(
             spec.Networks,
-            removed[false],
+            removed[false].Select(static text => text.Contains('=') ? NetworkAttachmentSyntax.Parse(text).OrFail().Name : text),
             added[false].Select(text => NetworkAttachmentSyntax.Parse(text).OrFail()),
             network => network.Name,
             (network, name) => network.Name == name || (!network.Id.IsNone && network.Id.ToString().StartsWith(name, StringComparison.Ordinal))));

@@ -34,7 +34,8 @@ internal sealed class IsolationFlags : SpecFlags
                 CapabilityDrop = Change(container.CapabilityDrop, dropped, added),
                 Sysctls = _sysctls.Apply(flags, container.Sysctls),
                 Ulimits = _ulimits.Apply(
-                    flags, container.Ulimits, _ulimits.Added(flags).Select(text => UlimitSyntax.Parse(text).OrFail()), limit => limit.Name),
+                    flags, container.Ulimits, _ulimits.Added(flags).Select(text => UlimitSyntax.Parse(text).OrFail()), limit => limit.Name,
+                    static (limit, name) => limit.Name == (name.Contains('=') ? UlimitSyntax.Parse(name).OrFail().Name : name)),
                 OomScoreAdj = NumberOr(flags, _oomScore, container.OomScoreAdj),
             },
         };

@@ -23,12 +23,17 @@ internal sealed class PlacementFlags : SpecFlags
     {
         Placement = spec.Placement with
         {
-            Constraints = _constraints.Apply(flags, spec.Placement.Constraints),
+            Constraints = _constraints.Apply(flags, spec.Placement.Constraints, _constraints.Added(flags), static text => text, IsSameConstraint),
             SpreadOver = _preferences.Apply(
                 flags, spec.Placement.SpreadOver, _preferences.Added(flags).Select(Spread), key => key, (key, name) => key == Spread(name)),
             MaxReplicasPerNode = NumberOr(flags, _maxPerNode, spec.Placement.MaxReplicasPerNode),
         },
     };
+
+    /// <summary>Compose files usually have spaces around the operator, and command lines do not.</summary>
+    private static bool IsSameConstraint(string present, string given) =>
+        present.Split(["==", "!="], 2, StringSplitOptions.TrimEntries).SequenceEqual(given.Split(["==", "!="], 2, StringSplitOptions.TrimEntries))
+        && present.Contains("!=", StringComparison.Ordinal) == given.Contains("!=", StringComparison.Ordinal);
 
     private static string Spread(string preference)
     {

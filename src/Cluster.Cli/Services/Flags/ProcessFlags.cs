@@ -48,7 +48,7 @@ internal sealed class ProcessFlags : SpecFlags
         {
             Container = container with
             {
-                Env = _env.Apply(flags, container.Env, ReadEnvironment(flags), NameOf),
+                Env = _env.Apply(flags, container.Env, ReadEnvironment(flags), NameOf, static (variable, name) => NameOf(variable) == NameOf(name)),
                 Command = ValueOr(flags, _entrypoint, container.Command, Words),
                 Args = _args is null ? container.Args : ValueOr(flags, _args, container.Args, Words),
                 User = TextOr(flags, _user, container.User),

@@ -45,8 +45,9 @@ internal sealed class ResourceFlags : SpecFlags
                 Reservations = new Resources(
                     ValueOr(flags, _reserveCpu, reservations.NanoCpus, Cpus), ValueOr(flags, _reserveMemory, reservations.MemoryBytes, Bytes)),
                 Generic = _generic.Apply(
-                    flags, spec.Resources.Generic, _generic.Added(flags).SelectMany(static text => text.Split(',')).Select(Wanted),
-                    static one => one.Kind, static (one, name) => one.Kind == name.Split('=')[0]),
+                    spec.Resources.Generic, _generic.Removed(flags).SelectMany(static text => text.Split(',')),
+                    _generic.Added(flags).SelectMany(static text => text.Split(',')).Select(Wanted),
+                    static one => one.Kind, static (one, name) => one.Kind == name.Split('=')[0].Trim()),
                 PidsLimit = flags.GetValue(_limitPids) ?? spec.Resources.PidsLimit,
                 SwapBytes = ValueOr(
                     flags, _swap, spec.Resources.SwapBytes, static text => text == "-1" ? -1 : Bytes(text) is > 0 and var swap ? swap : null),

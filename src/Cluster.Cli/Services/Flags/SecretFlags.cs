@@ -28,7 +28,8 @@ internal sealed class SecretFlags : SpecFlags
             Container = container with
             {
                 Mounts = _mounts.Apply(
-                    flags, container.Mounts, _mounts.Added(flags).Select(text => MountSyntax.Parse(text).OrFail()), mount => mount.Target),
+                    flags, container.Mounts, _mounts.Added(flags).Select(text => MountSyntax.Parse(text).OrFail()), mount => mount.Target,
+                    static (mount, name) => mount.Target == (name.StartsWith('/') || !name.Contains('=') ? name : TargetOf(name))),
                 Secrets = [.. Change(flags, _secrets, container, SecretKind.Secret), .. Change(flags, _configs, container, SecretKind.Config)],
                 ReadOnlyRoot = IsGiven(flags, _readOnly) ? flags.GetValue(_readOnly) : container.ReadOnlyRoot,
             },
@@ -45,5 +46,15 @@ internal sealed class SecretFlags : SpecFlags
         container.Secrets.Where(file => file.Kind == kind).ToValueList(),
         flag.Added(flags).Select(text => SecretReferenceSyntax.Parse(kind, text).OrFail()),
         file => file.Target,
-        (file, name) => file.Name == name || (!file.Id.IsNone && file.Id.ToString().StartsWith(name, StringComparison.Ordinal)));
+        IsCalled);
+
+    private static string TargetOf(string mount) => MountSyntax.Parse(mount).OrFail().Target;
+
+    /// <summary>A name or id means every use of the secret or config. The long form means one of them.</summary>
+    private static bool IsCalled(SecretReference file, string name)
+    {
+        if (!name.Contains('=')) return file.Name == name || (!file.Id.IsNone && file.Id.ToString().StartsWith(name, StringComparison.Ordinal));
+        SecretReference given = SecretReferenceSyntax.Parse(file.Kind, name).OrFail();
+        return IsCalled(file, given.Name) && file.Target == given.Target;
+    }
 }

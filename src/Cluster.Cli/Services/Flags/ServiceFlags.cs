@@ -88,7 +88,7 @@ internal abstract class SpecFlags(bool isUpdate)
     {
         Option<string[]> add =
             IsUpdate ? Texts(name + "-add", $"Add or update: {description}") : Texts(name, description, alias is null ? [] : [alias]);
-        return new ListFlag(add, IsUpdate ? Texts(name + "-rm", $"Remove the {noun}: {key}") : null, noun);
+        return new ListFlag(add, IsUpdate ? Texts(name + "-rm", $"Remove the {noun}: {DescribeRemoval(name, key)}") : null, noun);
     }
 
     /// <summary>Returns the value of a flag for which an empty value clears the setting.</summary>
@@ -99,6 +99,9 @@ internal abstract class SpecFlags(bool isUpdate)
         IsGiven(flags, option) ? parse(flags.GetValue(option) ?? "") : present;
 
     protected static int NumberOr(ParseResult flags, Option<int?> option, int present) => flags.GetValue(option) ?? present;
+
+    /// <summary>Every <c>-rm</c> flag also takes the text that added the item.</summary>
+    private static string DescribeRemoval(string name, string key) => key == "as it was given" ? key : $"{key}, or as for {name}-add";
 
     private T Known<T>(T option)
         where T : Option
@@ -150,9 +153,10 @@ internal sealed class ListFlag(Option<string[]> add, Option<string[]>? remove, s
 
     public Labels Apply(ParseResult flags, Labels present)
     {
-        foreach (string name in Removed(flags))
+        foreach (string text in Removed(flags))
         {
-            if (present.Get(name) is null) throw Missing(name);
+            string name = LabelSyntax.KeyOf(text, key => present.Get(key) is not null);
+            if (present.Get(name) is null) throw Missing(text);
             present = present.Without(name);
         }
 

@@ -27,7 +27,7 @@ internal sealed class CertIssueCommand : CliCommand
     {
         _role = Text("--role",
             "reader (read-only), operator (changes workloads; the default) or administrator (grants access, sees keys, takes backups)");
-        _expiry = Text("--expiry", "Validity period, such as 720h, at most that of your own certificate (default: same as node certificates)");
+        _expiry = Text("--expiry", "Validity period, such as 30d, at most that of your own certificate (default: same as node certificates)");
         _output = Text("--output", "Output file (default: NAME.cluster.pem, or NAME.p12 for a browser)", "-o");
         _browser = Switch(
             "--browser",

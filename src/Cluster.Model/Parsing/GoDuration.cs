@@ -6,10 +6,11 @@ namespace Cluster.Model.Parsing;
 /// <summary>Durations as Go writes them and Docker's flags take them: <c>10s</c>, <c>1m30s</c>, <c>2160h0m0s</c>, <c>1.5h</c>, <c>0</c>.</summary>
 public static class GoDuration
 {
-    private const string Advice = "write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h)";
+    private const string Advice = "write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h, d)";
 
     /// <summary>
     /// Parses a duration, truncated to 100 ns. Negative durations are rejected, because no setting accepts one.
+    /// Unlike Go, it also takes days of 24 hours, as in <c>365d</c>.
     /// </summary>
     public static Result<TimeSpan> Parse(string text)
     {
@@ -66,6 +67,7 @@ public static class GoDuration
 
     private static decimal? TicksOf(ReadOnlySpan<char> unit) => unit switch
     {
+        "d" => TimeSpan.TicksPerDay,
         "h" => TimeSpan.TicksPerHour,
         "m" => TimeSpan.TicksPerMinute,
         "s" => TimeSpan.TicksPerSecond,

@@ -17,9 +17,11 @@ services:
 # refuses 6: services.a.restart: 'sometimes' is not allowed: "no", always, unless-stopped, on-failure, on-failure:ATTEMPTS
 # refuses 7: services.a.mem_limit: '64 elephants' is not a size: write a number and a unit, such as 64m or 1.5g (units: b, k, m, g, t, p; powers of
 #    1024)
-# refuses 8: services.a.stop_grace_period: '10' is not a duration: write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h)
+# refuses 8: services.a.stop_grace_period: '10' is not a duration: write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h,
+#    d)
 # refuses 9: services.a.healthcheck.test: a list begins with CMD and a program, with CMD-SHELL and one line for the shell, or is [NONE]
-# refuses 9: services.a.healthcheck.interval: '5' is not a duration: write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h)
+# refuses 9: services.a.healthcheck.interval: '5' is not a duration: write a number and a unit, such as 10s, 1m30s or 24h (units: ns, us, ms, s, m, h,
+#    d)
 # refuses 10: services.a.ports[0]: '80:80:80': publishing on one address of a node is not possible, except on 127.0.0.1; write
 #    [published:]target[/tcp|udp|sctp], such as 8080:80, or published=8080,target=80,protocol=tcp,mode=host
 # refuses 10: services.a.ports[1]: 'http' is not a port: write [published:]target[/tcp|udp|sctp], such as 8080:80, or

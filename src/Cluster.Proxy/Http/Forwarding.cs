@@ -9,6 +9,7 @@ namespace Cluster.Proxy.Http;
 /// <summary>
 /// Forwards one request to a task. It tries another task if no connection came about, or if the request only reads,
 /// has no body, and got no response. Any other request may have had its effect, and is never repeated.
+/// A request may itself have killed the task that did not answer, so <see cref="MayTryAnotherTask"/> limits its spread.
 /// </summary>
 internal sealed class Forwarding(
     HttpContext context, LiveRoute route, string target, IPAddress client, TimeProvider time) : HttpTransformer
@@ -32,6 +33,13 @@ internal sealed class Forwarding(
     private Backend? _task;
     private string? _cookie;
     private bool _isAnswered;
+    private HttpRequestMessage? _sent;
+
+    /// <summary>The number of attempts in which a task may have received the request without answering.</summary>
+    private int _unanswered;
+
+    /// <summary>The only task that may get the request again, or null if any may.</summary>
+    private Backend? _only;
 
     public async Task RunAsync(IHttpForwarder forwarder)
     {
@@ -52,8 +60,15 @@ internal sealed class Forwarding(
         int status = StatusCodes.Status503ServiceUnavailable;
         for (int attempt = 0; attempt < MaxAttempts
             && await route.Tasks.Waiting.PassAsync(route.Spec.Port, context.RequestAborted)
-            && route.Tasks.Acquire(attempt == 0 ? _cookie : null) is { } task; attempt++)
+            && route.Tasks.Acquire(attempt == 0 ? _cookie : _only?.Cookie) is { } task; attempt++)
         {
+            if (_only is not null && task != _only)
+            {
+                task.Release();
+                break;
+            }
+
+            context.Response.StatusCode = StatusCodes.Status200OK;
             (_task, _attemptBegan) = (task, time.GetTimestamp());
             ForwarderError error;
             try
@@ -83,17 +98,27 @@ internal sealed class Forwarding(
             bool isUnsent = failure is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
             if (error != ForwarderError.Request
                 || !(isUnsent || (isSmall && request.Method is "GET" or "HEAD" or "OPTIONS"))) break;
-            context.Response.StatusCode = StatusCodes.Status200OK;
+            if (RequestDelivery.MayHaveArrived(_sent, failure)) _unanswered++;
+            if (!MayTryAnotherTask()) _only = task;
         }
 
         route.Tasks.Counters.Response(status, time.GetElapsedTime(_began));
         await RequestHandler.AnswerAsync(context, status, _task is null ? "the service has no healthy task" : null);
     }
 
+    /// <summary>
+    /// A URL that the service has answered lately is harmless. Any other goes to at most two tasks, and never to the
+    /// last one.
+    /// </summary>
+    private bool MayTryAnotherTask() =>
+        _unanswered == 0 || route.Tasks.Answered.Contains(target) || (_unanswered == 1 && route.Tasks.Count > 2);
+
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
         CancellationToken cancellationToken)
     {
+        _sent = proxyRequest;
+
         // Only the proxy says where a request came from.
         IHeaderDictionary given = httpContext.Request.Headers;
         string sent = RequestTarget.Rewrite(route.Spec, target, out string? stripped), address = client.ToString();
@@ -121,6 +146,7 @@ internal sealed class Forwarding(
     {
         if (proxyResponse is null) return new(false);
         _isAnswered = true;
+        route.Tasks.Answered.Add(target);
         long now = time.GetTimestamp();
         _task!.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_attemptBegan, now));
         route.Tasks.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_began, now));

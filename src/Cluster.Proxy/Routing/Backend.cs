@@ -113,7 +113,11 @@ internal sealed class Backend
         ActivityHeadersPropagator = null,
         EnableMultipleHttp2Connections = true,
         PooledConnectionIdleTimeout = IdleTime,
-        RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
+        RequestHeaderEncodingSelector = static (name, request) =>
+        {
+            RequestDelivery.OnHeaderWritten(name, request);
+            return Encoding.Latin1;
+        },
         ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
         ConnectCallback = async (context, ct) =>
             new NetworkStream(await ConnectAsync(context.DnsEndPoint.Port, isSmall, ct), ownsSocket: true),

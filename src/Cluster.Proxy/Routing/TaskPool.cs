@@ -19,6 +19,10 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     public bool IsEmpty => _tasks.Length == 0;
 
+    public int Count => _tasks.Length;
+
+    public AnsweredTargets Answered { get; } = new();
+
     public IEnumerable<V1.ProxyCounters> ReadCounters() =>
         _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1))
             .Prepend(Counters.Read(service, "", waiting: Waiting.Count));

@@ -140,6 +140,26 @@ public sealed class ProxyServerTests : RunningProxy
     }
 
     [Fact]
+    public async Task Keeps_a_request_that_a_task_did_not_survive_from_the_last_task()
+    {
+        await RouteAsync([1, 2], "a.org");
+        Assert.Equal(502, await StatusAsync("http://a.org/drop"));
+        Assert.Single(DroppingTasks.Distinct());
+    }
+
+    [Fact]
+    public async Task Repeats_a_request_on_the_last_task_if_its_url_was_answered_before()
+    {
+        await RouteAsync([1, 2], "a.org");
+        Client.DefaultRequestHeaders.Add("Drop-At", "nowhere");
+        Assert.Equal(200, await StatusAsync("http://a.org/page"));
+        Client.DefaultRequestHeaders.Remove("Drop-At");
+        Client.DefaultRequestHeaders.Add("Drop-At", "127.0.0.1");
+        for (int i = 0; i < 4; i++) Assert.StartsWith("127.0.0.2 ", await Client.GetStringAsync("http://a.org/page"), StringComparison.Ordinal);
+        Assert.NotEmpty(DroppingTasks);
+    }
+
+    [Fact]
     public async Task Keeps_a_client_with_its_task_until_that_leaves()
     {
         await RouteAsync([1, 2], "a.org,sticky");

@@ -47,6 +47,9 @@ public abstract class RunningProxy : IAsyncLifetime
     /// <summary>The requests for /drop, whose connections the tasks close without an answer.</summary>
     protected int Dropped => _dropped;
 
+    /// <summary>The address of the task that dropped each of them. The header Drop-At names a task that drops any request.</summary>
+    protected System.Collections.Concurrent.ConcurrentQueue<string> DroppingTasks { get; } = [];
+
     /// <summary>Ends the response for /events after its first event.</summary>
     protected TaskCompletionSource LastEvent { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -171,8 +174,9 @@ public abstract class RunningProxy : IAsyncLifetime
             while (await socket.ReceiveAsync(buffer, default) is { Count: > 0 } read)
                 await socket.SendAsync(buffer.AsMemory(0, read.Count), WebSocketMessageType.Text, true, default);
         }
-        else if (request.Path == "/drop")
+        else if (request.Path == "/drop" || request.Headers["Drop-At"] == context.Connection.LocalIpAddress!.ToString())
         {
+            DroppingTasks.Enqueue(context.Connection.LocalIpAddress!.ToString());
             Interlocked.Increment(ref _dropped);
             context.Abort();
         }

@@ -31,10 +31,13 @@ public static class RebalancePlan
         StoreView view, IReadOnlySet<ServiceId>? services, int most, ClusterTime now, bool withData = false)
     {
         NodeSet load = NodeSet.Of(view);
+
+        // Moving data stops a task for a moment, so services without volumes even out the load first.
         ServiceRecord[] movable =
         [
             .. view.Services.Where(service => IsMovable(service) && services?.Contains(service.Id) != false)
-                .OrderBy(static service => service.Spec.Name, StringComparer.Ordinal),
+                .OrderBy(static service => service.Spec.Container.Mounts.Any(static mount => mount.Type == MountType.Volume))
+                .ThenBy(static service => service.Spec.Name, StringComparer.Ordinal),
         ];
         List<TaskMove> moves = [];
         HashSet<TaskId> moved = [];

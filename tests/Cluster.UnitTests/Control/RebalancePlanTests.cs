@@ -44,6 +44,20 @@ public sealed class RebalancePlanTests
     }
 
     [Fact]
+    public void Moves_tasks_without_data_before_a_database()
+    {
+        _scene.SetState(_second, NodeState.Down);
+        Mount data = new() { Type = MountType.Volume, Source = "data", Target = "/data" };
+        _scene.AddService("db", 1, spec => spec with { Container = spec.Container with { Mounts = [data] } });
+        _scene.AddService("web", 1);
+        _scene.AgentsObey();
+        _scene.SetState(_second, NodeState.Ready);
+        _scene.AgentsObey();
+
+        Assert.Equal(["web"], RebalancePlan.Of(_scene.State, null, 10, _scene.Now, withData: true).Select(move => move.Service));
+    }
+
+    [Fact]
     public void Leaves_what_is_even_and_what_has_a_volume()
     {
         _scene.SetState(_second, NodeState.Down);

@@ -70,7 +70,10 @@ public sealed partial class ManagerRole
         _snapshotReceiver = new SnapshotReceiver(admission, _storage, _raft, options.Loggers.CreateLogger<SnapshotReceiver>());
         _channels = new ManagerChannels(address => PeerChannels.Open(peerOptions, address));
         _leaderChannels = new ManagerChannels(address => PeerChannels.Open(peerOptions, address, isRetried: true));
-        LeaderClient leader = new(_control.Leadership, peers.AddressOf, _leaderChannels, options.TimeProvider);
+        LeaderClient leader = new(_control.Leadership, peers.AddressOf, _leaderChannels, options.TimeProvider)
+        {
+            Rejection = () => _raft.Rejection.Explanation,
+        };
         _registration = new ManagerRegistration(options, peerOptions, _control, leader, options.Loggers.CreateLogger<ManagerRegistration>());
         _membership = new MembershipReconciler(_raft, _control, options.TimeProvider, options.Loggers.CreateLogger<MembershipReconciler>());
         _reports = new NodeReports(_control, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());

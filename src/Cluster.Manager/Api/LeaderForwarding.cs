@@ -42,6 +42,9 @@ internal sealed class LeaderClient(
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50), LongestDelay = FirstDelay * 8;
 
+    /// <summary>Returns the reason why this manager will never find a leader, or null if it still may.</summary>
+    public Func<string?> Rejection { get; init; } = static () => null;
+
     /// <param name="remote">Makes the call on a remote leader.</param>
     /// <param name="local">Makes the call on this manager when it leads; Unavailable means that it no longer
     /// does.</param>
@@ -80,7 +83,7 @@ internal sealed class LeaderClient(
         catch (Exception e) when (e is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled }
             && timeout.IsCancellationRequested && !ct.IsCancellationRequested)
         {
-            throw new RpcException(new Status(StatusCode.Unavailable, failure));
+            throw new RpcException(new Status(StatusCode.Unavailable, Rejection() ?? failure));
         }
     }
 

@@ -229,7 +229,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
         if (known.Cluster is null || IssueOf(peer) > known.Time) return null;
         return known.GetNode(identity.NodeId) is { } node && HasKeyOf(node, proof) && ManagerCommands.RoleOf(node) == NodeRole.Manager
             ? null
-            : $"node {identity.NodeId} is not a manager of this cluster";
+            : $"node {identity.NodeId} {Raft.PeerRejection.NotAManager}";
     }
 
     /// <summary>

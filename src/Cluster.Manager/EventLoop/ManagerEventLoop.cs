@@ -175,7 +175,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            throw new NoLeaderException();
+            throw new NoLeaderException(_raft?.Rejection.Explanation);
         }
     }
 
@@ -240,7 +240,7 @@ internal sealed class LeadershipLostException(bool OutcomeIsUnknown) : Exception
 /// <summary>
 /// Thrown when no leader confirms the current state, so that the caller gets an error instead of stale data.
 /// </summary>
-internal sealed class NoLeaderException() : Exception(Text)
+internal sealed class NoLeaderException(string? reason = null) : Exception(reason ?? Text)
 {
     public const string Text = "the cluster has no leader: a majority of the managers must be up and able to reach each other";
 }

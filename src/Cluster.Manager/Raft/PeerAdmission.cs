@@ -53,7 +53,7 @@ internal sealed class PeerAdmission(PeerOptions options, PeerBook book, RaftHost
         if (raft.CommittedMembership.IsRemoved(member))
             throw Refused(
                 StatusCode.PermissionDenied,
-                $"manager {member} has left the Raft group permanently: its node continues as a worker, or as another member");
+                $"manager {member} {PeerRejection.LeftGroup}: its node continues as a worker, or as another member");
     }
 
     private void CheckMember(MemberId from, CertificateIdentity identity)

@@ -104,6 +104,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
             await using PeerConnection connection = await PeerConnection.OpenAsync(options, member, address, ct);
             using CancellationTokenSource breaking = CancellationTokenSource.CreateLinkedTokenSource(ct);
             _problem = null;
+            raft.Rejection.Clear();
             _connection = connection;
             LogConnected(logger, member.ToString(), address);
             _failures = 0;
@@ -220,6 +221,7 @@ internal sealed partial class PeerLink(MemberId member, PeerOptions options, Pee
         _queue.CloseAndDrop();
         bool isNews = _problem != reason;
         _problem = reason;
+        raft.Rejection.Note(address, reason);
         if (isNews) LogBroken(logger, member.ToString(), address ?? "?", reason);
         await raft.PostAsync(core => core.ReportUnreachable(member), ct);
         using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(ct);

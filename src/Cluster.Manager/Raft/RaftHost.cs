@@ -88,6 +88,8 @@ internal sealed class RaftHost
     /// <summary>The leader, as far as this member knows. Safe on any thread.</summary>
     public MemberId Leader => new(Volatile.Read(ref _leader));
 
+    public PeerRejection Rejection { get; } = new();
+
     /// <summary>
     /// Runs until cancelled. If the disk or an invariant fails, it throws and acknowledges nothing more. If the disk is
     /// full, it waits.

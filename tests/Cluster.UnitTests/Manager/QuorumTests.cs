@@ -170,6 +170,27 @@ public sealed class QuorumTests
         Assert.Single(await NodesAsync(other), n => n.Leader && n.Id != leads);
     }
 
+    [Fact]
+    public async Task A_manager_that_was_removed_while_it_was_down_says_so()
+    {
+        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager second = await first.AddAsync();
+        await using RunningManager third = await first.AddAsync();
+        await third.StopAsync();
+        await first.DemoteAsync(third);
+        await using RpcChannel watching = first.Connect(first.ManagerCertificate);
+        using AsyncServerStreamingCall<WatchBatch> watch = new Watch.WatchClient(watching).Watch(new WatchRequest { AfterVersion = 1 });
+        string id = third.Node.Id.ToString();
+        while (await watch.ResponseStream.MoveNext(CancellationToken.None))
+        {
+            if (watch.ResponseStream.Current.Events.Any(e => e.Node is { Manager: null, Spec.Role: NodeRole.Worker } row && row.Id == id)) break;
+        }
+
+        await third.RestartAsync();
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => NamesAsync(third));
+        Assert.Contains("this node was removed from the cluster's managers", error.Status.Detail, StringComparison.Ordinal);
+    }
+
     private static async Task<bool> AnswersAsync(RunningManager manager)
     {
         try

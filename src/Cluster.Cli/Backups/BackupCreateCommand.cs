@@ -26,6 +26,7 @@ internal sealed class BackupCreateCommand : CliCommand
             "--recipient", "Encrypt the backup for this public key (age1…, as age-keygen prints it); can be repeated", "-r");
         _passphrase = Text(PassphraseInput.Flag, "Encrypt the backup with the passphrase in this file, or - for standard input");
         _plain = Switch("--plain", "Do not encrypt the file: anyone who has it can control the cluster");
+        Add(UnsupportedFlag.Create("--schedule", "'cluster backup schedule --to REPOSITORY --schedule CRON' backs up the cluster regularly"));
         _file = One("FILE", "File to write, which must not exist yet, or - for standard output");
     }
 

@@ -89,6 +89,16 @@ internal sealed class TaskTopCommand : CliCommand
     public TaskTopCommand(CliContext context)
         : base(context, "top", "Show the processes in the container of a task, on any node") => _task = One("TASK", ExecCall.TaskForm);
 
-    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) => ExitCode = await ExecCall.RunAsync(
-        Context, daemon, isLocal: false, new ExecStart { TaskId = flags.GetRequiredValue(_task), ListProcesses = true }, static _ => { }, ct);
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ExecStart start = new() { TaskId = flags.GetRequiredValue(_task), ListProcesses = true };
+        try
+        {
+            ExitCode = await ExecCall.RunAsync(Context, daemon, isLocal: false, start, static _ => { }, ct);
+        }
+        catch (Grpc.Core.RpcException e) when (e.StatusCode == Grpc.Core.StatusCode.PermissionDenied && daemon.IsRemote)
+        {
+            throw new CliException("'task top' needs an operator's certificate, because the command lines of processes can contain secrets");
+        }
+    }
 }

@@ -145,6 +145,7 @@ internal static class ObjectJson
         json["revision"] = stack.Revision.Number;
         json["deployedAt"] = Milliseconds(stack.Revision.At);
         json["by"] = stack.Revision.By;
+        json["outcome"] = stack.Release?.State.ToString().ToLowerInvariant();
         return json;
     }
 

@@ -90,8 +90,14 @@ internal static class PageQueries
             ["number"] = revision.Key.Number,
             ["at"] = ObjectJson.Milliseconds(revision.At),
             ["by"] = revision.By,
-            ["outcome"] = revision.Outcome,
-            ["changes"] = index == 0 ? null
+            ["outcome"] = revision.Release?.Reason ?? revision.Outcome,
+            ["release"] = revision.Release is not { } release ? null : new JsonObject
+            {
+                ["state"] = release.State.ToString().ToLowerInvariant(),
+                ["commit"] = release.Commit,
+                ["restored"] = release.RestoredRevision,
+            },
+            ["changes"] = index == 0 || list.Revisions[index - 1].Key.Number != revision.Key.Number - 1 ? null
                 : DifferenceJson.Of(Between(list.Revisions[index - 1], revision), list.Revisions[index - 1], revision),
         }).Reverse()]);
 

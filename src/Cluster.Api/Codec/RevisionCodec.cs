@@ -9,6 +9,7 @@ public static class RevisionCodec
         Number = model.Key.Number,
         AtTicks = model.At.Ticks,
         By = model.By,
+        NodeName = model.NodeName,
         Services = { model.Services.Select(SpecCodec.ToProto) },
         Networks = { model.Networks.Select(NetworkCodec.ToProto) },
         FileIds = { model.Secrets.Select(static id => id.ToString()) },
@@ -21,6 +22,7 @@ public static class RevisionCodec
         Key = KeyToModel(proto),
         At = FieldReader.Time(proto.AtTicks, "at_ticks"),
         By = proto.By,
+        NodeName = proto.NodeName,
         Services = FieldReader.List(proto.Services, "services", SpecCodec.ToModel),
         Networks = FieldReader.List(proto.Networks, "networks", NetworkCodec.ToModel),
         Secrets = proto.FileIds.Select(static id => FieldReader.RequiredId<SecretId>(id, "file_ids")).ToValueList(),
@@ -28,9 +30,11 @@ public static class RevisionCodec
         Release = proto.Release?.ToModel(),
     };
 
-    public static V1.RevisionStamp ToProto(this RevisionStamp model) => new() { Number = model.Number, AtTicks = model.At.Ticks, By = model.By };
+    public static V1.RevisionStamp ToProto(this RevisionStamp model) =>
+        new() { Number = model.Number, AtTicks = model.At.Ticks, By = model.By, NodeName = model.NodeName };
 
-    public static RevisionStamp ToModel(this V1.RevisionStamp proto) => new(proto.Number, FieldReader.Time(proto.AtTicks, "at_ticks"), proto.By);
+    public static RevisionStamp ToModel(this V1.RevisionStamp proto) =>
+        new(proto.Number, FieldReader.Time(proto.AtTicks, "at_ticks"), proto.By) { NodeName = proto.NodeName };
 
     internal static V1.Revision KeyToProto(RevisionKey key) => new() { OwnerId = Base36.Format(key.Owner), Number = key.Number };
 

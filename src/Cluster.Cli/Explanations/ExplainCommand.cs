@@ -20,15 +20,30 @@ internal sealed class ExplainCommand : CliCommand
     private readonly Argument<string> _name;
 
     public ExplainCommand(CliContext context)
-        : base(context, "explain", "Explain why tasks of a service are not running, and how to fix it")
+        : base(context, "explain", "Explain why tasks of a service or stack are not running, and how to fix it")
     {
         _nodes = Switch("--nodes", "Also print a line for each node");
-        _name = One("SERVICE", "A service or a task: a name such as web or web.2, an id or an id prefix");
+        _name = One("SERVICE", "A service, task or stack: a name such as web or web.2, an id or an id prefix");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        ServiceRecord service = (await FindAsync(daemon, flags.GetRequiredValue(_name), ct)).ToModel();
+        string name = flags.GetRequiredValue(_name);
+        if (await StackExplanation.FindAsync(daemon, name, ct) is not { } stack)
+        {
+            await ExplainAsync((await FindAsync(daemon, name, ct)).ToModel(), flags, daemon, isAlone: true, ct);
+            return;
+        }
+
+        foreach (string line in StackExplanation.Describe(stack)) await Output.WriteLineAsync(line);
+        IEnumerable<Service> services = (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service);
+        foreach (Service service in services.OrderBy(static service => service.Spec.Name, StringComparer.Ordinal))
+            await ExplainAsync(service.ToModel(), flags, daemon, isAlone: false, ct);
+    }
+
+    /// <param name="isAlone">Whether the user named this service, and so also wants to know where more tasks would fit.</param>
+    private async Task ExplainAsync(ServiceRecord service, ParseResult flags, DaemonConnection daemon, bool isAlone, CancellationToken ct)
+    {
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
         await Output.WriteLineAsync(Summary(service, tasks));
         foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
@@ -45,7 +60,7 @@ internal sealed class ExplainCommand : CliCommand
         await WriteAsync(daemon, troubles, ct);
 
         // Placement reasons do not explain a task that has a node and fails there.
-        if (!flags.GetValue(_nodes) && troubles.Count > 0 && !troubles.Any(static trouble => trouble.WaitsForNode)) return;
+        if (!flags.GetValue(_nodes) && (troubles.Count > 0 || !isAlone) && !troubles.Any(static trouble => trouble.WaitsForNode)) return;
         ExplainPlacementRequest request = new() { Service = service.Id.ToString() };
         ExplainPlacementResponse placement = await daemon.CallAsync(() => daemon.Control.ExplainPlacementAsync(request, daemon.Soon(ct)));
         NodeFit[] fitting = [.. placement.Nodes.Where(static node => node.Obstacles.Count == 0)];
@@ -95,7 +110,20 @@ internal sealed class ExplainCommand : CliCommand
         var wanted = tasks.Where(static task => task.DesiredState <= TaskState.Running)
             .GroupBy(static task => (task.Slot, task.SlotNode)).ToArray();
         int running = wanted.Count(static slot => slot.Any(static task => task.Status.State == TaskState.Running));
-        return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {wanted.Length} tasks running");
+
+        // A task that is not restarted leaves its slot without one that should run.
+        int slots = tasks.Where(static task => task.DesiredState <= TaskState.Running || HasEnded(task))
+            .DistinctBy(static task => (task.Slot, task.SlotNode)).Count();
+        int desired = service.Spec.Mode switch
+        {
+            Model.States.ServiceMode.Replicated => Math.Max(wanted.Length, Math.Min(slots, service.Spec.Replicas)),
+            Model.States.ServiceMode.Global when wanted.Length == 0 => slots,
+            _ => wanted.Length,
+        };
+        return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {desired} tasks running");
+
+        static bool HasEnded(TaskRecord task) =>
+            task is { DesiredState: TaskState.Shutdown, Status.State: TaskState.Complete or TaskState.Failed or TaskState.Rejected };
     }
 
     /// <summary>Among tasks with the same problem, only the first is shown with its output.</summary>

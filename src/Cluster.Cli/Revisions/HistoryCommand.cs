@@ -18,6 +18,12 @@ internal sealed partial class HistoryCommand : CliCommand
         [new("Revision", "REVISION"), new("CreatedAt", "CREATED"), new("By", "BY"), new("Changes", "CHANGES")],
         "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Changes}}");
 
+    private static readonly ListColumn[] StackColumns =
+    [
+        new("Revision", "REVISION"), new("CreatedAt", "CREATED"), new("By", "BY"), new("Outcome", "OUTCOME"), new("Reason", "REASON"),
+        new("Commit", "COMMIT"), new("Image", "IMAGE"), new("Changes", "CHANGES"),
+    ];
+
     private readonly bool _isStack;
     private readonly Option<string> _format;
     private readonly Option<bool> _noTrunc;
@@ -28,7 +34,7 @@ internal sealed partial class HistoryCommand : CliCommand
     {
         _isStack = isStack;
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Revision}} {{.By}}'");
-        _noTrunc = Switch("--no-trunc", "Do not truncate the list of changes");
+        _noTrunc = Switch("--no-trunc", isStack ? "Do not truncate images, commits and changes" : "Do not truncate the list of changes");
         _name = One(isStack ? "STACK" : "SERVICE", "Name, id or id prefix");
     }
 
@@ -39,7 +45,7 @@ internal sealed partial class HistoryCommand : CliCommand
     public static HistoryCommand OfStacks(CliContext context) =>
         new(
             context, isStack: true,
-            "Show the recent deployments of a stack, who made them and what changed; 'cluster stack rollback --to N' restores one");
+            "Show the recent deployments of a stack with their authors, outcomes and images; 'cluster stack rollback --to N' restores one");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -49,7 +55,15 @@ internal sealed partial class HistoryCommand : CliCommand
         RevisionList list = await daemon.ListRevisionsAsync(id, ct);
         IReadOnlyList<Revision> revisions = list.Revisions;
         Dictionary<string, string> hosts = (await daemon.ListNodesAsync(ct)).ToDictionary(node => node.Id, node => node.Spec.Name);
+        foreach (Revision revision in revisions.Reverse().Where(static revision => revision.NodeName.Length > 0))
+            hosts.TryAdd(revision.By.Split(':', 2)[^1], revision.NodeName); // of nodes that were removed since
         bool isWhole = flags.GetValue(_noTrunc), isTable = ListFormat.IsTable(flags.GetValue(_format));
+        if (_isStack)
+        {
+            await StackFormat(revisions).WriteAsync(Output, flags.GetValue(_format), quiet: false, revisions.Select(StackRow).Reverse());
+            return;
+        }
+
         IEnumerable<(ClusterTime At, JsonObject Row)> made = revisions.Select((revision, i) => Row(
             revision.Key.Number, revision.At, revision.By,
             RevisionChanges.Summarise(list, i == 0 ? null : revisions[i - 1], revision, _isStack),
@@ -62,6 +76,22 @@ internal sealed partial class HistoryCommand : CliCommand
             made.Concat(steps).OrderBy(static one => one.At).Select(static one => one.Row).Reverse();
         await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, rows);
 
+        JsonObject StackRow(Revision revision, int index)
+        {
+            Revision? before = index > 0 && revisions[index - 1].Key.Number == revision.Key.Number - 1 ? revisions[index - 1] : null;
+            string changes = RevisionChanges.Summarise(list, before, revision, isStack: true);
+            string reason = revision.Release?.Reason.ReplaceLineEndings(" ") ?? "";
+            string commit = revision.Release?.Commit ?? "";
+            IReadOnlyList<string> images = ReleaseText.Images(before, revision);
+            bool isShort = isTable && !isWhole;
+            (_, JsonObject row) = Row(revision.Key.Number, revision.At, revision.By, changes, isTable && reason.Length > 0 ? $" ({reason})" : "");
+            row["Outcome"] = ReleaseText.Outcome(revision.Release);
+            row["Reason"] = reason;
+            row["Commit"] = isShort ? ReleaseText.ShortCommit(commit) : commit;
+            row["Image"] = isShort ? ReleaseText.Abbreviate(images) : string.Join(", ", images);
+            return row;
+        }
+
         (ClusterTime, JsonObject) Row(JsonNode number, ClusterTime at, string by, string changes, string outcome) =>
             (at, new JsonObject
             {
@@ -70,6 +100,13 @@ internal sealed partial class HistoryCommand : CliCommand
                 ["By"] = isTable ? ActorText.Of(by, id => hosts.GetValueOrDefault(id, id)) : NameOf(by, hosts),
                 ["Changes"] = (isWhole ? changes : Cut(isTable ? Shorten(changes) : changes)) + outcome,
             });
+    }
+
+    /// <summary>The table has a column for commits only if there are any.</summary>
+    private static ListFormat StackFormat(IEnumerable<Revision> revisions)
+    {
+        string commit = revisions.Any(static revision => revision.Release is { Commit.Length: > 0 }) ? "{{.Commit}}\t" : "";
+        return new(StackColumns, "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Outcome}}\t" + commit + "{{.Image}}\t{{.Changes}}");
     }
 
     /// <summary>Paths and digests would take the room of the new values.</summary>
@@ -91,10 +128,10 @@ internal sealed partial class HistoryCommand : CliCommand
 /// <summary>The flag that selects a rollback's target revision.</summary>
 internal static class RevisionOption
 {
-    /// <summary>0 means the previous revision.</summary>
-    public static Option<int> Create()
+    /// <summary>0 means the default.</summary>
+    public static Option<int> Create(string standard = "the previous revision")
     {
-        Option<int> option = new("--to") { Description = "Revision from 'history' (default: the previous revision)", HelpName = "REVISION" };
+        Option<int> option = new("--to") { Description = $"Revision from 'history' (default: {standard})", HelpName = "REVISION" };
         option.Validators.Add(static result =>
         {
             if (result.Tokens.Count == 1 && int.TryParse(result.Tokens[0].Value, out int number) && number < 1)

@@ -15,13 +15,21 @@ internal static class RevisionChanges
     /// <param name="isStack">True for a stack, false for a service.</param>
     public static string Summarise(RevisionList list, Revision? before, Revision after, bool isStack)
     {
+        if (after.Release is { RestoredRevision: > 0 and var restored }) return $"rollback to revision {restored}";
         if (before is null) return after.Key.Number <= 1 ? "created" : "";
         if (!isStack) return string.Join("; ", SpecDifference.Of(before.Services[0], after.Services[0]));
         return string.Join(
             ", ",
             StackDifference.Between(list, before, after).Select(member => $"{member.Action.ToString().ToLowerInvariant()} {member.Title}")
-                .DefaultIfEmpty(after.Secrets.IsEmpty ? RolledBack : $"{RolledBack}, or only labels of secrets or configs"));
+                .DefaultIfEmpty(DescribeNoChange(after)));
     }
+
+    private static string DescribeNoChange(Revision revision) => revision switch
+    {
+        { Release.State: ReleaseState.Failed } or { Release: null, Secrets.IsEmpty: true } => RolledBack,
+        { Release: null } => $"{RolledBack}, or only labels of secrets or configs",
+        _ => "none",
+    };
 
     /// <summary>Returns a line for each changed field. For a stack, the line names the member.</summary>
     public static IEnumerable<string> Between(RevisionList list, Revision before, Revision after, bool isStack)

@@ -18,6 +18,7 @@ public static class RevisionHistory
         Key = new(stack.Id.Value, stack.Revision.Number),
         At = stack.Revision.At,
         By = stack.Revision.By,
+        NodeName = stack.Revision.NodeName,
         Release = stack.Release,
         Services = StackMembers.ServicesOf(view, stack.Name).Where(static service => !service.Removing).Select(static service => service.Spec)
             .OrderBy(static spec => spec.Name, StringComparer.Ordinal).ToValueList(),
@@ -58,6 +59,7 @@ public static class RevisionHistory
         Key = new(service.Id.Value, service.Revision.Number),
         At = service.Revision.At,
         By = service.Revision.By,
+        NodeName = service.Revision.NodeName,
         Services = [service.Spec],
     };
 }

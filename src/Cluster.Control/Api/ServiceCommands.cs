@@ -29,7 +29,7 @@ public static class ServiceCommands
             Id = id,
             Spec = accepted.Value,
             SpecVersion = transaction.NextVersion,
-            Revision = new RevisionStamp(1, transaction.Now, transaction.Actor),
+            Revision = RevisionStamps.Of(transaction, 1),
             Template = TaskTemplates.IdOf(accepted.Value),
         }));
     }

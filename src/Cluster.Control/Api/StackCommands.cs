@@ -80,7 +80,7 @@ public static class StackCommands
         StackRelease release = StackReleases.Begin(transaction, spec, deployer.Changes) with { Commit = commit, RestoredRevision = restored };
         StackRecord next = present with
         {
-            Revision = new RevisionStamp(stack is null ? 1 : stack.Revision.Number + 1, transaction.Now, transaction.Actor),
+            Revision = RevisionStamps.Of(transaction, stack is null ? 1 : stack.Revision.Number + 1),
             Release = recordsReleases ? release : null,
         };
         if (stack is not null && deployer.Changes.Count == 0 && !EndsFailure(transaction, stack, next)) next = stack;

@@ -148,7 +148,7 @@ internal static class ServiceRevisions
     }
 
     private static RevisionStamp StampOf(WorkingTransaction transaction, ServiceRecord service, ServiceSpec spec) =>
-        service.Spec with { Replicas = spec.Replicas } == spec ? service.Revision : service.Revision.Next(transaction.Now, transaction.Actor);
+        service.Spec with { Replicas = spec.Replicas } == spec ? service.Revision : Api.RevisionStamps.Of(transaction, service.Revision.Number + 1);
 
     private static UpdateStatus Begin(WorkingTransaction transaction, UpdateState state, string message) =>
         new() { State = state, StartedAt = transaction.Now, Message = message };

@@ -88,6 +88,7 @@ export default {
   'Deploy a stack': 'Stack bereitstellen',
   'Deploy {name}?': '{name} bereitstellen?',
   'Deployed': 'Bereitgestellt',
+  'deploying': 'wird bereitgestellt',
   'Deploying…': 'Wird bereitgestellt …',
   'Discard': 'Verwerfen',
   'Discard your changes?': 'Ihre Änderungen verwerfen?',
@@ -335,6 +336,7 @@ export default {
   'Roll back {name}?': '{name} zurückrollen?',
   'rollback paused': 'Rollback pausiert',
   'Rollback policy': 'Rollback-Richtlinie',
+  'rollback to revision {number}': 'Rollback auf Revision {number}',
   'rolled back': 'zurückgerollt',
   'rolling back': 'wird zurückgerollt',
   'Root file system': 'Root-Dateisystem',
@@ -406,8 +408,10 @@ export default {
   'strip prefix': 'Präfix entfernen',
   'Subnet': 'Subnetz',
   'Succeeded': 'Erfolgreich',
+  'succeeded': 'erfolgreich',
   'Successful job runs': 'Erfolgreiche Job-Läufe',
   'Suggested fix': 'Lösungsvorschlag',
+  'superseded': 'überholt',
   'syncing': 'wird synchronisiert',
   'System theme': 'Systemdesign',
   'Targets': 'Zielwerte',
@@ -430,6 +434,8 @@ export default {
   'The data on this page may be out of date.': 'Diese Seite zeigt möglicherweise veraltete Daten.',
   'The files are too large for the editor. Use “cluster stack deploy”.':
     'Die Dateien sind zu groß für den Editor. Verwenden Sie „cluster stack deploy“.',
+  'The last release that worked is restored, and anything added since is removed.':
+    'Das letzte funktionierende Release wird wiederhergestellt, und alles seitdem Hinzugefügte wird entfernt.',
   'The last update is reverted, and containers are replaced according to the rollback policy.':
     'Das letzte Update wird rückgängig gemacht, und die Container werden gemäß der Rollback-Richtlinie ersetzt.',
   'The node is not responding. Check its power, its network and “systemctl status clusterd”.':

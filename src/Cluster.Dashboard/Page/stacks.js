@@ -54,7 +54,7 @@ class StacksView extends View {
 const actions = ({id, name, revision, isRemoving}) => !isRemoving && [
   revision > 1 && button(t('Roll back'), name, 'rollback-stack', {stack: id}, {
     question: t('Roll back {name}?', {name}),
-    consequence: t('Changed services are redeployed, and anything added since that revision is removed.'),
+    consequence: t('The last release that worked is restored, and anything added since is removed.'),
   }),
   button(t('Remove'), name, 'remove-stack', {stack: id}, {
     kind: 'danger',

@@ -14,6 +14,9 @@ public sealed record Revision
     /// <summary>The caller that created this revision, named as in the log.</summary>
     public string By { get; init; } = "";
 
+    /// <summary>See <see cref="RevisionStamp.NodeName"/>.</summary>
+    public string NodeName { get; init; } = "";
+
     /// <summary>The service, or all services of the stack.</summary>
     public required ValueList<ServiceSpec> Services { get; init; }
 
@@ -52,5 +55,6 @@ public sealed record RevisionStamp(int Number, ClusterTime At, string By)
     /// <summary>The stamp of objects created before revisions were tracked.</summary>
     public static readonly RevisionStamp None = new(1, default, "");
 
-    public RevisionStamp Next(ClusterTime at, string by) => new(Number + 1, at, by);
+    /// <summary>The name of the node in <see cref="By"/>, if any. Stored since <see cref="FeatureLevels.Third"/>.</summary>
+    public string NodeName { get; init; } = "";
 }

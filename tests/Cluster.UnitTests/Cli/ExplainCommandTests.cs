@@ -234,7 +234,6 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("explain", "shop")]
     [InlineData("logs", "shop")]
     [InlineData("service", "logs", "shop")]
     public async Task Names_the_services_of_a_stack(params string[] command)

@@ -50,6 +50,9 @@ public sealed record ContainerLogLine(DateTimeOffset At, ContainerStream Stream,
 
     /// <summary>The line continues in the next entry of the same stream.</summary>
     public bool GoesOn { get; init; }
+
+    /// <summary>The line is the last output of a run, and had no line ending.</summary>
+    public bool IsUnterminated { get; init; }
 }
 
 /// <param name="IsTemporary">True if the operation should be retried; false if the task itself is invalid and will be

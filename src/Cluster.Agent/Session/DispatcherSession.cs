@@ -218,5 +218,6 @@ internal static class LogPublications
         Data = ByteString.CopyFrom(line.Data.Span),
         Details = line.Details,
         GoesOn = line.GoesOn,
+        Unterminated = line.IsUnterminated,
     };
 }

@@ -32,8 +32,7 @@ internal sealed class LocalLog(
     }
 
     /// <summary>
-    /// Follows the output from this call on, even if the container has not started yet. The output is verbatim, except
-    /// for the last line's ending.
+    /// Follows the output from this call on, even if the container has not started yet. The output is verbatim.
     /// </summary>
     public IAsyncEnumerable<AttachedClients.Printed> Attach(CancellationToken ct) =>
         PrintAsync(controller.Container.Status.State, controller.Ends, timeProvider.GetUtcNow(), ct);
@@ -44,8 +43,13 @@ internal sealed class LocalLog(
         if (state is LocalState.Created or LocalState.Exited || (isOneRun && state != LocalState.Running))
             await controller.UntilAsync(container => container.Status.State == LocalState.Running || controller.Ends != ends, ct);
         await foreach (IReadOnlyList<ContainerLogLine> lines in ReadAsync(new LogQuery(Follow: true, Tail: -1, since), ct))
+        {
             foreach (ContainerLogLine line in lines)
-                yield return new AttachedClients.Printed(line.Stream, line.GoesOn ? line.Data : (byte[])[.. line.Data.Span, (byte)'\n']);
+            {
+                bool hasLineFeed = !line.GoesOn && !line.IsUnterminated;
+                yield return new AttachedClients.Printed(line.Stream, hasLineFeed ? (byte[])[.. line.Data.Span, (byte)'\n'] : line.Data);
+            }
+        }
     }
 
     /// <summary>Returns whether the query's end time has passed.</summary>

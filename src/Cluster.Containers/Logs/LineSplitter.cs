@@ -19,7 +19,15 @@ internal static class LineSplitter
             int end = rest[..Math.Min(rest.Length, LogRecord.MaxLineBytes + 1)].IndexOf((byte)'\n');
             bool isTooLong = end < 0 && rest.Length > LogRecord.MaxLineBytes;
             int length = end >= 0 ? end : isTooLong ? Cut(rest) : isLast ? rest.Length : -1;
-            if (length < 0 || written + LogRecord.SizeOf(length) > target.Length) break;
+            bool isUnterminated = end < 0 && !isTooLong;
+            int markBytes = isUnterminated ? LogRecord.SizeOf(0) : 0;
+            if (length < 0 || written + markBytes + LogRecord.SizeOf(length) > target.Length) break;
+            if (isUnterminated)
+            {
+                LogRecord.Write(target[written..], at, stream, position + used, [], goesOn: true);
+                written += markBytes;
+            }
+
             used += end >= 0 ? length + 1 : length;
             LogRecord.Write(target[written..], at, stream, position + used, rest[..length], isTooLong);
             written += LogRecord.SizeOf(length);

@@ -30,6 +30,7 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
     {
         byte[] buffer = new byte[ReadBytes];
         (long number, long offset) = start;
+        long?[] markedAt = new long?[2];
         while (true)
         {
             // Get the tail before reading, so that no line is missed in between.
@@ -49,7 +50,15 @@ internal sealed class LogReader(LogDirectory directory, Func<LogTail?> runningTa
                     {
                         byte[] data = buffer[(used + LogRecord.HeaderBytes)..(used + entry.RecordBytes)];
                         used += entry.RecordBytes;
-                        ContainerLogLine line = new(entry.At, entry.Stream, data) { GoesOn = entry.GoesOn };
+                        if (entry.IsMark)
+                        {
+                            markedAt[(int)entry.Stream] = entry.Position;
+                            continue;
+                        }
+
+                        // A crash can separate a mark from its line. The positions show whether a line feed was read.
+                        bool isUnterminated = !entry.GoesOn && markedAt[(int)entry.Stream] == entry.Position - entry.DataLength;
+                        ContainerLogLine line = new(entry.At, entry.Stream, data) { GoesOn = entry.GoesOn, IsUnterminated = isUnterminated };
                         yield return (line, new LogPlace(segment, from + used));
                     }
 

@@ -7,7 +7,8 @@ namespace Cluster.Containers.Logs;
 /// The stored form of one line, or of a part of a long one: data length (4 bytes), checksum of everything after it (4),
 /// time in ticks (8), position in the container's output after this line (8), stream (1; the highest bit is set if the
 /// line continues in the next record), data. Little-endian. Storing the position in the record makes line and position
-/// one write, so a line is neither lost nor duplicated if the agent crashes.
+/// one write, so a line is neither lost nor duplicated if the agent crashes. An empty record that continues marks the
+/// next one as output without a line feed; a release that does not know the mark reads the two as one line.
 /// </summary>
 internal static class LogRecord
 {
@@ -55,4 +56,7 @@ internal static class LogRecord
 internal readonly record struct LogRecordHeader(DateTimeOffset At, ContainerStream Stream, long Position, int DataLength, bool GoesOn)
 {
     public int RecordBytes => LogRecord.SizeOf(DataLength);
+
+    /// <summary>The record only says that the next one of its stream has no line feed.</summary>
+    public bool IsMark => GoesOn && DataLength == 0;
 }

@@ -39,7 +39,10 @@ internal sealed class LogFrames(string serviceId, bool isTty, bool withTimes, bo
         }
 
         byte[] before = Encoding.UTF8.GetBytes(prefix.ToString());
-        ReadOnlySpan<byte> end = goesOn || (line.Data.Length > 0 && line.Data[^1] == (byte)'\n') ? [] : "\n"u8;
+
+        // In the log of a service, the next line may be another task's.
+        bool staysOpen = line.Unterminated && serviceId.Length == 0;
+        ReadOnlySpan<byte> end = goesOn || staysOpen || (line.Data.Length > 0 && line.Data[^1] == (byte)'\n') ? [] : "\n"u8;
         return FrameOrRaw(line.Stream == LogStream.Stderr ? Errors : Output, [.. before, .. line.Data.Span, .. end]);
     }
 

@@ -19,5 +19,16 @@ public sealed class LogFramesTests
         Assert.Equal($"{at}{{}}\n{at}next\n", text);
     }
 
+    [Theory]
+    [InlineData("", "abc")]
+    [InlineData("web", "abc\n")]
+    public void Only_the_log_of_a_service_adds_a_missing_line_feed(string serviceId, string expected)
+    {
+        LogLine line = Line("abc", goesOn: false);
+        line.Unterminated = true;
+        LogFrames frames = new(serviceId, isTty: true, withTimes: false, withDetails: false);
+        Assert.Equal(expected, Encoding.UTF8.GetString(frames.Of(line)));
+    }
+
     private static LogLine Line(string text, bool goesOn) => new() { TaskId = "a", Data = ByteString.CopyFromUtf8(text), GoesOn = goesOn };
 }

@@ -32,6 +32,38 @@ public sealed class LogTests : IDisposable
     }
 
     [Fact]
+    public async Task Knows_which_run_ended_without_a_line_feed()
+    {
+        foreach (string output in (string[])["one\ntwo", "\nthree\n", "four"])
+        {
+            using LogTail tail = Tail();
+            Write(output);
+            tail.Pump(Start, isLast: true);
+        }
+
+        Assert.Equal([("one", false), ("two", true), ("", false), ("three", false), ("four", true)], await EndingsAsync(LogQuery.All));
+        Assert.Equal([("three", false), ("four", true)], await EndingsAsync(LogQuery.All with { Tail = 2 }));
+    }
+
+    /// <summary>Earlier releases stored output without a line feed as a plain record.</summary>
+    [Fact]
+    public async Task Reads_a_last_line_without_a_mark_as_a_whole_line()
+    {
+        Store(position: 3, "abc", goesOn: false);
+        Assert.Equal([("abc", false)], await EndingsAsync(LogQuery.All));
+    }
+
+    [Fact]
+    public async Task Ignores_a_mark_whose_line_was_completed_after_a_crash()
+    {
+        Store(position: 0, "", goesOn: true);
+        using LogTail tail = Tail();
+        Write("abc\n");
+        tail.Pump(Start, isLast: true);
+        Assert.Equal([("abc", false)], await EndingsAsync(LogQuery.All));
+    }
+
+    [Fact]
     public async Task Splits_a_line_that_is_too_long()
     {
         using LogTail tail = Tail();
@@ -278,6 +310,23 @@ public sealed class LogTests : IDisposable
             Assert.False(LogRecord.TryRead(record, out _));
             record[i] ^= 0x10;
         }
+    }
+
+    private void Store(long position, string text, bool goesOn)
+    {
+        _files.Create();
+        byte[] record = new byte[LogRecord.SizeOf(text.Length)];
+        LogRecord.Write(record, Start, ContainerStream.Stdout, position, Encoding.UTF8.GetBytes(text), goesOn);
+        using LogWriter writer = new(_files, LogPolicy.Default);
+        writer.Append(ContainerStream.Stdout, record);
+    }
+
+    private async Task<List<(string Text, bool IsUnterminated)>> EndingsAsync(LogQuery query)
+    {
+        List<(string, bool)> lines = [];
+        await foreach (ContainerLogLine line in new LogReader(_files, () => null).ReadAsync(query, default))
+            lines.Add((Encoding.UTF8.GetString(line.Data.Span), line.IsUnterminated));
+        return lines;
     }
 
     private LogTail Tail(LogPolicy? policy = null) => new(_files, policy ?? LogPolicy.Default);

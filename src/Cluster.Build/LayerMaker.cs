@@ -35,7 +35,8 @@ internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobS
             return null;
         }
 
-        if (isPaused) await tasks.PauseAsync(key, ct);
+        // A container that has just exited cannot be paused, and writes no more.
+        bool mustResume = isPaused && await tasks.PauseAsync(key, ct);
         try
         {
             MountsRequest mounts = new() { Snapshotter = ContainerdClient.Snapshotter, Key = key };
@@ -53,7 +54,7 @@ internal sealed class LayerMaker(ContainerdClient client, TaskCalls tasks, BlobS
         }
         finally
         {
-            if (isPaused) await tasks.ResumeAsync(key, CancellationToken.None);
+            if (mustResume) await tasks.ResumeAsync(key, CancellationToken.None);
         }
     }
 

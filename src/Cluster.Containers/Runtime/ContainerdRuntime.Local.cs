@@ -10,7 +10,11 @@ namespace Cluster.Containers.Runtime;
 /// <summary>The operations that only standalone containers need.</summary>
 internal sealed partial class ContainerdRuntime
 {
-    public Task PauseAsync(TaskId taskId, CancellationToken ct) => GuardAsync("pause a container", () => tasks.PauseAsync(taskId.ToString(), ct), ct);
+    public async Task PauseAsync(TaskId taskId, CancellationToken ct)
+    {
+        bool isPaused = await GuardAsync("pause a container", () => tasks.PauseAsync(taskId.ToString(), ct), ct);
+        if (!isPaused) throw new RuntimeException($"Container {taskId} is not running", IsTemporary: false);
+    }
 
     public Task ResumeAsync(TaskId taskId, CancellationToken ct) =>
         GuardAsync("resume a container", () => tasks.ResumeAsync(taskId.ToString(), ct), ct);

@@ -22,6 +22,9 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
     /// </summary>
     private static readonly TimeSpan ShimTimeout = TimeSpan.FromSeconds(30), ShimPause = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>The time that a shim gets to notice an exit.</summary>
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(5);
+
     private const string ResourcesType = "types.containerd.io/opencontainers/runtime-spec/1/LinuxResources";
 
     /// <summary>
@@ -69,17 +72,38 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
         }
     }
 
+    /// <summary>Returns false if the process has exited.</summary>
     public async Task<bool> PauseAsync(string id, CancellationToken ct)
     {
-        if (await GetAsync(id, ct) is { Status: not (Status.Paused or Status.Pausing) })
+        Process? process = await GetAsync(id, ct);
+        if (process is null or { Status: Status.Stopped }) return false;
+        if (process.Status is Status.Paused or Status.Pausing) return true;
+        try
+        {
             await client.Tasks.PauseAsync(new PauseTaskRequest { ContainerId = id }, cancellationToken: ct);
-        return true;
+            return true;
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            if (await IsEndingAsync(id, ct)) return false;
+            throw;
+        }
     }
 
+    /// <summary>Returns false if the process has exited.</summary>
     public async Task<bool> ResumeAsync(string id, CancellationToken ct)
     {
-        if (await GetAsync(id, ct) is { } process) await WakeAsync(id, process, ct);
-        return true;
+        if (await GetAsync(id, ct) is not { } process) return false;
+        try
+        {
+            await WakeAsync(id, process, ct);
+            return true;
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            if (await IsEndingAsync(id, ct)) return false;
+            throw;
+        }
     }
 
     /// <summary>Resumes a paused process, which could not otherwise receive a signal.</summary>
@@ -141,6 +165,25 @@ internal sealed class TaskCalls(ContainerdClient client, TimeProvider timeProvid
 
     public static DateTimeOffset TimeOf(Timestamp? at, TimeProvider timeProvider) =>
         at is { Seconds: > 0 } ? at.ToDateTimeOffset() : timeProvider.GetUtcNow();
+
+    /// <summary>
+    /// Tells whether a call failed because the process exited. runc, the shim and containerd each have their own words
+    /// for that, and the shim learns of the exit later than runc.
+    /// </summary>
+    private async Task<bool> IsEndingAsync(string id, CancellationToken ct)
+    {
+        using CancellationTokenSource timeout = new(ExitTimeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        try
+        {
+            await WaitAsync(id, either.Token);
+            return true;
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException && !ct.IsCancellationRequested)
+        {
+            return await GetAsync(id, ct) is null or { Status: Status.Stopped };
+        }
+    }
 
     private async Task<Process?> GetOnceAsync(string id, CancellationToken ct)
     {

@@ -18,7 +18,10 @@ internal sealed class ImageBuild(
 
     private readonly Dictionary<int, StageState> _stages = [];
     private readonly BuildArguments _outer = new(build.Request.Arguments, outer: null);
+    private readonly List<StagedImage> _cacheSources = [];
     private int _steps, _done;
+
+    private bool SkipsCache => build.Request.IsNew || (build.Request.CacheFrom.Count > 0 && _cacheSources.Count == 0);
 
     private Words OuterWords => new(dockerfile.Escape, _outer.ValueOf);
 
@@ -33,6 +36,7 @@ internal sealed class ImageBuild(
         foreach (Instruction argument in dockerfile.Arguments) _outer.Declare(argument, OuterWords);
         IReadOnlyList<int> needed = dockerfile.Needed(target, OuterWords, name => ContextOf(name) is not null);
         _steps = dockerfile.Arguments.Count + needed.Sum(index => dockerfile.Stages[index].Steps.Count + 1);
+        await OpenCacheSourcesAsync(ct);
         foreach (Instruction argument in dockerfile.Arguments) await BeginAsync("", argument, ct);
         foreach (int index in needed) await BuildStageAsync(index, ct);
 
@@ -43,6 +47,26 @@ internal sealed class ImageBuild(
         if (unknown.Length > 0 && !build.Request.IsInteractive)
             await SayAsync($"[Warning] One or more build-args [{string.Join(' ', unknown)}] were not consumed", ct);
         return image;
+    }
+
+    /// <summary>As with Docker's classic builder, the images are not pulled, and without any of them all steps run.</summary>
+    private async Task OpenCacheSourcesAsync(CancellationToken ct)
+    {
+        if (build.Request.CacheFrom.Count == 0 || build.Request.IsNew) return;
+        foreach (string name in build.Request.CacheFrom)
+        {
+            try
+            {
+                _cacheSources.Add(await workshop.OpenAsync(name, build.Lease, ct));
+            }
+            catch (RuntimeException)
+            {
+                await SayAsync($"[Warning] cache-from: the node has no usable image {name}", ct);
+            }
+        }
+
+        string effect = SkipsCache ? "no cache is used" : "layers come from the node's own cache, not from the images";
+        await SayAsync($"[Warning] cache-from: {effect}", ct);
     }
 
     private async Task BuildStageAsync(int index, CancellationToken ct)
@@ -58,7 +82,7 @@ internal sealed class ImageBuild(
         StageState state = new(
             index, parent?.Draft.Copy() ?? await OpenAsync(name, ct),
             parent?.Arguments.Copy() ?? new BuildArguments(build.Request.Arguments, _outer),
-            build.Request.IsNew || build.Request.NewStages.Contains(stage.Name, StringComparer.OrdinalIgnoreCase));
+            SkipsCache || build.Request.NewStages.Contains(stage.Name, StringComparer.OrdinalIgnoreCase));
         Words words =
             new(dockerfile.Escape, key => state.Draft.Settings.VariableOf(key) ?? state.Arguments.ValueOf(key));
         if (ContextOf(name) is { IsImage: false })
@@ -107,6 +131,10 @@ internal sealed class ImageBuild(
         }
 
         draft.Add(instruction.ToString(), layer);
+
+        // The cache has only steps with a layer. Of the others, the history of an image tells.
+        if (layer is null && !stage.IsNew && _cacheSources.Exists(source => source.BeginsWith(draft)))
+            await build.Client.ReportCachedAsync(ct);
     }
 
     private Task BeginAsync(string stage, Instruction instruction, CancellationToken ct) =>
@@ -167,6 +195,7 @@ internal sealed class ImageBuild(
         List<string> key =
             [draft.ChainId, draft.Config, run.ToString(), $"{RunStep.NetworkOf(run, build.Request)}", .. env];
         key.AddRange(build.Request.Hosts);
+        if (build.Request.NetworkName.Length > 0) key.Add($"network {build.Request.NetworkName}");
         List<(RunMount, Func<Task<CopySource>>?)> mounts = [];
         List<Origin> origins = [];
         try

@@ -43,6 +43,7 @@ internal sealed class ImageBuilder(
     public Task<string> CommitAsync(CommitRequest request, CancellationToken ct) => UnderLeaseAsync("commit a container", async lease =>
     {
         StagedImage draft = await workshop.OpenAsync($"build@{request.ImageDigest}", lease, ct);
+        draft.SetParent(request.ImageDigest);
         draft.Settings.Take(request.Container);
         Words words = new('\\', draft.Settings.VariableOf);
         foreach (string change in request.Changes) draft.Settings.Apply(Instruction.Parse(new LogicalLine(1, change)), words);

@@ -53,6 +53,8 @@ internal sealed class RunStep(
         IReadOnlyList<string> missing = made.Mounts.Count == 0 ? [] : await layers.LookAsync(
             draft.ChainId, image => MountPoints.MissingIn(image, made.Mounts.Select(static mount => mount.Target)),
             build.Lease, ct);
+        NetworkMode network = NetworkOf(instruction, build.Request);
+        bool hasOwnNetwork = network == NetworkMode.Bridge && build.Request.NetworkName.Length > 0;
         StandaloneSpec spec = new()
         {
             Container = new ContainerSpec
@@ -61,22 +63,36 @@ internal sealed class RunStep(
                 Command = started.ToValueList(),
                 Env = env.Where(line => draft.Settings.VariableOf(line.Split('=')[0]) is null).ToValueList(), // what ENV says counts more
                 HealthCheck = new HealthCheck { Test = ["NONE"] },
-                Mounts = made.Mounts.ToValueList(),
+                Mounts = made.Mounts.Concat(SharedMemoryOf(build.Request)).ToValueList(),
                 Hosts = build.Request.Hosts,
             },
-            Network = NetworkOf(instruction, build.Request),
+            Network = network,
+            Networks = hasOwnNetwork ? [new NetworkAttachment(build.Request.NetworkName, default, [])] : [],
             IsAttached = true,
         };
         await using IStepContainer container = await build.Runner.CreateAsync(spec, digest, ct);
         ImageLayers below = await images.FindAsync($"{Name}@{digest}", ct);
         OverlayMount root =
             OverlayMount.Of(await snapshots.PrepareAsync(container.Id, container.Id.ToString(), below, ct));
-        int exitCode = await container.RunAsync(output => build.Client.PrintAsync(output, ct), ct);
+        int exitCode = await container.RunAsync((stream, output) => PrintAsync(build, stream, output, ct), ct);
         if (exitCode != 0)
             throw new StepFailedException($"The command '{string.Join(' ', command)}' returned a non-zero code: {exitCode}", exitCode);
         if (missing.Count > 0) MountPoints.Remove(root.Written, missing);
         return await layers.OfContainerAsync(container.Id, isPaused: false, build.Lease, ct)
             ?? throw new RuntimeException("the files that the command wrote are gone", IsTemporary: true);
+    }
+
+    private static IEnumerable<Mount> SharedMemoryOf(BuildRequest request)
+    {
+        if (request.SharedMemoryBytes <= 0) return [];
+        return [new Mount { Type = Model.States.MountType.Tmpfs, Target = "/dev/shm", TmpfsSizeBytes = request.SharedMemoryBytes }];
+    }
+
+    private static Task PrintAsync(BuildScope build, ContainerStream stream, ReadOnlyMemory<byte> output, CancellationToken ct)
+    {
+        if (stream != ContainerStream.Stderr || !build.Request.ColorsErrors) return build.Client.PrintAsync(output, ct);
+        byte[] red = [.. "\e[91m"u8, .. output.Span, .. "\e[0m"u8];
+        return build.Client.PrintAsync(red, ct);
     }
 
     private async Task AddAsync(

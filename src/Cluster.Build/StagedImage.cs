@@ -10,6 +10,9 @@ namespace Cluster.Build;
 /// </summary>
 internal sealed class StagedImage
 {
+    /// <summary>The field of a committed image's configuration that Docker's API shows as its parent.</summary>
+    private const string ParentField = "cluster.parent";
+
     private readonly JsonObject _document;
 
     private StagedImage(JsonObject document, IReadOnlyList<DescriptorDocument> layers, IReadOnlyList<string> diffIds)
@@ -34,7 +37,12 @@ internal sealed class StagedImage
     /// <summary>Returns an image without files.</summary>
     public static StagedImage Scratch(string architecture) => new(new JsonObject { ["architecture"] = architecture, ["os"] = "linux" }, [], []);
 
-    public static StagedImage On(ImageLayers image, byte[] config) => new(JsonNode.Parse(config)!.AsObject(), image.Layers, image.DiffIds);
+    public static StagedImage On(ImageLayers image, byte[] config)
+    {
+        JsonObject document = JsonNode.Parse(config)!.AsObject();
+        document.Remove(ParentField);
+        return new StagedImage(document, image.Layers, image.DiffIds);
+    }
 
     /// <summary>Returns an independent copy.</summary>
     public StagedImage Copy() => new(_document.DeepClone().AsObject(), Layers, DiffIds);
@@ -56,6 +64,17 @@ internal sealed class StagedImage
     }
 
     public void SetAuthor(string author) => _document["author"] = author;
+
+    public void SetParent(string digest) => _document[ParentField] = digest;
+
+    /// <summary>Whether this image was made by the same steps as the other, with the same layers, and possibly more.</summary>
+    public bool BeginsWith(StagedImage other)
+    {
+        JsonArray own = _document["history"] as JsonArray ?? [];
+        JsonArray first = other._document["history"] as JsonArray ?? [];
+        if (first.Count > own.Count || !DiffIds.Take(other.DiffIds.Count).SequenceEqual(other.DiffIds)) return false;
+        return first.Zip(own).All(static pair => JsonNode.DeepEquals(pair.First, pair.Second));
+    }
 
     /// <summary>Returns the image's configuration in its stored form.</summary>
     public byte[] ToBytes()

@@ -34,8 +34,7 @@ public static class HostConfigJson
         {
             [Binds] = JsonText.Of(mounts[Binds].Select(mount => SentTextOf(spec, mount) ?? TextOf(mount))),
             [Mounts] = new JsonArray([.. mounts[Mounts].Select(TemplateJson.MountOf)]),
-            [Tmpfs] = JsonText.Of(mounts[Tmpfs].Select(static mount =>
-                KeyValuePair.Create(mount.Target, string.Join(',', TmpfsSyntax.OptionsOf(mount))))),
+            [Tmpfs] = JsonText.Of(mounts[Tmpfs].Select(mount => KeyValuePair.Create(mount.Target, TmpfsOptionsOf(spec, mount)))),
             [ShmSize] = mounts[ShmSize].FirstOrDefault()?.TmpfsSizeBytes ?? SharedMemoryBytes,
             ["VolumesFrom"] = JsonText.Of(spec.VolumesFrom),
             ["NetworkMode"] = NetworkModeOf(spec),
@@ -47,6 +46,7 @@ public static class HostConfigJson
             ["Memory"] = limits.MemoryBytes,
             ["MemoryReservation"] = spec.Resources.Reservations.MemoryBytes,
             ["MemorySwap"] = spec.Resources.SwapBytes switch { null => 0, < 0 => -1, var swap => limits.MemoryBytes + swap },
+            ["MemorySwappiness"] = null,
             ["NanoCpus"] = limits.NanoCpus,
             ["PidsLimit"] = spec.Resources.PidsLimit,
             ["CpuShares"] = spec.Cgroup.CpuShares,
@@ -71,6 +71,11 @@ public static class HostConfigJson
             ["SecurityOpt"] = JsonText.Of(SecurityOf(privileges)),
             ["PidMode"] = spec.ProcessesOf.Length > 0 ? OtherContainer + spec.ProcessesOf : privileges.HasHostProcesses ? "host" : "",
             ["IpcMode"] = privileges.HasHostIpc ? "host" : "private",
+            ["UTSMode"] = spec.HasHostUts ? "host" : "",
+            ["CgroupnsMode"] = spec.HasPrivateCgroups ? "private" : "",
+            ["Isolation"] = "default",
+            ["Runtime"] = "runc",
+            ["DeviceCgroupRules"] = JsonText.Of(spec.DeviceRules),
             ["Devices"] = new JsonArray([.. privileges.Devices.Where(static device => !DeviceSyntax.IsNamed(device)).Select(DeviceOf)]),
             ["DeviceRequests"] = NamedDevices(privileges),
             ["Sysctls"] = JsonText.Of(container.Sysctls.Items),
@@ -111,6 +116,13 @@ public static class HostConfigJson
     /// <summary>The text in Binds that a client sent for this mount; null: it sent none.</summary>
     internal static string? SentTextOf(StandaloneSpec spec, Mount mount) => spec.SentBinds.FirstOrDefault(
         text => VolumeSyntax.Parse(text) is { IsOk: true, Value: var sent } && sent == mount);
+
+    /// <summary>The options as the client sent them, because it compares the texts.</summary>
+    private static string TmpfsOptionsOf(StandaloneSpec spec, Mount mount)
+    {
+        string? sent = spec.SentTmpfs.FirstOrDefault(text => TmpfsSyntax.Parse(text) is { IsOk: true, Value: var said } && said == mount);
+        return sent?.Split(':', 2) is [_, var options] ? options : string.Join(',', TmpfsSyntax.OptionsOf(mount));
+    }
 
     /// <summary>By the field in which a client sent them, or else the shortest that says all of them.</summary>
     private static ILookup<string, Mount> MountsOf(StandaloneSpec spec) => spec.Container.Mounts.ToLookup(mount => mount switch

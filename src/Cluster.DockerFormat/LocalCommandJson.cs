@@ -23,6 +23,6 @@ public static class LocalCommandJson
         ["OpenStdout"] = true,
         ["OpenStderr"] = true,
         ["CanRemove"] = false,
-        ["DetachKeys"] = "",
+        ["DetachKeys"] = command.Start.DetachKeys.ToBase64(),
     };
 }

@@ -101,6 +101,7 @@ public static class LocalContainerJson
             ["IPv6Gateway"] = "",
             ["GlobalIPv6Address"] = ipv6.IsNone ? "" : ipv6.AddressOf(own).ToString(),
             ["GlobalIPv6PrefixLen"] = ipv6.PrefixLength,
+            ["DriverOpts"] = null,
             ["GwPriority"] = 0,
         };
     }
@@ -126,7 +127,7 @@ public static class LocalContainerJson
         ["Driver"] = mount.Type == MountType.Volume ? VolumeJson.Driver : "",
         ["Mode"] = sent?.Split(':') is [_, _, var options] ? options : "",
         ["RW"] = !mount.ReadOnly,
-        ["Propagation"] = mount.Propagation ?? "",
+        ["Propagation"] = mount.Propagation ?? (mount.Type == MountType.Bind ? "rprivate" : ""),
     };
 
     /// <summary>Returns a volume's directory. Empty for an unnamed volume, or if the volume root is unknown.</summary>
@@ -173,7 +174,7 @@ public static class LocalContainerJson
         JsonObject json = new()
         {
             ["Hostname"] = container.Hostname
-                ?? (spec.Network == Model.Specs.NetworkMode.Host ? Environment.MachineName : ShortIdOf(id)),
+                ?? (spec.HasHostUts || spec.Network == Model.Specs.NetworkMode.Host ? Environment.MachineName : ShortIdOf(id)),
             ["Domainname"] = spec.DomainName,
             ["User"] = container.User ?? "",
             ["AttachStdout"] = spec.IsAttached,

@@ -88,7 +88,7 @@ public interface IStepContainer : IAsyncDisposable
     TaskId Id { get; }
 
     /// <summary>Runs the container until it has exited and all output is consumed, and returns its exit code.</summary>
-    Task<int> RunAsync(Func<ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct);
+    Task<int> RunAsync(Func<ContainerStream, ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct);
 }
 
 public sealed record BuildRequest
@@ -113,11 +113,23 @@ public sealed record BuildRequest
     /// <summary>Disables the build cache.</summary>
     public bool IsNew { get; init; }
 
+    /// <summary>Images of this node. If there are names and none of them exists, the build cache is not used.</summary>
+    public ValueList<string> CacheFrom { get; init; } = [];
+
     /// <summary>Pulls base images from their registries even if they are present.</summary>
     public bool IsPulled { get; init; }
 
     /// <summary>The network mode of the build commands.</summary>
     public NetworkMode Network { get; init; }
+
+    /// <summary>A user-defined network that takes the place of the bridge; empty: none.</summary>
+    public string NetworkName { get; init; } = "";
+
+    /// <summary>The size of <c>/dev/shm</c> of the commands; 0: the default.</summary>
+    public long SharedMemoryBytes { get; init; }
+
+    /// <summary>The standard error of the commands is shown in red.</summary>
+    public bool ColorsErrors { get; init; }
 
     /// <summary>A step may ask for the node's network.</summary>
     public bool AllowsHostNetwork { get; init; }

@@ -19,11 +19,11 @@ internal sealed class StepContainer(ContainerController controller, Cancellation
 
     public static bool Is(StandaloneSpec spec) => spec.Container.Labels.Get(Label) is not null;
 
-    public async Task<int> RunAsync(Func<ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
+    public async Task<int> RunAsync(Func<ContainerStream, ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
     {
         using AttachedClients.Attachment attachment = controller.People.Attach();
         controller.Change(static container => container.Start());
-        await foreach (AttachedClients.Printed printed in attachment.ReadAsync(ct)) await printAsync(printed.Data);
+        await foreach (AttachedClients.Printed printed in attachment.ReadAsync(ct)) await printAsync(printed.Stream, printed.Data);
         StandaloneContainer ended = await controller.UntilAsync(static container => !container.IsAlive, ct);
         return ended.Status.Error.Length == 0 ? ended.Status.ExitCode : throw new RuntimeException(ended.Status.Error, IsTemporary: false);
     }

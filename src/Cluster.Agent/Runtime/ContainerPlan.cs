@@ -22,6 +22,15 @@ public sealed record ContainerPlan
     /// <summary>The domain behind the host name. Empty: none.</summary>
     public string DomainName { get; init; } = "";
 
+    /// <summary>The container shares the machine's UTS namespace.</summary>
+    public bool HasHostUts { get; init; }
+
+    /// <summary>The container has a cgroup namespace also with cgroup v1.</summary>
+    public bool HasPrivateCgroups { get; init; }
+
+    /// <summary>Further devices that the container may use, as <see cref="Model.Parsing.DeviceRule"/> reads them.</summary>
+    public ValueList<string> DeviceRules { get; init; } = [];
+
     public CgroupLimits Cgroup { get; init; } = CgroupLimits.None;
 
     /// <summary>

@@ -43,6 +43,9 @@ internal sealed partial class ContainerController(
     /// <summary>How often the container has exited without a restart since this process started.</summary>
     public int Ends { get; private set; }
 
+    /// <summary>How often the container has exited since this process started, with or without a restart.</summary>
+    public int Exits { get; private set; }
+
     /// <summary>The container has been removed completely.</summary>
     public bool IsGone { get; private set; }
 
@@ -132,6 +135,7 @@ internal sealed partial class ContainerController(
             (_leaving, _people) = (_people, new AttachedClients());
         }
 
+        if (_container.Status.State == LocalState.Running && next.Status.State != LocalState.Running) Exits++;
         foreach (LocalAction action in ContainerStateMachine.Between(_container, next)) events.Tell(action, next);
         _container = next;
         Tell();

@@ -12,6 +12,7 @@ namespace Cluster.Agent.Standalone;
 internal sealed class ExecInstance(string id, TaskId container, ExecStart start, Action<string, Labels> tell)
 {
     private volatile State _state = new(WasStarted: false, ExitCode: null);
+    private volatile bool _isDetached;
 
     public string Id => id;
 
@@ -21,18 +22,29 @@ internal sealed class ExecInstance(string id, TaskId container, ExecStart start,
 
     public bool IsRunning => _state is { WasStarted: true, ExitCode: null };
 
+    /// <summary>From now on the command outlives the call that runs it.</summary>
+    public void Detach() => _isDetached = true;
+
     /// <summary>Runs the command. May be called only once.</summary>
+    /// <param name="runtime">Runs the process.</param>
+    /// <param name="daemon">Ends the command.</param>
+    /// <param name="caller">Ends the command unless it is detached.</param>
     /// <returns>The exit code, which other callers can then query too.</returns>
-    public async Task<int> RunAsync(IContainerRuntime runtime, CancellationToken ct)
+    public async Task<int> RunAsync(IContainerRuntime runtime, CancellationToken daemon, CancellationToken caller)
     {
         State before = _state;
         if (before.WasStarted || Interlocked.CompareExchange(ref _state, before with { WasStarted = true }, before) != before)
             throw new RuntimeException($"command {id} has already run: create another one", IsTemporary: false);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(daemon);
+        await using CancellationTokenRegistration hangUp = caller.Register(() =>
+        {
+            if (!_isDetached) ending.Cancel();
+        });
         int exitCode = HealthResult.NotRun;
         tell($"exec_start: {string.Join(' ', start.Command)}", Labels.Empty);
         try
         {
-            return exitCode = await runtime.ExecAsync(container, ExecCodec.ToModel(start), People, ct);
+            return exitCode = await runtime.ExecAsync(container, ExecCodec.ToModel(start), People, ending.Token);
         }
         finally
         {

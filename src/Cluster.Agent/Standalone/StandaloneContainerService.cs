@@ -101,13 +101,18 @@ internal sealed partial class StandaloneContainerService(StandaloneContainers co
 
         ContainerController controller = await FindAsync(request.Container, context);
         int ends = controller.Ends;
+        int exits = controller.Exits;
         await responseStream.WriteAsync(new WaitContainerResponse(), context.CancellationToken);
-        StandaloneContainer ended = await controller.UntilAsync(container => request.Condition switch
+        await controller.UntilAsync(container => request.Condition switch
         {
-            WaitCondition.NextExit => controller.Ends != ends,
             WaitCondition.Removed => false,
+            _ when request.OneRun && controller.Exits != exits => true,
+            WaitCondition.NextExit => controller.Ends != ends,
             _ => container.Status.State is LocalState.Created or LocalState.Exited,
         }, context.CancellationToken);
+
+        // The counters may be ahead of the state that the condition saw. The exit code stays until the next exit.
+        StandaloneContainer ended = controller.Container;
         await responseStream.WriteAsync(new WaitContainerResponse { Container = ended.ToProto() }, context.CancellationToken);
     }
 
@@ -263,14 +268,16 @@ internal sealed partial class StandaloneContainerService(StandaloneContainers co
     /// <summary>Streams all output to the caller, unless the command is detached.</summary>
     private async Task<ExecOutput> RunAsync(ExecInstance command, ExecStart start, RelayedExecClient call, CancellationToken ct)
     {
+        CancellationToken daemon = await containers.WhenRunningAsync(ct);
         if (start.Detached)
         {
-            _ = command.RunAsync(containers.Runtime, await containers.WhenRunningAsync(ct)); // its exit code says how it went
+            command.Detach();
+            if (!command.IsRunning) _ = command.RunAsync(containers.Runtime, daemon, ct); // its exit code says how it went
             return new ExecOutput();
         }
 
         using AttachedClients.Attachment attachment = command.People.Attach();
-        Task<int> running = command.RunAsync(containers.Runtime, ct);
+        Task<int> running = command.RunAsync(containers.Runtime, daemon, ct);
         if (running.IsFaulted) await running; // it was run already: nobody ends what is read now
         await new AttachedCall(call, command.People).ServeAsync(attachment.ReadAsync(ct), endsInput: command.Start.Terminal is null, ct);
         return new ExecOutput { ExitCode = await running };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Model;
+using Cluster.Model.Parsing;
 using Cluster.Model.Placement;
 using Cluster.Model.SystemCalls;
 
@@ -27,17 +28,18 @@ internal static class OciSpecBuilder
         Privileges privileges = container.Privileges;
         IReadOnlyList<string> capabilities = privileges.HasAll ? [.. input.Host.Capabilities] : Capabilities.Of(container, input.Host);
         List<OciMount> mounts = Mounts(input);
+        OciDeviceRule[] deviceRules = [.. input.Devices.Rules, .. input.Plan.DeviceRules.Select(RuleOf)];
         return new OciSpec
         {
             Process = Process(input, capabilities),
             Root = new OciRoot("rootfs", container.ReadOnlyRoot),
-            Hostname = Hostname(input.Plan, input.Host),
+            Hostname = input.Plan.HasHostUts ? "" : Hostname(input.Plan, input.Host),
             Mounts = mounts,
             Linux = new OciLinux
             {
                 Sysctl = Sysctls.Of(container, input.Plan.Network.Mode, input.Plan.DomainName),
                 Resources = ResourceLimits.With(
-                    ResourceLimits.Of(input.Plan.Resources, input.Host, input.Devices.Rules), input.Plan.Cgroup, input.DeviceRates),
+                    ResourceLimits.Of(input.Plan.Resources, input.Host, deviceRules), input.Plan.Cgroup, input.DeviceRates),
                 Devices = input.Devices.Devices.Count > 0 ? input.Devices.Devices : null,
                 RootfsPropagation =
                     mounts.Exists(static mount => mount.Options.Contains("shared") || mount.Options.Contains("rshared")) ? "shared" : null,
@@ -57,7 +59,7 @@ internal static class OciSpecBuilder
     /// </summary>
     public static string Hostname(ContainerPlan plan, HostFacts host) =>
         plan.Container.Hostname is { Length: > 0 } given ? given
-        : plan.Network.Mode == NetworkMode.Host ? host.Hostname
+        : plan.HasHostUts || plan.Network.Mode == NetworkMode.Host ? host.Hostname
         : plan.TaskId.ShortText;
 
     /// <summary>
@@ -115,8 +117,15 @@ internal static class OciSpecBuilder
         if (!input.Plan.Container.Privileges.HasHostIpc) namespaces.Insert(namespaces.Count - 2, new("ipc"));
         if (input.Plan.Network.NamespacePath is { } path) namespaces.Add(new OciNamespace("network", path));
         else if (input.Plan.Network.Mode != NetworkMode.Host) namespaces.Add(new OciNamespace("network"));
-        if (input.Host.IsCgroupV2) namespaces.Add(new OciNamespace("cgroup"));
+        if (input.Host.IsCgroupV2 || input.Plan.HasPrivateCgroups) namespaces.Add(new OciNamespace("cgroup"));
+        if (input.Plan.HasHostUts) namespaces.Remove(new OciNamespace("uts"));
         return namespaces;
+    }
+
+    private static OciDeviceRule RuleOf(string text)
+    {
+        DeviceRule rule = DeviceRule.Parse(text).OrReject();
+        return new OciDeviceRule(true, rule.Access, rule.Type, rule.Major, rule.Minor);
     }
 
     private static string? PathOf(uint? neighbour) =>

@@ -42,11 +42,13 @@ internal sealed class BuildRoutes(NodeConnection node)
         start.Logins.Add(RegistryLogins.AllOf(call.Header(LoginsHeader)));
         using AsyncDuplexStreamingCall<BuildImageRequest, BuildImageResponse> building = node.Builds.BuildImage(cancellationToken: call.Ct);
         BuildAnswer answer = new(call, isQuiet: call.Flag("q"));
+        bool ignoresCacheFrom = start.CacheFrom.Count == 0 && BuildQuery.CacheSourcesOf(call).Length > 0;
         try
         {
             await RequestParts.SendAsync(
                 building.RequestStream, new BuildImageRequest { Start = start }, call.OpenBody(), PartBytes,
                 static part => new BuildImageRequest { Data = ByteString.CopyFrom(part.Span) }, call.Ct);
+            if (ignoresCacheFrom) await answer.PrintAsync("[Warning] cache-from has no effect: the node uses its own cache\n"u8.ToArray());
             while (await building.ResponseStream.MoveNext(call.Ct))
             {
                 BuildImageResponse news = building.ResponseStream.Current;

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.DockerApi.Streams;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace Cluster.DockerApi.Containers;
@@ -25,9 +26,9 @@ internal sealed class AttachRoutes(NodeConnection node)
         router.Get("/exec/{id}/json", _own.Answer(InspectAsync));
     }
 
-    /// <summary>Clients detect the detach keys themselves.</summary>
     private async Task AttachAsync(ApiCall call)
     {
+        byte[] keys = DetachKeys.Parse("detachKeys", call.Query("detachKeys"));
         ListContainersRequest request = new() { Container = call["id"], Tasks = true };
         LocalContainer container = (await node.Containers.ListContainersAsync(request, node.Soon(call.Ct))).Containers[0];
         using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.AttachContainer();
@@ -41,6 +42,8 @@ internal sealed class AttachRoutes(NodeConnection node)
         await new AttachedClient(call, process, container.Spec.Container.Tty, node.Clock)
         {
             HasInput = call.Flag("stdin"), HasOutput = call.Flag("stdout"), HasErrors = call.Flag("stderr"),
+            IsRaw = container.Spec.Container.Tty,
+            Keys = keys,
             Log = log?.ResponseStream,
             IsOnlyLog = log is not null && !call.Flag("stream"),
         }.ServeAsync();
@@ -58,6 +61,7 @@ internal sealed class AttachRoutes(NodeConnection node)
             WorkingDirectory = json.Text("WorkingDir"),
             Interactive = json.Flag("AttachStdin"),
             Terminal = json.Flag("Tty") ? UsualTerminal : null,
+            DetachKeys = ByteString.CopyFrom(DetachKeys.Parse("DetachKeys", json.Text("DetachKeys"))),
         };
         json.Refuse("Privileged", "a command has the privileges of its container: grant them to the container");
         if (start.Command.Count == 0) throw ApiException.Invalid("No exec command specified: Cmd is empty");
@@ -67,18 +71,36 @@ internal sealed class AttachRoutes(NodeConnection node)
 
     private async Task StartAsync(ApiCall call)
     {
-        bool isDetached = new JsonFields(await call.BodyAsync()).Flag("Detach"); // the rest is as it was created
+        JsonFields json = new(await call.BodyAsync());
+
+        // As in Docker, Tty of this request decides only the framing. The rest is as the exec was created.
+        bool isRaw = json.Flag("Tty");
+        bool isDetached = json.Flag("Detach");
         LocalCommand command = (await node.Containers.GetCommandAsync(new GetCommandRequest { Id = call["id"] }, node.Soon(call.Ct))).Command;
-        using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.RunInContainer();
-        await process.RequestStream.WriteAsync(new ExecInput { Start = new ExecStart { TaskId = command.Id, Detached = isDetached } }, call.Ct);
         if (isDetached)
         {
-            await process.ResponseStream.MoveNext(call.Ct);
+            await RunDetachedAsync(command.Id, call.Ct);
             await call.DoneAsync();
             return;
         }
 
-        await new AttachedClient(call, process, command.Start.Terminal is not null, node.Clock) { HasInput = command.Start.Interactive }.ServeAsync();
+        using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.RunInContainer();
+        await process.RequestStream.WriteAsync(new ExecInput { Start = new ExecStart { TaskId = command.Id } }, call.Ct);
+        await new AttachedClient(call, process, command.Start.Terminal is not null, node.Clock)
+        {
+            HasInput = command.Start.Interactive,
+            IsRaw = isRaw,
+            Keys = command.Start.DetachKeys.ToByteArray(),
+            OnDetachAsync = () => RunDetachedAsync(command.Id, CancellationToken.None),
+        }.ServeAsync();
+    }
+
+    /// <summary>Lets an exec run without a client, and starts it if necessary.</summary>
+    private async Task RunDetachedAsync(string id, CancellationToken ct)
+    {
+        using AsyncDuplexStreamingCall<ExecInput, ExecOutput> process = node.Containers.RunInContainer(node.Soon(ct));
+        await process.RequestStream.WriteAsync(new ExecInput { Start = new ExecStart { TaskId = id, Detached = true } }, ct);
+        await process.ResponseStream.MoveNext(ct);
     }
 
     private async Task InspectAsync(ApiCall call) => await call.ReplyAsync(

@@ -20,12 +20,21 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
     /// <summary>The connection ends after <see cref="Log"/>.</summary>
     public bool IsOnlyLog { get; init; }
 
-    /// <summary>Runs until the process exits or the client is found to have gone.</summary>
+    /// <summary>Whether output is sent without frames. For an exec, the client decides this when it starts it.</summary>
+    public required bool IsRaw { get; init; }
+
+    /// <summary>The keys that detach the client from a terminal. Empty means the default.</summary>
+    public required byte[] Keys { get; init; }
+
+    /// <summary>Called when the client detaches, before the call to the process ends.</summary>
+    public Func<Task>? OnDetachAsync { get; init; }
+
+    /// <summary>Runs until the process exits, or the client detaches or is found to have gone.</summary>
     public async Task ServeAsync()
     {
         try
         {
-            using RawConnection client = await call.TakeConnectionAsync(LogAnswer.TypeOf(isTty, call.Version), clock);
+            using RawConnection client = await call.TakeConnectionAsync(LogAnswer.TypeOf(IsRaw, call.Version), clock);
             await CarryAsync(client);
             await client.EndAsync();
         }
@@ -41,7 +50,7 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
         Task typing = HasInput ? TypeAsync(client, gone, ending.Token) : Task.CompletedTask;
         try
         {
-            LogFrames frames = new(serviceId: "", isTty, withTimes: false, withDetails: false);
+            LogFrames frames = new(serviceId: "", IsRaw, withTimes: false, withDetails: false);
             while (Log is not null && await Log.MoveNext(gone.Token))
             {
                 foreach (LogLine line in Log.Current.Lines.Where(
@@ -69,7 +78,7 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
 
     private async Task WriteAsync(RawConnection client, byte stream, ByteString data)
     {
-        if (data.Length > 0) await client.WriteAsync(isTty ? data.Memory : LogFrames.Frame(stream, data.Span), CancellationToken.None);
+        if (data.Length > 0) await client.WriteAsync(IsRaw ? data.Memory : LogFrames.Frame(stream, data.Span), CancellationToken.None);
     }
 
     /// <summary>
@@ -80,8 +89,17 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
     {
         try
         {
+            // Without a terminal the input is data, in which any bytes may occur.
+            DetachKeys? keys = isTty ? new DetachKeys(Keys) : null;
             await foreach (ReadOnlyMemory<byte> typed in client.ReadAsync(ct))
-                await process.RequestStream.WriteAsync(new ExecInput { Data = ByteString.CopyFrom(typed.Span) }, ct);
+            {
+                await SendAsync(keys is null ? typed : keys.Filter(typed.Span), ct);
+                if (keys is not { ArePressed: true }) continue;
+                await DetachAsync(gone);
+                return;
+            }
+
+            if (keys is not null) await SendAsync(keys.Held, ct);
             await process.RequestStream.WriteAsync(new ExecInput { End = true }, ct);
             if (!isTty) return;
             await client.WhenGoneAsync(ct);
@@ -90,6 +108,23 @@ internal sealed class AttachedClient(ApiCall call, AsyncDuplexStreamingCall<Exec
         catch (Exception e) when (e is IOException or RpcException or OperationCanceledException or InvalidOperationException)
         {
             // The process has exited.
+        }
+    }
+
+    private async Task SendAsync(ReadOnlyMemory<byte> typed, CancellationToken ct)
+    {
+        if (typed.Length > 0) await process.RequestStream.WriteAsync(new ExecInput { Data = ByteString.CopyFrom(typed.Span) }, ct);
+    }
+
+    private async Task DetachAsync(CancellationTokenSource gone)
+    {
+        try
+        {
+            if (OnDetachAsync is not null) await OnDetachAsync();
+        }
+        finally
+        {
+            await gone.CancelAsync();
         }
     }
 }

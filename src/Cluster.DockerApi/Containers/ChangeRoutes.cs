@@ -40,7 +40,7 @@ internal sealed class ChangeRoutes(NodeConnection node)
             request.RestartAttempts = restart.Count("MaximumRetryCount");
         }
 
-        json.RefuseRest("Devices", "DeviceRequests", "Ulimits");
+        json.RefuseRest("Devices", "DeviceCgroupRules", "DeviceRequests", "Ulimits", "UTSMode");
         JsonArray warnings = UnsupportedContainerFields.WarningsOfHost(json);
         await node.Containers.UpdateContainerAsync(request, node.Soon(call.Ct));
         await call.ReplyAsync(new JsonObject { ["Warnings"] = warnings });

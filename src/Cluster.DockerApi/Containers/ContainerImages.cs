@@ -40,6 +40,12 @@ internal sealed class ContainerImages(NodeConnection node)
     {
         await CompleteAsync(container, ct);
         JsonObject shown = LocalContainerJson.Of(container, await ReadExposedPortsAsync(container, ct));
+        foreach ((_, JsonNode? endpoint) in shown["NetworkSettings"]!["Networks"]!.AsObject())
+        {
+            // Docker has null here, whereas 'cluster container inspect' has always had a list.
+            if (endpoint?["Aliases"] is JsonArray { Count: 0 }) endpoint["Aliases"] = null;
+        }
+
         JsonNode? image = (await ReadAsync(container, ct))?["config"];
         JsonNode config = shown["Config"]!;
         foreach ((string target, _) in image?["Volumes"] as JsonObject ?? [])

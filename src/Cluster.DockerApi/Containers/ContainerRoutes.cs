@@ -114,14 +114,17 @@ internal sealed class ContainerRoutes(NodeConnection node)
     {
         PruneFilter filter = new(call, node.Clock);
         List<string> removed = [];
+        long bytes = 0;
         foreach (LocalContainer container in (await node.Containers.ListContainersAsync(new ListContainersRequest(), node.Soon(call.Ct))).Containers)
         {
             if (container.Status.State is not (LocalContainerState.Created or LocalContainerState.Exited)
                 || !filter.Allows(Model.Specs.Labels.From(container.Spec.Container.Labels), container.CreatedAtTicks)) continue;
+            long written = await MeasureWrittenAsync(container.Id, call.Ct);
             try
             {
                 await node.Containers.RemoveContainerAsync(new RemoveContainerRequest { Container = container.Id }, cancellationToken: call.Ct);
                 removed.Add(container.Id);
+                bytes += written;
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.NotFound)
             {
@@ -129,7 +132,20 @@ internal sealed class ContainerRoutes(NodeConnection node)
             }
         }
 
-        await call.ReplyAsync(new JsonObject { ["ContainersDeleted"] = JsonText.Of(removed), ["SpaceReclaimed"] = 0 });
+        await call.ReplyAsync(new JsonObject { ["ContainersDeleted"] = JsonText.Of(removed), ["SpaceReclaimed"] = bytes });
+    }
+
+    private async Task<long> MeasureWrittenAsync(string id, CancellationToken ct)
+    {
+        try
+        {
+            return (await _own.MeasureAsync(id, ct)).GetValueOrDefault(id)?.WrittenBytes ?? 0;
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            // A container whose files cannot be measured is still removed.
+            return 0;
+        }
     }
 
     /// <summary>
@@ -140,6 +156,7 @@ internal sealed class ContainerRoutes(NodeConnection node)
         WaitContainerRequest request = new()
         {
             Container = call["id"],
+            OneRun = true,
             Condition = call.Query("condition") switch
             {
                 "" or "not-running" => WaitCondition.Unspecified,

@@ -19,7 +19,13 @@ internal static class HostConfigReader
         json.Only("VolumeDriver", "local");
         json.Only("CgroupnsMode", "private");
         json.Only("UsernsMode", "host");
+        json.Only("UTSMode", "host");
         UnsupportedContainerFields.RefuseOfHost(json);
+        bool hasHostUts = json.Text("UTSMode").Length > 0;
+
+        // A client that creates a container from the output of inspect sends the machine's name back.
+        bool hasHostsName = hasHostUts && spec.Container.Hostname == Environment.MachineName;
+        ValueList<string> tmpfs = json.Map("Tmpfs").Items.Select(static mount => $"{mount.Key}:{mount.Value}").ToValueList();
         Mount[] binds = [.. json.Texts("Binds").Select(text => VolumeSyntax.Parse(text).OrRefuse(json.PathOf("Binds")))];
         Mount[] mounts = [.. json.Objects("Mounts").Select(MountReader.Read)];
         JsonFields restart = json.Object("RestartPolicy"), ports = json.Object("PortBindings");
@@ -27,7 +33,8 @@ internal static class HostConfigReader
         {
             Container = spec.Container with
             {
-                Mounts = [.. binds, .. mounts, .. ReadMemory(json)],
+                Hostname = hasHostsName ? null : spec.Container.Hostname,
+                Mounts = [.. binds, .. mounts, .. ReadMemory(json, tmpfs)],
                 Groups = json.Texts("GroupAdd"),
                 Hosts = json.Texts("ExtraHosts"),
                 Dns = new DnsSpec { Servers = json.Texts("Dns"), Search = json.Texts("DnsSearch"), Options = json.Texts("DnsOptions") },
@@ -47,6 +54,9 @@ internal static class HostConfigReader
                 SwapBytes = ReadSwap(json),
                 PidsLimit = Math.Max(0, json.Number("PidsLimit")), // -1 is Docker's word for unlimited
             },
+            HasHostUts = hasHostUts,
+            HasPrivateCgroups = json.Text("CgroupnsMode").Length > 0,
+            DeviceRules = json.Texts("DeviceCgroupRules"),
             Cgroup = CgroupReader.Read(json),
             LogDriver = ReadLog(json.Object("LogConfig")),
             Network = NodeNetworks.ModeOf(json.Text("NetworkMode")) ?? NetworkMode.Bridge,
@@ -63,6 +73,7 @@ internal static class HostConfigReader
             Restart = LocalRestartSyntax.Parse(restart.Text("Name")).OrRefuse(json.PathOf("RestartPolicy")).Restart,
             RestartAttempts = restart.Count("MaximumRetryCount"),
             IsRemovedAtEnd = json.Flag("AutoRemove"),
+            SentTmpfs = tmpfs,
             SentBinds = json.Texts("Binds"),
             SentMountTargets = [.. mounts.Select(static mount => mount.Target)],
         };
@@ -96,10 +107,9 @@ internal static class HostConfigReader
     })).ToValueList();
 
     /// <summary>Reads the tmpfs mounts.</summary>
-    private static IEnumerable<Mount> ReadMemory(JsonFields json)
+    private static IEnumerable<Mount> ReadMemory(JsonFields json, ValueList<string> tmpfs)
     {
-        foreach ((string target, string options) in json.Map("Tmpfs").Items)
-            yield return TmpfsSyntax.Parse(options.Length > 0 ? $"{target}:{options}" : target).OrRefuse(json.PathOf("Tmpfs"));
+        foreach (string text in tmpfs) yield return TmpfsSyntax.Parse(text).OrRefuse(json.PathOf("Tmpfs"));
         if (HostConfigJson.SharedMemoryOf(json.Number("ShmSize")) is { } shared) yield return shared;
     }
 

@@ -19,13 +19,11 @@ internal static class UnsupportedContainerFields
             ("CpuPercent", OfWindows),
             ("CpuRealtimePeriod", "real-time scheduling is not supported: use CpusetCpus and CpuShares"),
             ("CpuRealtimeRuntime", "real-time scheduling is not supported: use CpusetCpus and CpuShares"),
-            ("DeviceCgroupRules", "name the devices themselves, with Devices"),
             ("IOMaximumBandwidth", OfWindows),
             ("IOMaximumIOps", OfWindows),
             ("KernelMemory", "kernel memory counts towards Memory: limit that"),
             ("KernelMemoryTCP", "kernel memory counts towards Memory: limit that"),
             ("StorageOpt", "a container's writable layer has no size limit: use a volume on a device of the size you need"),
-            ("UTSMode", "each container has a host name of its own: set Hostname"),
         ],
         OfConfig =
         [

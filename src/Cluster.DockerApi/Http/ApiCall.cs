@@ -19,6 +19,9 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
 
     private const string VersionKey = "version";
 
+    /// <summary>Zero ticks mean no time at all.</summary>
+    private const long EarliestTicks = 1;
+
     public ApiVersion Version => version;
 
     public string Method => http.Request.Method;
@@ -32,8 +35,8 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
 
     public bool Has(string name) => names.ContainsKey(name);
 
-    /// <summary>Returns an empty string if the parameter is not given.</summary>
-    public string Query(string name) => http.Request.Query[name].ToString();
+    /// <summary>Returns an empty string if the parameter is not given. As in Docker, the first of several values counts.</summary>
+    public string Query(string name) => Queries(name).FirstOrDefault() ?? "";
 
     /// <summary>Returns all values of the parameter.</summary>
     public IEnumerable<string> Queries(string name) => http.Request.Query[name].OfType<string>();
@@ -61,17 +64,25 @@ internal sealed class ApiCall(HttpContext http, ApiVersion version, IReadOnlyDic
         : throw ApiException.Invalid($"invalid version '{Query(VersionKey)}': the query names the Version.Index that the change was made from");
 
     /// <summary>
-    /// Parses seconds since 1970, possibly fractional, or RFC 3339. Returns none if the parameter is not given.
+    /// Parses seconds since 1970, possibly fractional, or RFC 3339. Returns none if the parameter is not given, or
+    /// is Go's zero time, which clients send for "no limit".
     /// </summary>
-    public ClusterTime Time(string name) => Query(name) is not ("" or "0") and var text ? ReadTime(name, text) : default;
+    public ClusterTime Time(string name)
+    {
+        string text = Query(name);
+        if (text is "" or "0") return default;
+        ClusterTime time = ReadTime(name, text);
+        return time.Ticks > EarliestTicks ? time : default;
+    }
 
-    /// <summary>Parses a time as <see cref="Time"/> does.</summary>
+    /// <summary>Parses a time as <see cref="Time"/> does, but never returns none: a filter must not match everything.</summary>
     public static ClusterTime ReadTime(string name, string text)
     {
-        if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal seconds) && seconds < 1e11m)
-            return new ClusterTime(DateTime.UnixEpoch.Ticks + (long)(seconds * TimeSpan.TicksPerSecond));
+        const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowLeadingSign;
+        if (decimal.TryParse(text, Styles, CultureInfo.InvariantCulture, out decimal seconds) && Math.Abs(seconds) < 1e11m)
+            return new ClusterTime(Math.Max(EarliestTicks, DateTime.UnixEpoch.Ticks + (long)(seconds * TimeSpan.TicksPerSecond)));
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset at)
-            ? ClusterTime.FromUtc(at)
+            ? new ClusterTime(Math.Max(EarliestTicks, at.UtcTicks))
             : throw ApiException.Invalid($"{name} '{text}' is not a time: write a Unix timestamp, or 2026-01-02T15:04:05Z");
     }
 

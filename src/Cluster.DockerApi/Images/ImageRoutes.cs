@@ -58,7 +58,7 @@ internal sealed class ImageRoutes(NodeConnection node)
             ["Id"] = image.Digest,
             ["RepoTags"] = tags,
             ["RepoDigests"] = digests,
-            ["Parent"] = "",
+            ["Parent"] = config["cluster.parent"]?.DeepClone() ?? "",
             ["Comment"] = (config["history"] as JsonArray)?.LastOrDefault()?["comment"]?.DeepClone() ?? "",
             ["Created"] = config["created"]?.DeepClone() ?? JsonText.Of(new ClusterTime(names[0].CreatedAtTicks)),
             ["Container"] = "",

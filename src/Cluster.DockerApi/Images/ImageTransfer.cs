@@ -17,11 +17,34 @@ internal sealed class ImageTransfer(NodeConnection node)
         string name = NameOf(call, call.Query("fromImage"));
         JsonObject[] notes = HasTagOrDigest(name)
             ? [] : [new JsonObject { ["status"] = "Only the tag latest was pulled: nodes do not list other tags" }];
+        ImageReference wanted = ImageReference.Parse(name).Value;
+        string before = await PresentDigestAsync(name, call.Ct);
         using AsyncServerStreamingCall<PullImageResponse> pulling =
             node.Images.PullImage(RequestFor(call, name), cancellationToken: call.Ct);
         await FollowAsync(
             call, new JsonLines(call), pulling, name, "Downloading",
-            image => [new JsonObject { ["status"] = $"Digest: {image.Digest}" }, .. notes]);
+            image => [new JsonObject { ["status"] = $"Digest: {image.Digest}" }, .. notes, OutcomeOf(image)]);
+
+        // Clients such as Dozzle and docker-java read the result of a pull from the words of its last line.
+        JsonObject OutcomeOf(Image image)
+        {
+            string outcome = image.Digest == before ? "Image is up to date" : "Downloaded newer image";
+            return new JsonObject { ["status"] = $"Status: {outcome} for {wanted.Familiar}" };
+        }
+    }
+
+    /// <summary>Returns an empty string if the node has no usable image of this name.</summary>
+    private async Task<string> PresentDigestAsync(string name, CancellationToken ct)
+    {
+        try
+        {
+            return (await node.Builds.DescribeImageAsync(new DescribeImageRequest { Reference = name }, node.Soon(ct))).Digest;
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            // If the cause also prevents the pull, the pull reports it.
+            return "";
+        }
     }
 
     /// <summary>Without a tag clients mean all that the name has.</summary>

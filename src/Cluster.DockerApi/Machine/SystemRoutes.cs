@@ -42,6 +42,7 @@ internal sealed class SystemRoutes(NodeConnection node)
         {
             ["ApiVersion"] = ApiVersion.Newest.ToString(),
             ["Arch"] = MachineFacts.Architecture,
+            ["GoVersion"] = "",
             ["KernelVersion"] = MachineFacts.Kernel,
             ["MinAPIVersion"] = ApiVersion.Oldest.ToString(),
             ["Os"] = "linux",
@@ -95,6 +96,8 @@ internal sealed class SystemRoutes(NodeConnection node)
             ["BridgeNfIp6tables"] = true,
             ["Name"] = Environment.MachineName,
             ["ServerVersion"] = status.DaemonVersion,
+            ["Debug"] = false,
+            ["ExperimentalBuild"] = false,
             ["DefaultRuntime"] = "runc",
             ["Runtimes"] = new JsonObject { ["runc"] = new JsonObject { ["path"] = "runc" } },
             ["Warnings"] = JsonText.Of(warning.Length > 0 ? [warning] : []),

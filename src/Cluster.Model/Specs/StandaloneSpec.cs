@@ -38,6 +38,15 @@ public sealed record StandaloneSpec
     /// <summary>The domain behind the host name, as <c>hostname -f</c> shows it. Empty: none.</summary>
     public string DomainName { get; init; } = "";
 
+    /// <summary>Whether the container shares the machine's UTS namespace: its host name and domain name.</summary>
+    public bool HasHostUts { get; init; }
+
+    /// <summary>Whether the container has a cgroup namespace also with cgroup v1. With v2 it always has one.</summary>
+    public bool HasPrivateCgroups { get; init; }
+
+    /// <summary>Further devices that the container may use, such as <c>c 188:* rwm</c>.</summary>
+    public ValueList<string> DeviceRules { get; init; } = [];
+
     /// <summary>The container's aliases for other containers.</summary>
     public ValueList<LocalLink> Links { get; init; } = [];
 
@@ -79,6 +88,9 @@ public sealed record StandaloneSpec
 
     /// <summary>The targets of the mounts that a client sent as Docker's <c>Mounts</c>.</summary>
     public ValueList<string> SentMountTargets { get; init; } = [];
+
+    /// <summary>Docker's <c>Tmpfs</c> as sent, such as <c>/run:size=3M</c>.</summary>
+    public ValueList<string> SentTmpfs { get; init; } = [];
 
     /// <summary>Docker's <c>PortBindings</c> as sent, such as <c>80/tcp 127.0.0.1 0</c>.</summary>
     public ValueList<string> SentPorts { get; init; } = [];

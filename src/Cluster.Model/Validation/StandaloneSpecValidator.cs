@@ -39,6 +39,8 @@ public static class StandaloneSpecValidator
         })
         ?? CgroupLimitsValidator.Validate(spec.Cgroup, spec.Resources.Limits)
         ?? Domain(spec.DomainName)
+        ?? HostUts(spec)
+        ?? DeviceRules(spec.DeviceRules)
         ?? Shared(spec)
         ?? Addresses(spec)
         ?? Links(spec)
@@ -67,6 +69,21 @@ public static class StandaloneSpecValidator
             ? null
             : ClusterError.Invalid(
                 $"domain name '{name}' is not allowed: up to {Longest} characters, as in example.org");
+    }
+
+    private static ClusterError? HostUts(StandaloneSpec spec)
+    {
+        bool hasOwnName = spec.Container.Hostname is { Length: > 0 } || spec.DomainName.Length > 0;
+        return spec.HasHostUts && hasOwnName
+            ? ClusterError.Invalid("conflicting options: hostname and the UTS mode: with the mode host, leave out the host name and domain name")
+            : null;
+    }
+
+    private static ClusterError? DeviceRules(ValueList<string> rules)
+    {
+        if (rules.Count > SpecLimits.MaxItems)
+            return ClusterError.Invalid($"{rules.Count} device cgroup rules are too many (at most {SpecLimits.MaxItems})");
+        return rules.Select(static rule => DeviceRule.Parse(rule).Error).FirstOrDefault(static error => error is not null);
     }
 
     private static ClusterError? Missing(StandaloneSpec spec)

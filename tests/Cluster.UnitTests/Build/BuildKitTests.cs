@@ -62,6 +62,9 @@ public sealed class BuildKitTests
 
         Assert.Equal(FakeBuilds.Digest, (await solving).Exported["containerimage.digest"]);
         Assert.Equal(("shop:1 shop:2", "1"), (string.Join(' ', builds.Start!.Names), builds.Start.Arguments["A"]));
+        using var history = control.ListenBuildHistory(new(), cancellationToken: ct);
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => history.ResponseStream.MoveNext(ct));
+        Assert.StartsWith("the node keeps no history of builds", refusal.Status.Detail, StringComparison.Ordinal);
         Assert.Equal(wanted.Paths, files.Header("followpaths"));
         Assert.Equal(wanted.Excluded, files.Header("exclude-patterns"));
         Assert.Equal(

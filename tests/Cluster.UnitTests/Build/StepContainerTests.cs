@@ -13,7 +13,7 @@ public sealed class StepContainerTests : LocalMachineTest
     public async Task Says_how_it_ended_and_leaves_nothing()
     {
         await using (IStepContainer container = await CreateAsync("exit", "7"))
-            Assert.Equal(7, await container.RunAsync(static _ => Task.CompletedTask, Ct));
+            Assert.Equal(7, await container.RunAsync(static (_, _) => Task.CompletedTask, Ct));
         Assert.True(Machine.Machine.IsEmpty);
         Assert.Empty(Machine.Containers.All);
     }
@@ -25,7 +25,7 @@ public sealed class StepContainerTests : LocalMachineTest
         using CancellationTokenSource givingUp = new();
         await using (IStepContainer container = await CreateAsync("print", "hello"))
         {
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => container.RunAsync(output =>
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => container.RunAsync((_, output) =>
             {
                 printed = Encoding.UTF8.GetString(output.Span);
                 return givingUp.CancelAsync();

@@ -100,6 +100,74 @@ public sealed class AttachRoutesTests : IAsyncLifetime
         while ((bool)(await _docker.GetAsync($"/exec/{id}/json"))["Running"]!) { }
     }
 
+    [Fact]
+    public async Task The_request_that_starts_a_command_decides_the_framing()
+    {
+        await using NetworkStream client = await StartTerminalAsync(await CreateTerminalAsync(detachKeys: ""), """{"Tty":false}""");
+        await client.WriteAsync("sh"u8.ToArray());
+        Assert.Equal("\u0001\0\0\0\0\0\0\u0002SH", await ReadAsync(client, 10));
+    }
+
+    [Theory]
+    [InlineData("", "\u0010\u0011")]
+    [InlineData("ctrl-x,q", "\u0018q")]
+    public async Task A_client_detaches_from_a_command_that_keeps_running(string keys, string typed)
+    {
+        string id = await CreateTerminalAsync(keys);
+        await using (NetworkStream client = await StartTerminalAsync(id, """{"Tty":true}"""))
+        {
+            await client.WriteAsync("sh"u8.ToArray());
+            Assert.Equal("SH", await ReadAsync(client, 2));
+            await client.WriteAsync(Encoding.ASCII.GetBytes(typed));
+            Assert.Empty(await ReadAllAsync(client));
+        }
+
+        await _docker.PostAsync($"/exec/{id}/resize?h=43&w=132", "");
+        Assert.True((bool)(await _docker.GetAsync($"/exec/{id}/json"))["Running"]!);
+    }
+
+    [Fact]
+    public async Task A_client_detaches_from_a_container_that_keeps_running()
+    {
+        await _docker.PostAsync("/containers/create?name=loud", Loud + ""","Tty":true}""");
+        await _docker.PostAsync("/containers/loud/start", "");
+        await using NetworkStream client =
+            await ConnectAsync("POST /containers/loud/attach?stream=1&stdin=1&stdout=1&detachKeys=ctrl-x HTTP/1.1", "");
+        await ReadHeadAsync(client);
+        await client.WriteAsync("\u0010\u0011a"u8.ToArray());
+        Assert.Equal("\u0010\u0011A", await ReadAsync(client, 3));
+        await client.WriteAsync("\u0018"u8.ToArray());
+        Assert.Empty(await ReadAllAsync(client));
+        Assert.Equal("running", (string?)(await _docker.GetAsync("/containers/loud/json"))["State"]!["Status"]);
+    }
+
+    [Fact]
+    public async Task Input_without_a_terminal_has_no_detach_keys()
+    {
+        await _docker.PostAsync("/containers/create?name=loud", Loud + "}");
+        await using NetworkStream client = await ConnectAsync("POST /containers/loud/attach?stream=1&stdin=1&stdout=1 HTTP/1.1", "");
+        await ReadHeadAsync(client);
+        await _docker.PostAsync("/containers/loud/start", "");
+        await client.WriteAsync("\u0010\u0011a"u8.ToArray());
+        client.Socket.Shutdown(SocketShutdown.Send);
+        Assert.Equal([1, 0, 0, 0, 0, 0, 0, 3, 0x10, 0x11, .. "A"u8], await ReadAllAsync(client));
+    }
+
+    private async Task<string> CreateTerminalAsync(string detachKeys)
+    {
+        await _docker.PostAsync("/containers/create?name=web", """{"Image":"lab/web:1"}""");
+        await _docker.PostAsync("/containers/web/start", "");
+        string command = $$"""{"AttachStdin":true,"Tty":true,"Cmd":["shout"],"DetachKeys":"{{detachKeys}}"}""";
+        return (string)(await _docker.PostAsync("/containers/web/exec", command))["Id"]!;
+    }
+
+    private async Task<NetworkStream> StartTerminalAsync(string id, string body)
+    {
+        NetworkStream client = await ConnectAsync($"POST /exec/{id}/start HTTP/1.1", body);
+        await ReadHeadAsync(client);
+        return client;
+    }
+
     private async Task<NetworkStream> ConnectAsync(string request, string body)
     {
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

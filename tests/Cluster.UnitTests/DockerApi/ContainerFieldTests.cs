@@ -48,11 +48,13 @@ public sealed class ContainerFieldTests
         [HostConfig + "BlkioWeightDevice"] = """[{"Path":"/dev/sda","Weight":300}]""",
         [HostConfig + "CapAdd"] = """["NET_ADMIN"]""",
         [HostConfig + "CapDrop"] = """["CHOWN"]""",
+        [HostConfig + "CgroupnsMode"] = "\"private\"",
         [HostConfig + "CpuPeriod"] = "50000",
         [HostConfig + "CpuQuota"] = "25000",
         [HostConfig + "CpuShares"] = "512",
         [HostConfig + "CpusetCpus"] = "\"0-1\"",
         [HostConfig + "CpusetMems"] = "\"0\"",
+        [HostConfig + "DeviceCgroupRules"] = """["c 1:3 r"]""",
         [HostConfig + "DeviceRequests"] = """[{"Driver":"cdi","DeviceIDs":["lab.example/gpu=all"]}]""",
         [HostConfig + "Devices"] = """[{"PathOnHost":"/dev/fuse","PathInContainer":"/dev/fuse","CgroupPermissions":"rwm"}]""",
         [HostConfig + "Dns"] = """["192.0.2.53"]""",
@@ -62,6 +64,7 @@ public sealed class ContainerFieldTests
         [HostConfig + "GroupAdd"] = """["44"]""",
         [HostConfig + "Init"] = "true",
         [HostConfig + "IpcMode"] = "\"host\"",
+        [HostConfig + "Isolation"] = "\"default\"",
         [HostConfig + "Links"] = """["/db:/web/database"]""",
         [HostConfig + "LogConfig"] = """{"Type":"local","Config":{"max-size":"1m"}}""",
         [HostConfig + "Memory"] = "67108864",
@@ -78,10 +81,12 @@ public sealed class ContainerFieldTests
         [HostConfig + "PublishAllPorts"] = "true",
         [HostConfig + "ReadonlyRootfs"] = "true",
         [HostConfig + "RestartPolicy"] = """{"Name":"on-failure","MaximumRetryCount":3}""",
+        [HostConfig + "Runtime"] = "\"runc\"",
         [HostConfig + "SecurityOpt"] = """["no-new-privileges"]""",
         [HostConfig + "ShmSize"] = "1048576",
         [HostConfig + "Sysctls"] = """{"net.core.somaxconn":"1024"}""",
-        [HostConfig + "Tmpfs"] = """{"/run":"size=1048576"}""",
+        [HostConfig + "Tmpfs"] = """{"/run":"size=3M,exec","/tmp":""}""",
+        [HostConfig + "UTSMode"] = "\"host\"",
         [HostConfig + "Ulimits"] = """[{"Name":"nofile","Soft":10,"Hard":20}]""",
         [HostConfig + "VolumesFrom"] = """["db:ro"]""",
     };
@@ -93,12 +98,9 @@ public sealed class ContainerFieldTests
         [Config + "AttachStdin"] = "true",
         [Config + "OnBuild"] = """["RUN true"]""",
         [HostConfig + "UnknownToDocker"] = "1",
-        [HostConfig + "CgroupnsMode"] = "\"private\"",
         [HostConfig + "ConsoleSize"] = "[24,80]",
         [HostConfig + "ContainerIDFile"] = "\"/run/id\"",
-        [HostConfig + "Isolation"] = "\"default\"",
         [HostConfig + "MemorySwappiness"] = "-1",
-        [HostConfig + "Runtime"] = "\"runc\"",
         [HostConfig + "UsernsMode"] = "\"host\"",
         [HostConfig + "VolumeDriver"] = "\"local\"",
     };
@@ -116,7 +118,6 @@ public sealed class ContainerFieldTests
         [HostConfig + "CpuPercent"] = "1",
         [HostConfig + "CpuRealtimePeriod"] = "1000",
         [HostConfig + "CpuRealtimeRuntime"] = "1000",
-        [HostConfig + "DeviceCgroupRules"] = """["c 1:3 r"]""",
         [HostConfig + "IOMaximumBandwidth"] = "1",
         [HostConfig + "IOMaximumIOps"] = "1",
         [HostConfig + "IpcMode"] = "\"container:db\"",
@@ -128,7 +129,6 @@ public sealed class ContainerFieldTests
         [HostConfig + "ReadonlyPaths"] = "[]",
         [HostConfig + "Runtime"] = "\"kata\"",
         [HostConfig + "StorageOpt"] = """{"size":"1G"}""",
-        [HostConfig + "UTSMode"] = "\"host\"",
         [HostConfig + "UsernsMode"] = "\"private\"",
         [HostConfig + "VolumeDriver"] = "\"rexray\"",
     };
@@ -161,7 +161,8 @@ public sealed class ContainerFieldTests
 
     [Fact]
     public void Nothing_is_shown_that_is_not_in_these_lists() => Assert.Empty(
-        ((JsonObject)Create(Config + "Tty", "false")["HostConfig"]!).Select(static field => HostConfig + field.Key).Except(Kept.Keys));
+        ((JsonObject)Create(Config + "Tty", "false")["HostConfig"]!).Select(static field => HostConfig + field.Key).Except(Kept.Keys)
+            .Except([HostConfig + "MemorySwappiness"])); // always null
 
     /// <summary>What <c>inspect</c> says of a container that was created with one field.</summary>
     private static JsonObject Create(string field, string value)

@@ -151,6 +151,6 @@ public sealed class LocalContainerReaderTests
         body["NetworkingConfig"] = new JsonObject { ["EndpointsConfig"] = told["NetworkSettings"]!["Networks"]!.DeepClone() };
         StandaloneSpec read = LocalContainerReader.Read("web", body);
         Assert.Equal(spec.Container.Mounts, read.Container.Mounts);
-        Assert.Equal(spec, read with { SentBinds = [], SentMountTargets = [], SentPorts = [] });
+        Assert.Equal(spec, read with { SentBinds = [], SentMountTargets = [], SentPorts = [], SentTmpfs = [] });
     }
 }

@@ -83,7 +83,7 @@ public sealed class OtherRoutesTests : IAsyncLifetime
     {
         using HttpResponseMessage response = await _docker.SendAsync(HttpMethod.Post, "/images/create?fromImage=nginx&tag=1");
         string[] lines = (await response.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal((1, 2), ((int?)JsonNode.Parse(lines[0])!["progressDetail"]!["current"], lines.Length));
+        Assert.Equal((1, 3), ((int?)JsonNode.Parse(lines[0])!["progressDetail"]!["current"], lines.Length));
         Assert.Equal(404, (await _docker.RefusedAsync(HttpMethod.Post, "/images/create?fromImage=lab/none&tag=1")).Status);
     }
 

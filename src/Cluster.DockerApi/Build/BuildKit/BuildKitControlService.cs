@@ -70,6 +70,15 @@ internal sealed class BuildKitControlService(NodeConnection node, BuildJobs jobs
 
     public override Task<Empty> DiskUsage(Empty request, ServerCallContext context) =>
         throw BuildOptions.Refusal("the node does not measure its build cache: 'docker builder prune' empties it");
+
+    /// <summary>Before a build, buildx calls this to learn whether there is a history. Any error means no.</summary>
+    public override Task ListenBuildHistory(Empty request, IServerStreamWriter<Empty> responseStream, ServerCallContext context) =>
+        throw NoHistory();
+
+    public override Task<Empty> UpdateBuildHistory(Empty request, ServerCallContext context) => throw NoHistory();
+
+    private static RpcException NoHistory() => BuildOptions.Refusal(
+        "the node keeps no history of builds: 'docker image ls' lists their results, and 'docker history IMAGE' the steps of one");
 }
 
 /// <summary>

@@ -35,6 +35,18 @@ public sealed class OciSpecBuilderTests
     }
 
     [Fact]
+    public void Gives_a_standalone_container_the_namespaces_and_devices_that_it_asks_for()
+    {
+        OciSpecInput input = SpecFixture.Input(SpecFixture.Container);
+        ContainerPlan plan = input.Plan with { HasHostUts = true, HasPrivateCgroups = true, DeviceRules = ["c 188:* rw"] };
+        OciSpec spec = OciSpecBuilder.Build(input with { Plan = plan });
+        Assert.Equal(["cgroup", "ipc", "mount", "network", "pid"], spec.Linux.Namespaces.Select(static one => one.Type).Order());
+        Assert.Equal("", spec.Hostname);
+        Assert.Contains("HOSTNAME=node1", spec.Process.Env);
+        Assert.Equal(new OciDeviceRule(true, "rw", "c", 188), spec.Linux.Resources.Devices[^1]);
+    }
+
+    [Fact]
     public void Refuses_a_container_without_a_command() =>
         Assert.Contains(
             "no command",

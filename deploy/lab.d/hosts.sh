@@ -24,7 +24,8 @@ find_programs() {
     read -r directory 2>/dev/null <"$(programs_file)" || true
     # Of managed programs; native ones need none.
     read -r runtime 2>/dev/null <"$directory/dotnet-root" || true
-    program_path=$directory:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+    # $lab_state/bin is for programs that only this lab is to find, such as credential helpers.
+    program_path=$directory:$lab_state/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
     with_programs=(env "PATH=$program_path")
     # Profiles, a second compilation of what runs seldom, and the guard against writable code cost more processor time than they are worth in a lab.
     [[ -z $runtime ]] || with_programs+=("DOTNET_ROOT=$runtime" DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0)

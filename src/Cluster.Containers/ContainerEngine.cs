@@ -65,13 +65,15 @@ public sealed class ContainerEngine : IDisposable
         _registry = new RegistryClient(FindRegistryAsync, timeProvider);
         ImageLeases leases = new(_client, blobs, timeProvider, loggers.CreateLogger<ImageLeases>());
         ImageInstaller installer = new(_client, blobs, reader, _unpacker);
-        _puller = new ImagePuller(_registry, new ImageDownloader(blobs, reader, timeProvider), leases, installer);
+        _puller = new ImagePuller(
+            _registry, new ImageDownloader(blobs, reader, timeProvider), leases, installer, loggers.CreateLogger<ImagePuller>());
         ImageRemover remover = new(_client, () => Needs());
         ImageCache known = new(reader);
         _images = new ImageStore(
             _client, blobs, known, new ImageFacts(known, blobs), leases, installer,
             new ArchiveLoader(blobs, installer, options.ExternalSocket is null ? _paths.ContainerdRoot : null), _puller,
-            new ImagePusher(new RegistryUpload(_registry), blobs, reader), new ImageSaver(_client, blobs, installer), remover,
+            new ImagePusher(new RegistryUpload(_registry), blobs, reader, new ImageCompressor(blobs, _paths.Builds), leases, installer),
+            new ImageSaver(_client, blobs, installer), remover,
             loggers.CreateLogger<ImageStore>());
         Sweeper = new ImageGarbageCollector(
             _client, _images, remover, leases, options, timeProvider, loggers.CreateLogger<ImageGarbageCollector>());
@@ -155,7 +157,7 @@ public sealed class ContainerEngine : IDisposable
     /// <exception cref="RuntimeException">The registry rejects them, or is unreachable.</exception>
     public async Task CheckRegistryAsync(Registry registry, CancellationToken ct)
     {
-        using RegistryClient client = new((_, _) => Task.FromResult<Registry?>(registry), _timeProvider);
+        using RegistryClient client = new((_, _) => Task.FromResult(RegistryAccess.Of(registry)), _timeProvider);
         using CancellationTokenSource timeout = new(CheckTimeout, _timeProvider);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
@@ -164,7 +166,8 @@ public sealed class ContainerEngine : IDisposable
         }
         catch (RegistryException e)
         {
-            string reason = !e.IsForbidden ? e.Message : registry.User.Length > 0 ? $"{registry.Name} rejected the login of {registry.User}"
+            string reason = !e.IsForbidden ? e.Message
+                : registry.User.Length > 0 ? $"{registry.Name} rejected the login of {registry.User}{e.Quote}"
                 : $"{registry.Name} requires a login";
             throw new RuntimeException(reason, e.IsTemporary, e);
         }
@@ -243,11 +246,8 @@ public sealed class ContainerEngine : IDisposable
         _mounts.Limits = limits;
     }
 
-    private async Task<Registry?> FindRegistryAsync(string name, CancellationToken ct)
-    {
-        Registry? known = _puller.ClusterImages is { } cluster ? await cluster.GetRegistryAsync(name, ct) : null;
-        return RequestLogins.Find(name) is { } own ? (known ?? own) with { User = own.User, Password = own.Password } : known;
-    }
+    private Task<RegistryAccess> FindRegistryAsync(RegistryQuery query, CancellationToken ct) =>
+        _puller.ClusterImages?.GetRegistryAsync(query, ct) ?? Task.FromResult(RegistryAccess.None);
 
     private async Task KeepLogsAsync(CancellationToken ct)
     {

@@ -41,6 +41,7 @@ internal static partial class DaemonProgram
     public static async Task<int> RunAsync(DaemonOptions options, CancellationToken ct)
     {
         NativeHeap.Limit();
+        HttpClient.DefaultProxy = new Containers.Registries.EnvironmentProxy(Environment.GetEnvironmentVariable);
         ThreadPool.SetMinThreads(Environment.ProcessorCount + BusyThreads, 1);
         await Task.Yield(); // whoever called listens for SIGTERM from then on: until it does, that kills
         using ILoggerFactory loggers = DaemonLogging.Create(options);

@@ -16,6 +16,7 @@ using Cluster.Manager.Membership;
 using Cluster.Manager.Metrics;
 using Cluster.Manager.NodeRelay;
 using Cluster.Manager.Raft;
+using Cluster.Manager.Registries;
 using Cluster.Manager.Routes;
 using Cluster.Manager.Volumes;
 using Cluster.Raft;
@@ -92,10 +93,15 @@ public sealed partial class ManagerRole
         Subscribe(_control.Core, peers, sessions, new AutolockNotifier(options.LockChanged), failed);
 
         LogBroker broker = new(_control, sessions, ids);
+        CredentialHelperProgram helpers = new(Environment.GetEnvironmentVariable("PATH") ?? "", options.TimeProvider);
+        RegistryLookup registries = new(new CredentialHelperCache(helpers.GetAsync, options.TimeProvider), options.NodeId);
         ControlService control = new(
             _control, _raft, authorizer, signer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider),
-            options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider) { Reports = _reports };
+            options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
+        {
+            Reports = _reports, RegistryLookup = registries, UseLogins = options.UseLogins,
+        };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
         LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider);
         ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
@@ -138,7 +144,7 @@ public sealed partial class ManagerRole
                     _control, sessions, leaderReports, assignments, authorizer, _statuses, _load, options.TimeProvider)),
                 LogRelay.BindService(new LogRelayService(broker, authorizer)),
                 ExecRelay.BindService(new ExecRelayService(execBroker, authorizer)),
-                ImageRelay.BindService(new ImageRelayService(nodeExec, _control.Committed, authorizer)),
+                ImageRelay.BindService(new ImageRelayService(nodeExec, _control.Committed, authorizer, registries)),
                 VolumeRelay.BindService(new VolumeRelayService(nodeExec, _control.Committed, authorizer)),
                 VolumeData.BindService(new VolumeDataService(
                     nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider,

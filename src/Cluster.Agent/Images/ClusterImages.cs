@@ -18,19 +18,24 @@ public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProv
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30), RetryPeriod = TimeSpan.FromMilliseconds(100);
 
-    public async Task<Model.Objects.Registry?> GetRegistryAsync(string name, CancellationToken ct)
+    public async Task<RegistryAccess> GetRegistryAsync(RegistryQuery query, CancellationToken ct)
     {
         ChannelBase channel = Open();
         using IDisposable? owned = channel as IDisposable;
         try
         {
-            return (await new ImageRelay.ImageRelayClient(channel).GetRegistryAsync(
-                new GetRegistryRequest { Name = name }, new CallOptions(cancellationToken: ct))).Registry?.ToModel();
+            GetRegistryRequest request = new() { Name = query.Registry, Repository = query.Repository, Refused = { query.Refused } };
+            GetRegistryResponse response =
+                await new ImageRelay.ImageRelayClient(channel).GetRegistryAsync(request, new CallOptions(cancellationToken: ct));
+
+            // An older manager sends its one login in the settings.
+            RegistryAccess access = RegistryAccess.Of(response.Registry?.ToModel());
+            return access with { Logins = [.. response.Logins.Select(RegistryCodec.ToModel), .. access.Logins], Problem = response.Problem };
         }
         catch (RpcException e)
         {
             ct.ThrowIfCancellationRequested();
-            throw new RuntimeException($"cannot look up {name} on a manager: {e.Status.Detail}", IsTemporary: true, e);
+            throw new RuntimeException($"cannot look up {query.Registry} on a manager: {e.Status.Detail}", IsTemporary: true, e);
         }
     }
 

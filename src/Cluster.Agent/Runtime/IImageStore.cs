@@ -103,9 +103,9 @@ public readonly record struct PullProgress(long DoneBytes, long TotalBytes);
 /// <summary>Gives a node access to the cluster's registry settings and to images on other nodes.</summary>
 public interface IClusterImages
 {
-    /// <summary>Returns the cluster's record for a registry, or null if there is none.</summary>
+    /// <summary>Returns the cluster's settings for a registry, and the logins that this node may use.</summary>
     /// <exception cref="RuntimeException">No manager is reachable.</exception>
-    Task<Registry?> GetRegistryAsync(string name, CancellationToken ct);
+    Task<RegistryAccess> GetRegistryAsync(RegistryQuery query, CancellationToken ct);
 
     /// <summary>Streams part of an image that another node loaded from an archive.</summary>
     /// <exception cref="RuntimeException">No node has the image, or the connection failed; the latter is

@@ -3,7 +3,7 @@ using Cluster.Model.Objects;
 namespace Cluster.Agent.Runtime;
 
 /// <summary>
-/// The registry credentials that a Docker client sent with a request. They take precedence over the cluster's for all
+/// The registry credentials that a Docker client sent with a request. They are tried before the cluster's for all
 /// work done for that request, and apply to nothing else: a client that has logged out sends none.
 /// </summary>
 public static class RequestLogins

@@ -31,11 +31,18 @@ public static class RpcErrorText
 {
     public static string Of(RpcException e) => e.StatusCode switch
     {
+        StatusCode.Unavailable when IsFromContainerd(e) => Detail(e),
         StatusCode.Unavailable => $"the cluster does not respond: {Detail(e)}; it may have no leader at the moment, try again",
         StatusCode.DeadlineExceeded => "the cluster did not respond in time; the request may still take effect: check before trying again",
         StatusCode.Unimplemented when e.Status.Detail.Length == 0 => "the daemon does not support this command: is it an older version?",
         _ => Detail(e),
     };
+
+    /// <summary>
+    /// Returns whether the node did respond, with an error of its containerd. Such an error is temporary, like a missing leader,
+    /// and so has the same status. Every version writes it as <c>OPERATION: containerd: …</c>.
+    /// </summary>
+    public static bool IsFromContainerd(RpcException e) => e.Status.Detail.Contains(": containerd: ", StringComparison.Ordinal);
 
     private static string Detail(RpcException e) => e.Status.Detail.Length > 0 ? e.Status.Detail : e.StatusCode.ToString();
 }

@@ -80,6 +80,9 @@ public sealed record ManagerRoleOptions
     public Func<Registry, CancellationToken, Task<ClusterError?>> CheckRegistryAsync { get; init; } = static (_, _) =>
         Task.FromResult<ClusterError?>(null);
 
+    /// <summary>Makes the image lookups that the calling method starts try these logins before the cluster's.</summary>
+    public Action<IEnumerable<Registry>> UseLogins { get; init; } = static _ => { };
+
     /// <summary>
     /// How long this manager waits at least for a silent leader before it starts an election; null: 500 ms.
     /// </summary>

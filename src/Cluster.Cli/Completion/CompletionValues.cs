@@ -99,7 +99,8 @@ internal static class CompletionValues
         (await daemon.ListNodesAsync(ct)).Select(static node => node.Spec.Name).Append("self");
 
     private static async Task<IEnumerable<string>> RegistriesAsync(DaemonConnection daemon, CancellationToken ct) =>
-        (await daemon.Control.ListRegistriesAsync(new ListRegistriesRequest(), cancellationToken: ct)).Registries.Select(static one => one.Name);
+        (await daemon.Control.ListRegistriesAsync(new ListRegistriesRequest(), cancellationToken: ct)).Registries
+            .SelectMany(Registries.RegistryListCommand.NamesOf);
 
     private static async Task<IEnumerable<string>> SecretsAsync(DaemonConnection daemon, CancellationToken ct) =>
         (await daemon.ListSecretsAsync(SecretKind.Secret, ct)).Select(static file => file.Name);

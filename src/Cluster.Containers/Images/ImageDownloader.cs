@@ -30,7 +30,7 @@ internal sealed class ImageDownloader(BlobStore blobs, ImageReader reader, TimeP
         ManifestDocument document = Parse(target, content);
         for (int depth = 1; reader.Next(document, depth) is { } next; depth++)
         {
-            (DescriptorDocument manifest, content) = await source.ManifestAsync(image, next.Digest!, ct);
+            (DescriptorDocument manifest, content) = await StoredAsync(next.Digest!, ct) ?? await source.ManifestAsync(image, next.Digest!, ct);
             await blobs.WriteAsync(manifest.Digest!, content, lease, ct);
             document = Parse(manifest, content);
         }
@@ -41,6 +41,10 @@ internal sealed class ImageDownloader(BlobStore blobs, ImageReader reader, TimeP
         ParallelOptions options = new() { MaxDegreeOfParallelism = ParallelDownloads, CancellationToken = ct };
         await Parallel.ForEachAsync(parts, options, async (part, token) => await DownloadAsync(source, image, part, lease, meter, token));
     }
+
+    /// <summary>Returns a manifest that need not be downloaded, or null.</summary>
+    public Task<(DescriptorDocument Descriptor, byte[] Content)?> StoredAsync(string digest, CancellationToken ct) =>
+        StoredManifests.FindAsync(blobs, digest, ct);
 
     private async Task DownloadAsync(
         IImageSource source, ImageReference image, DescriptorDocument part, string lease, PullMeter meter, CancellationToken ct)

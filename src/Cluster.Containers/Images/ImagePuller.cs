@@ -3,6 +3,7 @@ using System.Text;
 using Cluster.Containers.Registries;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
+using Microsoft.Extensions.Logging;
 
 namespace Cluster.Containers.Images;
 
@@ -11,7 +12,8 @@ namespace Cluster.Containers.Images;
 /// registry in its name. Nodes come first because a user who loads an archive means that image, whatever a registry has
 /// under the same name.
 /// </summary>
-internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downloader, ImageLeases leases, ImageInstaller installer)
+internal sealed class ImagePuller(
+    RegistryClient registry, ImageDownloader downloader, ImageLeases leases, ImageInstaller installer, ILogger<ImagePuller> logger)
 {
     public const string LeasePrefix = ImageLeases.Prefix + "pull-";
 
@@ -104,9 +106,18 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
     private Task<Origin> FindInRegistryAsync(ImageReference image, string reason, CancellationToken ct) =>
         AskRegistryAsync(image, reason, async source =>
         {
-            (DescriptorDocument target, byte[] content) = await source.ManifestAsync(image, image.Digest, ct);
+            (DescriptorDocument target, byte[] content) =
+                await FindUnchangedAsync(source, image, ct) ?? await source.ManifestAsync(image, image.Digest, ct);
             return new Origin(source, target, content);
         }, ct);
+
+    /// <summary>Returns this node's copy of the manifest if a HEAD request, which no registry counts, shows that it is current.</summary>
+    private async Task<(DescriptorDocument Descriptor, byte[] Content)?> FindUnchangedAsync(
+        MirroredRegistry source, ImageReference image, CancellationToken ct)
+    {
+        if (image.Digest is { } pinned && await downloader.StoredAsync(pinned, ct) is null) return null;
+        return await source.PeekAsync(image, ct) is { } digest ? await downloader.StoredAsync(digest, ct) : null;
+    }
 
     /// <param name="reason">The reason why no other node supplied the image. It is added to the error, since the user
     /// may have loaded the image on one.</param>
@@ -114,7 +125,7 @@ internal sealed class ImagePuller(RegistryClient registry, ImageDownloader downl
     {
         try
         {
-            return await ask(await MirroredRegistry.OfAsync(registry, image, ct));
+            return await ask(await MirroredRegistry.OfAsync(registry, image, logger, ct));
         }
         catch (RegistryException e) when (reason.Length > 0)
         {

@@ -150,9 +150,9 @@ internal sealed partial class ImageStore(
         try
         {
             Image known = await GetAsync(reference, ct);
-            string digest = await pusher.PushAsync(image, known.Target.Digest, report, ct);
-            await installer.NameAsync(image.Canonical, DocumentOf(known.Target), ImageOrigin.Registry, ct); // who says now what it is
-            return await facts.DescribeAsync(known, ct) with { Digest = digest };
+            string digest = await pusher.PushAsync(image, DocumentOf(known.Target), ImageInstaller.OriginOf(known), report, ct);
+            Changed?.Invoke();
+            return await facts.DescribeAsync(await GetAsync(reference, ct), ct) with { Digest = digest };
         }
         catch (Exception e) when (e is ImageFormatException or RegistryException || e is RpcException rpc && ContainerdFailure.IsNotFound(rpc))
         {

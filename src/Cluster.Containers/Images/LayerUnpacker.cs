@@ -63,7 +63,7 @@ internal sealed class LayerUnpacker(ContainerdClient client) : IDisposable
         PrepareSnapshotResponse prepared = await client.Snapshots.PrepareAsync(prepare, headers, cancellationToken: ct);
         try
         {
-            ApplyRequest apply = new() { Diff = new OciDescriptor { MediaType = layer.MediaType ?? "", Digest = layer.Digest!, Size = layer.Size } };
+            ApplyRequest apply = new() { Diff = new OciDescriptor { MediaType = TypeOf(layer), Digest = layer.Digest!, Size = layer.Size } };
             apply.Mounts.AddRange(prepared.Mounts);
             ApplyResponse applied = await client.Diff.ApplyAsync(apply, headers, cancellationToken: ct);
             if (!string.Equals(applied.Applied.Digest, diffId, StringComparison.Ordinal))
@@ -81,7 +81,19 @@ internal sealed class LayerUnpacker(ContainerdClient client) : IDisposable
         {
             await RemoveAsync(key, ct);
         }
+        catch (RpcException e) when (e.Status.Detail.Contains("no processor for media-type", StringComparison.Ordinal))
+        {
+            throw new ImageFormatException($"the layer {layer.Digest} has the media type '{layer.MediaType}', which containerd cannot unpack", e);
+        }
     }
+
+    /// <summary>BuildKit also writes zstd layers under Docker's media type. containerd knows them only under OCI's.</summary>
+    private static string TypeOf(DescriptorDocument layer) => layer.MediaType switch
+    {
+        "application/vnd.docker.image.rootfs.diff.tar.zstd" or "application/vnd.docker.image.rootfs.foreign.diff.tar.zstd" =>
+            "application/vnd.oci.image.layer.v1.tar+zstd",
+        var other => other ?? "",
+    };
 
     private async Task RemoveAsync(string key, CancellationToken ct)
     {

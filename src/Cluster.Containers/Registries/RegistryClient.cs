@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using Cluster.Containers.Images;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
@@ -16,17 +14,10 @@ internal sealed class RegistryClient : IImageSource, IDisposable
     /// <summary>The text in .NET's error when the reply to a TLS handshake was not TLS.</summary>
     private const string NoTls = "frame size";
 
-    private const int MaxErrorBytes = 64 * 1024, MaxRedirects = 5, MaxPauses = 3;
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A longer <c>Retry-After</c> is reported instead of waited for.</summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
-
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10), AnswerTimeout = TimeSpan.FromSeconds(30);
-
-    /// <summary>
-    /// Before it answers, a registry may store what it was sent, and a proxy may fetch a whole layer.
-    /// </summary>
-    private static readonly TimeSpan StoreTimeout = TimeSpan.FromMinutes(5);
+    /// <summary>Some registries, and firewalls in front of them, refuse requests without one.</summary>
+    private static readonly ProductInfoHeaderValue UserAgent = new("clusterd", typeof(RegistryClient).Assembly.GetName().Version?.ToString(3));
 
     private static readonly string[] ManifestTypes =
     [
@@ -35,23 +26,27 @@ internal sealed class RegistryClient : IImageSource, IDisposable
     ];
 
     private readonly RegistryConnections _connections;
-    private readonly Func<string, CancellationToken, Task<Registry?>> _find;
+    private readonly Func<RegistryQuery, CancellationToken, Task<RegistryAccess>> _find;
     private readonly RegistryTokens _tokens;
     private readonly TimeProvider _timeProvider;
 
-    /// <param name="find">Returns the cluster's record for a registry, or null if there is none.</param>
+    /// <param name="find">Returns the settings of a registry, and the logins for a repository.</param>
     /// <param name="timeProvider">The clock for token expiry and timeouts.</param>
-    public RegistryClient(Func<string, CancellationToken, Task<Registry?>> find, TimeProvider timeProvider)
+    public RegistryClient(Func<RegistryQuery, CancellationToken, Task<RegistryAccess>> find, TimeProvider timeProvider)
         : this(Handler, find, timeProvider)
     {
     }
 
     internal RegistryClient(
-        Func<X509Certificate2Collection?, HttpMessageHandler> handlerOf, Func<string, CancellationToken, Task<Registry?>> find,
+        Func<X509Certificate2Collection?, HttpMessageHandler> handlerOf, Func<RegistryQuery, CancellationToken, Task<RegistryAccess>> find,
         TimeProvider timeProvider)
     {
-        _connections = new RegistryConnections(roots =>
-            new HttpClient(handlerOf(roots)) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = ImageReader.MaxDocumentBytes });
+        _connections = new RegistryConnections(roots => new HttpClient(handlerOf(roots))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+            MaxResponseContentBufferSize = ImageReader.MaxDocumentBytes,
+            DefaultRequestHeaders = { UserAgent = { UserAgent } },
+        });
         _find = find;
         _tokens = new RegistryTokens(timeProvider);
         _timeProvider = timeProvider;
@@ -61,11 +56,12 @@ internal sealed class RegistryClient : IImageSource, IDisposable
 
     /// <summary>Returns the mirrors of the image's registry.</summary>
     public async Task<ValueList<string>> MirrorsAsync(ImageReference image, CancellationToken ct) =>
-        (await FindAsync(image, ct)).Known?.Mirrors ?? [];
+        (await SettingsAsync(image, ct))?.Mirrors ?? [];
 
     public async Task<(DescriptorDocument Descriptor, byte[] Content)> ManifestAsync(ImageReference image, string? digest, CancellationToken ct)
     {
-        using HttpResponseMessage response = await SendAsync(HttpMethod.Get, image, "manifests/" + (digest ?? image.Tag), AcceptManifests, ct);
+        using HttpResponseMessage response =
+            await SendAsync(new(RegistryAction.Pull, HttpMethod.Get, image, "manifests/" + (digest ?? image.Tag), AcceptManifests), ct);
         byte[] content = await ReadAsync(image, response.Content, ct);
         DescriptorDocument descriptor = new()
         {
@@ -82,22 +78,46 @@ internal sealed class RegistryClient : IImageSource, IDisposable
     /// </summary>
     public async Task<string> DigestAsync(ImageReference image, CancellationToken ct)
     {
-        using HttpResponseMessage response = await SendAsync(HttpMethod.Head, image, "manifests/" + image.Tag, AcceptManifests, ct);
-        return response.Headers.TryGetValues("Docker-Content-Digest", out IEnumerable<string>? values) && values.First() is { } digest
-            && BlobDigest.IsValid(digest) ? digest : (await ManifestAsync(image, digest: null, ct)).Descriptor.Digest!;
+        try
+        {
+            if (await PeekAsync(image, ct) is { } digest) return digest;
+        }
+        catch (RegistryException e) when (MayDifferForGet(e))
+        {
+            // The GET below succeeds, or says why not.
+        }
+
+        return (await ManifestAsync(image, image.Digest, ct)).Descriptor.Digest!;
     }
+
+    /// <summary>Asks for the image's digest with HEAD. Returns null if the registry has the image, but sends no digest.</summary>
+    public async Task<string?> PeekAsync(ImageReference image, CancellationToken ct)
+    {
+        RegistryRequest request = new(RegistryAction.Pull, HttpMethod.Head, image, "manifests/" + (image.Digest ?? image.Tag), AcceptManifests);
+        using HttpResponseMessage response = await SendAsync(request, ct);
+        string? digest = response.Headers.TryGetValues("Docker-Content-Digest", out IEnumerable<string>? values) ? values.First() : null;
+        return image.Digest ?? (digest is not null && BlobDigest.IsValid(digest) ? digest : null);
+    }
+
+    /// <summary>
+    /// Returns whether a GET is worth trying after a HEAD that the registry refused. Some do not support HEAD, and its response has no
+    /// body that would explain the refusal. A failed connection, which is the cause of the error then, would only fail again.
+    /// </summary>
+    public static bool MayDifferForGet(RegistryException e) => !e.AsksForPause && e.GetBaseException() is RegistryException;
 
     /// <summary>Verifies that the registry accepts the known credentials.</summary>
     public async Task EnterAsync(string registry, CancellationToken ct)
     {
         ImageReference any = ImageReference.Parse(registry + "/any").Value;
-        using HttpResponseMessage response = await SendAsync(HttpMethod.Get, any, "/v2/", static _ => { }, ct);
+        using HttpResponseMessage response = await SendAsync(new(RegistryAction.Login, HttpMethod.Get, any, "/v2/", static _ => { }), ct);
     }
 
     public async Task<Stream> BlobAsync(ImageReference image, string digest, long offset, CancellationToken ct)
     {
         HttpResponseMessage response = await SendAsync(
-            HttpMethod.Get, image, "blobs/" + digest, request => request.Headers.Range = offset > 0 ? new RangeHeaderValue(offset, null) : null, ct);
+            new(RegistryAction.Pull, HttpMethod.Get, image, "blobs/" + digest,
+                request => request.Headers.Range = offset > 0 ? new RangeHeaderValue(offset, null) : null),
+            ct);
         try
         {
             DownloadStream stream = new(response, await response.Content.ReadAsStreamAsync(ct), _timeProvider);
@@ -117,6 +137,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
     {
         ConnectTimeout = ConnectTimeout,
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        UseCookies = false, // Harbor demands a CSRF token of requests that carry its session cookie
         Proxy = new AsciiHostProxy(HttpClient.DefaultProxy),
         SslOptions = { CertificateChainPolicy = HandshakeChainPolicy.Create(roots) },
     };
@@ -126,26 +147,21 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         foreach (string type in ManifestTypes) request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(type));
     }
 
-    /// <param name="method">The HTTP method.</param>
-    /// <param name="image">Identifies the repository.</param>
-    /// <param name="path">A path below the repository, or a location that the registry returned.</param>
-    /// <param name="prepare">Completes the request. Called for each attempt.</param>
-    /// <param name="ct">Cancels the request.</param>
-    internal async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, ImageReference image, string path, Action<HttpRequestMessage> prepare, CancellationToken ct)
+    internal async Task<HttpResponseMessage> SendAsync(RegistryRequest request, CancellationToken ct)
     {
+        ImageReference image = request.Image;
         IReadOnlyList<Uri> addresses = RegistryAddress.Of(image);
         for (Uri registry = addresses[0]; ;)
         {
             HttpClient client = _connections.Of(image.Domain);
             try
             {
-                return await SendAsync(client, method, image, registry, path, prepare, ct);
+                return await new RegistryExchange(request, registry, client, _tokens, FindAsync, _timeProvider).RunAsync(ct);
             }
             catch (HttpRequestException e)
             {
                 bool isDistrusted = e.HttpRequestError == HttpRequestError.SecureConnectionError;
-                if (isDistrusted && await FindAsync(image, ct) is (Registry known, _) && _connections.TryTrust(known, client)) continue;
+                if (isDistrusted && await SettingsAsync(image, ct) is { } known && _connections.TryTrust(known, client)) continue;
                 bool lacksTls = e.HttpRequestError == HttpRequestError.ConnectionError || AnswersWithoutTls(e);
                 bool hasNext = addresses.Count > 1 && registry == addresses[0]; // it is on this machine
                 if (!hasNext && !(lacksTls && await MayOmitTlsAsync(registry)))
@@ -166,96 +182,35 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         }
 
         async Task<bool> MayOmitTlsAsync(Uri tried) =>
-            tried.Scheme == Uri.UriSchemeHttps && await FindAsync(image, ct) is ({ IsInsecure: true }, _);
+            tried.Scheme == Uri.UriSchemeHttps && await SettingsAsync(image, ct) is { IsInsecure: true };
     }
 
-    private async Task<HttpResponseMessage> SendAsync(
-        HttpClient client, HttpMethod method, ImageReference image, Uri registry, string path,
-        Action<HttpRequestMessage> prepare, CancellationToken ct)
-    {
-        using CancellationTokenSource timeout = new(AnswerTimeout, _timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
-        Uri address = RegistryAddress.Follow(registry, path);
-        bool isDownload = method == HttpMethod.Get && path.StartsWith("blobs/", StringComparison.Ordinal);
-        bool isRenewed = false;
-        Registry? known = null;
-        string? problem = null;
-        for (int redirects = 0, pauses = 0; ;)
-        {
-            using HttpRequestMessage request = new(method, address);
-            request.Headers.Authorization = RegistryAddress.IsOf(image, registry, address) ? _tokens.Get(image) : null;
-            prepare(request);
-            timeout.CancelAfter(request.Content is null && !isDownload ? AnswerTimeout : StoreTimeout);
-            if (request.Content is BlobContent blob) blob.Progressed = () => timeout.CancelAfter(StoreTimeout);
-            HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            if (response.IsSuccessStatusCode) return response;
-            using (response)
-            {
-                // The framework follows redirects and drops the login. Within the registry, the login is shown again.
-                Uri last = request.RequestUri!;
-                if (response.StatusCode == HttpStatusCode.Unauthorized && RegistryAddress.IsOf(image, registry, last))
-                {
-                    if (last != address && request.Method == method && redirects++ < MaxRedirects)
-                    {
-                        address = last;
-                        continue;
-                    }
-
-                    if (!isRenewed)
-                    {
-                        isRenewed = true;
-                        (known, problem) = await FindAsync(image, ct);
-                        timeout.CancelAfter(AnswerTimeout);
-                        bool isPlain = registry.Scheme == Uri.UriSchemeHttp && known is { IsInsecure: true };
-                        if (await _tokens.RenewAsync(client, image, response, known, isPlain, either.Token)) continue;
-                    }
-                }
-
-                if (PauseOf(response) is { } pause && pause <= LongestPause && pauses++ < MaxPauses)
-                {
-                    timeout.CancelAfter(Timeout.InfiniteTimeSpan);
-                    await Task.Delay(pause, _timeProvider, ct);
-                    isRenewed = false; // a token may have expired meanwhile
-                    continue;
-                }
-
-                string who = known is { User: Registry.IdentityTokenUser } ? "this identity token"
-                    : known is { User.Length: > 0 } ? known.User
-                    : $"everybody: {problem ?? "see 'cluster registry login'"}";
-                throw await RefusalAsync(image, response, who, ct);
-            }
-        }
-    }
+    private async Task<Registry?> SettingsAsync(ImageReference image, CancellationToken ct) =>
+        (await FindAsync(new RegistryQuery(image.Domain), ct)).Settings;
 
     /// <summary>
-    /// Returns the cluster's record for the image's registry, or the reason why it is unavailable. Most images need
-    /// neither.
+    /// Returns what the cluster has for a registry, or the reason why it is unavailable: most images need neither. A login that came
+    /// with the request is tried first.
     /// </summary>
-    private async Task<(Registry? Known, string? Problem)> FindAsync(ImageReference image, CancellationToken ct)
+    private async Task<RegistryAccess> FindAsync(RegistryQuery query, CancellationToken ct)
     {
+        RegistryAccess access;
         try
         {
-            return (await _find(image.Domain, ct), null);
+            access = await _find(query, ct);
         }
         catch (RuntimeException e)
         {
-            return (null, e.Message);
+            access = RegistryAccess.None with { Problem = e.Message };
         }
+
+        if (RequestLogins.Find(query.Registry) is not { User.Length: > 0 } own) return access;
+        return access with { Logins = [new RegistryLogin { User = own.User, Password = own.Password }, .. access.Logins] };
     }
 
     private static bool AnswersWithoutTls(HttpRequestException e) =>
         e.HttpRequestError == HttpRequestError.SecureConnectionError
         && e.InnerException?.Message.Contains(NoTls, StringComparison.Ordinal) == true;
-
-    /// <summary>How long a busy registry asks to be left alone; null: it is not busy, or does not say.</summary>
-    private TimeSpan? PauseOf(HttpResponseMessage response)
-    {
-        if (response.StatusCode is not (HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable))
-            return null;
-        TimeSpan? pause = response.Headers.RetryAfter?.Delta
-            ?? response.Headers.RetryAfter?.Date - (response.Headers.Date ?? _timeProvider.GetUtcNow());
-        return pause < TimeSpan.Zero ? TimeSpan.Zero : pause;
-    }
 
     private static string ReasonOf(ImageReference image, HttpRequestException e) => e.HttpRequestError switch
     {
@@ -267,58 +222,11 @@ internal sealed class RegistryClient : IImageSource, IDisposable
         _ => (e.InnerException ?? e).Message,
     };
 
-    /// <param name="image">The requested image.</param>
-    /// <param name="response">The error response.</param>
-    /// <param name="who">The user that made the request.</param>
-    /// <param name="ct">Cancels the operation.</param>
-    private async Task<RegistryException> RefusalAsync(ImageReference image, HttpResponseMessage response, string who, CancellationToken ct)
-    {
-        int status = (int)response.StatusCode;
-        string said = await ErrorAsync(response.Content, ct) is { } error ? $" ({error})" : "";
-        return response.StatusCode switch
-        {
-            HttpStatusCode.NotFound => new RegistryException($"{image.Domain} does not have it{said}", IsTemporary: false) { IsMissing = true },
-            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new RegistryException(
-                $"{image.Domain} does not have it, or not for {who}{said}", IsTemporary: false) { IsForbidden = true },
-            _ when PauseOf(response) is { } pause => new RegistryException(
-                $"{image.Domain} responded with {status}{said}, and asks to retry in {(long)pause.TotalSeconds} s",
-                IsTemporary: true)
-            {
-                AsksForPause = true,
-            },
-            _ => new RegistryException($"{image.Domain} responded with {status}{said}", IsTemporary: status is 408 or 429 or >= 500),
-        };
-    }
-
-    /// <summary>Returns the registry's own error message.</summary>
-    private async Task<string?> ErrorAsync(HttpContent content, CancellationToken ct)
-    {
-        try
-        {
-            await LoadAsync(content, MaxErrorBytes, ct);
-            ErrorsDocument? document = await content.ReadFromJsonAsync(RegistryDocumentsContext.Default.ErrorsDocument, ct);
-            return document?.Errors is [{ } first, ..] ? first.Message ?? first.Code : null;
-        }
-        catch (Exception e) when (!ct.IsCancellationRequested
-            && e is JsonException or HttpRequestException or IOException or InvalidOperationException or OperationCanceledException)
-        {
-            return null; // a page for people, say
-        }
-    }
-
-    /// <summary>Buffers the body with a timeout: a server may stall after sending the headers.</summary>
-    private async Task LoadAsync(HttpContent content, int maxBytes, CancellationToken ct)
-    {
-        using CancellationTokenSource timeout = new(AnswerTimeout, _timeProvider);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
-        await content.LoadIntoBufferAsync(maxBytes, either.Token);
-    }
-
     private async Task<byte[]> ReadAsync(ImageReference image, HttpContent content, CancellationToken ct)
     {
         try
         {
-            await LoadAsync(content, ImageReader.MaxDocumentBytes, ct);
+            await new RegistryResponses(_timeProvider).LoadAsync(content, ImageReader.MaxDocumentBytes, ct);
             return await content.ReadAsByteArrayAsync(ct);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException && !ct.IsCancellationRequested)

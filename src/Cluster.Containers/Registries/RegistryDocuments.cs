@@ -6,6 +6,18 @@ namespace Cluster.Containers.Registries;
 internal sealed record ErrorsDocument
 {
     public IReadOnlyList<ErrorDocument>? Errors { get; init; }
+
+    /// <summary>Token servers use this field or one of the following instead.</summary>
+    public string? Details { get; init; }
+
+    public string? Message { get; init; }
+
+    [JsonPropertyName("error_description")]
+    public string? ErrorDescription { get; init; }
+
+    public string? Error { get; init; }
+
+    public string? Text() => Errors is [{ } first, ..] ? first.Message ?? first.Code : Details ?? Message ?? ErrorDescription ?? Error;
 }
 
 internal sealed record ErrorDocument

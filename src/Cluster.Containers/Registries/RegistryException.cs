@@ -15,7 +15,10 @@ internal sealed class RegistryException(string message, bool IsTemporary, Except
     /// <summary>The registry is busy, and has said when to try again: earlier attempts are of no use.</summary>
     public bool AsksForPause { get; init; }
 
+    /// <summary>What the server said when it denied access, in parentheses after a space. May be empty.</summary>
+    public string Quote { get; init; } = "";
+
     /// <summary>Returns the same error, extended with what was tried before the registry.</summary>
     public RegistryException Beside(string other) =>
-        new($"{Message}; {other}", IsTemporary, this) { IsMissing = IsMissing, IsForbidden = IsForbidden };
+        new($"{Message}; {other}", IsTemporary, this) { IsMissing = IsMissing, IsForbidden = IsForbidden, AsksForPause = AsksForPause };
 }

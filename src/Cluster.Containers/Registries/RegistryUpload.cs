@@ -32,24 +32,28 @@ internal sealed class RegistryUpload(RegistryClient client)
         }, ct);
         string end = $"{place}{(place.Contains('?', StringComparison.Ordinal) ? '&' : '?')}digest={Uri.EscapeDataString(digest)}";
         using HttpResponseMessage finished =
-            await client.SendAsync(HttpMethod.Put, image, end, static request => request.Content = new ByteArrayContent([]), ct);
+            await SendAsync(HttpMethod.Put, image, end, static request => request.Content = new ByteArrayContent([]), ct);
     }
 
     /// <summary>Uploads the manifest, and points the image's tag at it.</summary>
     public async Task PutManifestAsync(ImageReference image, string mediaType, byte[] manifest, CancellationToken ct)
     {
-        using HttpResponseMessage response = await client.SendAsync(HttpMethod.Put, image, "manifests/" + image.Tag, request =>
+        using HttpResponseMessage response = await SendAsync(HttpMethod.Put, image, "manifests/" + image.Tag, request =>
         {
             request.Content = new ByteArrayContent(manifest);
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(mediaType);
         }, ct);
     }
 
+    private Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, ImageReference image, string path, Action<HttpRequestMessage> prepare, CancellationToken ct) =>
+        client.SendAsync(new RegistryRequest(RegistryAction.Push, method, image, path, prepare), ct);
+
     private async Task<bool> HasAsync(ImageReference image, string digest, CancellationToken ct)
     {
         try
         {
-            using HttpResponseMessage response = await client.SendAsync(HttpMethod.Head, image, "blobs/" + digest, static _ => { }, ct);
+            using HttpResponseMessage response = await SendAsync(HttpMethod.Head, image, "blobs/" + digest, static _ => { }, ct);
             return response.StatusCode == HttpStatusCode.OK;
         }
         catch (RegistryException e) when (e.IsMissing)
@@ -62,7 +66,7 @@ internal sealed class RegistryUpload(RegistryClient client)
     private async Task<string> LocationAsync(
         ImageReference image, HttpMethod method, string path, Action<HttpRequestMessage> prepare, CancellationToken ct)
     {
-        using HttpResponseMessage response = await client.SendAsync(method, image, path, prepare, ct);
+        using HttpResponseMessage response = await SendAsync(method, image, path, prepare, ct);
         return response.Headers.Location?.OriginalString
             ?? throw new RegistryException($"{image.Domain} did not send an upload location", IsTemporary: false);
     }

@@ -74,6 +74,7 @@ internal sealed class DaemonRoles(
                 FindImageAsync = FindImageAsync,
                 FindPlatformsAsync = FindPlatformsAsync,
                 CheckRegistryAsync = CheckRegistryAsync,
+                UseLogins = RequestLogins.Use,
                 ElectionTimeout = options.ElectionTimeout,
                 DnsHook = options.DnsHook,
                 TimeProvider = timeProvider,

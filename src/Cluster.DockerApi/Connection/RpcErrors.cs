@@ -18,6 +18,7 @@ internal static class RpcErrors
     /// <summary>Queries the node's state only if that may be the cause of the error.</summary>
     public static async Task<ApiException> ExplainAsync(RpcException e, NodeConnection node, CancellationToken ct)
     {
+        if (e.StatusCode == StatusCode.Unavailable && Api.Errors.RpcErrorText.IsFromContainerd(e)) return new ApiException(500, e.Status.Detail);
         if (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unavailable && await WhyNoManagerAsync(node, ct) is { } reason)
             return new ApiException(503, reason);
         string detail = e.Status.Detail.Length > 0 ? e.Status.Detail : e.StatusCode.ToString();

@@ -133,6 +133,7 @@ internal sealed class ImageRoutes(NodeConnection node)
     private async Task ResolveAsync(ApiCall call)
     {
         ResolveImagesRequest request = new() { References = { call["name"] } };
+        request.Logins.Add(RegistryLogins.Of(call.Header(RegistryLogins.Header), call["name"]));
         ResolvedImage image = (await node.Control.ResolveImagesAsync(request, node.Soon(call.Ct))).Images[0];
         if (ImageReference.Parse(image.Reference).OrRefuse().Digest is not { } digest) throw ApiException.NotFound($"image {image.Warning}");
         await call.ReplyAsync(new JsonObject

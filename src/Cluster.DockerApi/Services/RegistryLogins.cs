@@ -6,7 +6,7 @@ namespace Cluster.DockerApi.Services;
 /// <summary>
 /// Handles registry credentials, which Docker clients store and send with each request that needs them. Pulls, pushes
 /// and builds use them for that request only. Services run on nodes that have no credentials, so those sent with a
-/// service are stored in the cluster, and apply to all services from then on.
+/// service are stored in the cluster, for the repositories of its images and for as long as the service exists.
 /// </summary>
 internal sealed class RegistryLogins(NodeConnection node)
 {
@@ -25,23 +25,27 @@ internal sealed class RegistryLogins(NodeConnection node)
         await call.ReplyAsync(new JsonObject { ["Status"] = "Login Succeeded", ["IdentityToken"] = "" });
     }
 
-    /// <summary>Stores the login sent with a service.</summary>
+    /// <summary>Stores the login sent with a service, beside the cluster's other logins.</summary>
     /// <param name="header">As for <see cref="Of"/>.</param>
-    /// <param name="image">The service's image.</param>
+    /// <param name="spec">The service.</param>
     /// <param name="ct">Cancels the call.</param>
-    public async Task TakeAsync(string header, string image, CancellationToken ct)
+    /// <returns>A warning if the login cannot be stored. The image may still be on the nodes, or public.</returns>
+    public async Task<IReadOnlyList<string>> TakeAsync(string header, Model.Specs.ServiceSpec spec, CancellationToken ct)
     {
-        foreach (Registry registry in Of(header, image))
+        if (Of(header, spec.Container.Image).FirstOrDefault() is not { } login) return [];
+        ImageReference[] images = [.. spec.Container.Images().Select(ImageReference.Parse).Where(image => image.IsOk).Select(image => image.Value)];
+
+        // A login for another registry than the image's is one for a mirror.
+        ImageReference[] there = [.. images.Where(image => image.Domain == login.Name)];
+        try
         {
-            try
-            {
-                await SetAsync(new SetRegistryRequest { Registry = registry, Unchecked = true }, ct);
-            }
-            catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unavailable)
-            {
-                // No manager can store the login. The image may be on the nodes or public; otherwise the registry will
-                // report that it needs a login.
-            }
+            foreach (string repository in (there.Length > 0 ? there : images).Select(static image => image.Path).Distinct())
+                await SetAsync(new SetRegistryRequest { Registry = login, Repository = repository, Service = spec.Name, Unchecked = true }, ct);
+            return [];
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unavailable)
+        {
+            return [$"the registry login of {login.User} was not stored: {e.Status.Detail}"];
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
     {
         ServiceSpec spec = ServiceReader.Read(await call.BodyAsync());
         if (spec.Name.Length == 0) spec = spec with { Name = node.NewServiceName(spec.Container.Image) };
-        await logins.TakeAsync(call.Header(RegistryLogins.Header), spec.Container.Image, call.Ct);
+        IReadOnlyList<string> ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
         (spec, string? warning) = await PinAsync(spec, before: null, call.Ct);
         IReadOnlyList<string> splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
         CreateServiceRequest request = new() { Spec = spec.ToProto() };
@@ -77,7 +77,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
             StatusCode.AlreadyExists,
             other => other.Spec.Name == spec.Name,
             call.Ct);
-        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = Warnings(warning, splits) }, 201);
+        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = Warnings(warning, [.. ofLogin, .. splits]) }, 201);
     }
 
     private async Task UpdateAsync(ApiCall call)
@@ -86,13 +86,13 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         JsonObject body = await call.BodyAsync();
         Service service = await FindAsync(call);
         string? warning = null;
-        IReadOnlyList<string> splits = [];
+        IReadOnlyList<string> splits = [], ofLogin = [];
         switch (call.Query("rollback"))
         {
             case "" or "none":
                 FieldHistory.Keep(body, ServiceJson.Of(service.Spec.ToModel()), call.Version);
                 ServiceSpec spec = ServiceReader.Read(body, service.Spec.Replicas);
-                await logins.TakeAsync(call.Header(RegistryLogins.Header), spec.Container.Image, call.Ct);
+                ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
                 if (Model.Volumes.VolumeSplit.Grows(service.Spec.ToModel(), spec))
                     splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
@@ -109,7 +109,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");
         }
 
-        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings(warning, splits) });
+        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings(warning, [.. ofLogin, .. splits]) });
     }
 
     private async Task RemoveAsync(ApiCall call)

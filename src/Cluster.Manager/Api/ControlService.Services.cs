@@ -190,6 +190,7 @@ internal sealed partial class ControlService
         if (request.References.Count > MaxResolvedImages)
             throw Replies.Refused(ErrorKind.Invalid, $"references: {request.References.Count} are too many, at most {MaxResolvedImages} at once");
         StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
+        UseLogins(request.Logins.Select(RegistryCodec.ToModel));
         ResolvedImage[] images = await Task.WhenAll(request.References.Select(
             reference => resolver.ResolveAsync(view, reference, request.PreferKnown, context.CancellationToken)));
         return new ResolveImagesResponse { Images = { images } };

@@ -1,16 +1,15 @@
 using System.Security.Cryptography;
-using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.NodeRelay;
+using Cluster.Manager.Registries;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Store;
 using Grpc.Core;
 using NodeRole = Cluster.Model.States.NodeRole;
 using NodeState = Cluster.Model.States.NodeState;
-using Registry = Cluster.Model.Objects.Registry;
 using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Manager.Images;
@@ -19,19 +18,11 @@ namespace Cluster.Manager.Images;
 /// Serves nodes that lack an image. Its parts are relayed from nodes that have it, over the same path as exec output.
 /// If no node has it, the node pulls from the registry and gets the credentials here.
 /// </summary>
-internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer) : ImageRelay.ImageRelayBase
+internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer, RegistryLookup registries)
+    : ImageRelay.ImageRelayBase
 {
-    public override Task<GetRegistryResponse> GetRegistry(GetRegistryRequest request, ServerCallContext context)
-    {
-        StoreSnapshot view = committed.Current;
-        Registry? registry = view.Cluster?.Registries.FirstOrDefault(registry => registry.Name == request.Name);
-        return Task.FromResult(new GetRegistryResponse
-        {
-            Registry = NeedsLogin(view, AskerOf(context), request.Name)
-                ? registry?.ToProto()
-                : registry is null ? null : (registry with { User = "", Password = "" }).ToProto(),
-        });
-    }
+    public override Task<GetRegistryResponse> GetRegistry(GetRegistryRequest request, ServerCallContext context) =>
+        registries.AnswerAsync(committed.Current, AskerOf(context), request, context.CancellationToken);
 
     public override async Task ReadImage(ReadImageRequest request, IServerStreamWriter<ImagePart> responseStream, ServerCallContext context)
     {
@@ -81,19 +72,5 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
     /// all names without a registry, such as locally built images, and those are for all nodes.
     /// </summary>
     private static bool IsClosedTo(StoreSnapshot view, NodeId node, string reference) =>
-        ImageReference.Parse(reference) is { IsOk: true, Value: { IsDockers: false } image }
-            && view.Cluster?.Registries.Any(registry => registry.Name == image.Domain && registry.User.Length > 0) == true
-            && !NeedsLogin(view, node, image.Domain);
-
-    /// <summary>A manager always needs the login, because it resolves image names for all nodes.</summary>
-    private static bool NeedsLogin(StoreSnapshot view, NodeId node, string registry)
-    {
-        if (view.GetNode(node)?.Spec.Role == NodeRole.Manager) return true;
-
-        // Images come from mirrors of their registry, too.
-        string[] names = [registry, .. (view.Cluster?.Registries ?? []).Where(other => other.Mirrors.Contains(registry)).Select(other => other.Name)];
-        return view.TasksOfNode(node).Select(task => task.Template).Distinct().Any(id => view.GetTemplate(id) is { } template
-            && template.Container.Images().Any(
-                name => ImageReference.Parse(name) is { IsOk: true, Value: var image } && names.Contains(image.Domain, StringComparer.Ordinal)));
-    }
+        ImageReference.Parse(reference) is { IsOk: true, Value: { IsDockers: false } image } && LoginGrants.IsDenied(view, node, image);
 }

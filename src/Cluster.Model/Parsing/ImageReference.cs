@@ -28,8 +28,12 @@ public sealed record ImageReference
     /// <summary>Such as <c>sha256:</c> and 64 hexadecimal digits.</summary>
     public string? Digest { get; }
 
-    /// <summary>The same image in another registry.</summary>
-    public ImageReference At(string registry) => new(registry, Path, Tag, Digest);
+    /// <summary>The same image in another registry, given as <c>HOST</c>, or as <c>HOST/PATH</c> if it is below that path there.</summary>
+    public ImageReference At(string registry)
+    {
+        string[] parts = $"{registry}/{Path}".Split('/', 2);
+        return new(parts[0], parts[1], Tag, Digest);
+    }
 
     /// <summary>
     /// Whether this is a real image name. An unnamed image is referenced by its id, which takes the place of the tag.

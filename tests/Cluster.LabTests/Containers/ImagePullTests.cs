@@ -33,6 +33,35 @@ public sealed class ImagePullTests(EngineFixture fixture)
     }
 
     [Fact]
+    public async Task Downloads_no_manifest_of_an_unchanged_image()
+    {
+        await using TestRegistry registry = new();
+        string digest = registry.Push("lab/same", "1", Image("same", isMultiPlatform: true));
+        string name = $"{registry.Address}/lab/same:1";
+        await fixture.Engine.Images.PullAsync(name, _ => { }, Ct);
+        int downloads = registry.ManifestDownloads;
+        Assert.Equal(digest, (await fixture.Engine.Images.PullAsync(name, _ => { }, Ct)).Digest);
+        Assert.Equal(downloads, registry.ManifestDownloads);
+        await fixture.Engine.Images.RemoveAsync(name, force: false, Ct);
+    }
+
+    [Fact]
+    public async Task Unpacks_zstd_under_dockers_media_type_and_names_an_unknown_one()
+    {
+        // An empty archive, and a zstd frame of it: the magic number, its size, and one block that repeats a zero.
+        string diffId = BlobDigest.Of(new byte[1024]);
+        byte[] frame = Convert.FromHexString("28b52ffd" + "600003" + "03200000");
+        await using TestRegistry registry = new();
+        registry.Push("lab/zstd", "odd", "application/vnd.example.layer", frame, diffId);
+        registry.Push("lab/zstd", "1", "application/vnd.docker.image.rootfs.diff.tar.zstd", frame, diffId);
+        RuntimeException error =
+            await Assert.ThrowsAsync<RuntimeException>(() => fixture.Engine.Images.PullAsync($"{registry.Address}/lab/zstd:odd", _ => { }, Ct));
+        Assert.Contains("has the media type 'application/vnd.example.layer'", error.Message, StringComparison.Ordinal);
+        ImageInfo image = await fixture.Engine.Images.PullAsync($"{registry.Address}/lab/zstd:1", _ => { }, Ct);
+        Assert.Contains(image.Reference, await fixture.Engine.Images.RemoveAsync(image.Reference, force: false, Ct));
+    }
+
+    [Fact]
     public async Task Goes_on_where_a_download_broke_off()
     {
         await using TestRegistry registry = new();

@@ -26,6 +26,8 @@ internal sealed class TestRegistry : IAsyncDisposable
     /// <summary>From where on blobs were asked for, other than from their beginning.</summary>
     public List<string> Ranges { get; } = [];
 
+    public int ManifestDownloads { get; private set; }
+
     /// <summary>Runs when a blob has broken off. No request is answered meanwhile.</summary>
     public Func<Task> AfterBreak { get; set; } = () => Task.CompletedTask;
 
@@ -40,6 +42,21 @@ internal sealed class TestRegistry : IAsyncDisposable
             foreach (string kind in (string[])["blobs", "manifests"]) _contents[$"/v2/{path}/{kind}/{digest}"] = content;
         _contents[$"/v2/{path}/manifests/{tag}"] = _contents[$"/v2/{path}/manifests/{target}"];
         return target;
+    }
+
+    /// <summary>Adds an image with one layer of any media type.</summary>
+    public void Push(string path, string tag, string layerType, byte[] layer, string diffId)
+    {
+        byte[] config = System.Text.Encoding.UTF8.GetBytes($$$"""{"os":"linux","rootfs":{"diff_ids":["{{{diffId}}}"]}}""");
+        _contents[$"/v2/{path}/manifests/{tag}"] = System.Text.Encoding.UTF8.GetBytes(
+            $$"""{"schemaVersion":2,"config":{{Add("application/vnd.docker.container.image.v1+json", config)}},"layers":[{{Add(layerType, layer)}}]}""");
+
+        string Add(string type, byte[] content)
+        {
+            string digest = Cluster.Containers.Images.BlobDigest.Of(content);
+            _contents[$"/v2/{path}/blobs/{digest}"] = content;
+            return $$"""{"mediaType":"{{type}}","digest":"{{digest}}","size":{{content.Length}}}""";
+        }
     }
 
     /// <summary>Others may take a port that was free a moment ago.</summary>
@@ -103,6 +120,15 @@ internal sealed class TestRegistry : IAsyncDisposable
             return;
         }
 
+        if (context.Request.HttpMethod == "HEAD")
+        {
+            context.Response.AddHeader("Docker-Content-Digest", Cluster.Containers.Images.BlobDigest.Of(content));
+            context.Response.ContentLength64 = 0;
+            context.Response.Close();
+            return;
+        }
+
+        if (path.Contains("/manifests/", StringComparison.Ordinal)) ManifestDownloads++;
         int from = 0;
         if (context.Request.Headers["Range"] is { } range)
         {

@@ -34,6 +34,13 @@ public sealed class RegistryCommandTests : IAsyncLifetime
     [InlineData(
         "'/dev/null' is empty", "registry", "login", "--ca-cert", "/dev/null", "-u", "alice", "registry.example.org")]
     [InlineData("cannot be combined with --username", "registry", "login", "--identity-token", "-u", "alice", "registry.example.org")]
+    [InlineData("cannot be combined with --username", "registry", "login", "--credential-helper", "gcr", "-u", "alice", "r.example.org")]
+    [InlineData("give the NAME of a program", "registry", "login", "--credential-helper", "/opt/helper", "r.example.org")]
+    [InlineData("leave out 'docker-credential-'", "registry", "login", "--credential-helper", "docker-credential-gcr", "r.example.org")]
+    [InlineData("'web:1' is not a repository path", "registry", "login", "-u", "alice", "r.example.org/web:1")]
+    [InlineData("only a login can be limited to r.example.org/shop", "registry", "login", "--insecure", "r.example.org/shop")]
+    [InlineData("until all managers run this version", "registry", "login", "-u", "alice", "r.example.org/shop")]
+    [InlineData("until all managers run this version", "registry", "logout", "r.example.org/shop")]
     [InlineData("unknown command 'login': use 'cluster registry login'", "login", "registry.example.org")]
     public async Task Refuses_what_is_no_login(string reason, params string[] arguments)
     {
@@ -50,6 +57,34 @@ public sealed class RegistryCommandTests : IAsyncLifetime
         Assert.Equal(new Registry { Name = "near:5000", User = "<token>", Password = "t", Insecure = true }, sent);
         _daemon.Control.Registries.Add(sent);
         Assert.Matches("INSECURE\nnear:5000 .* true\n", await _daemon.OkAsync("registry", "ls"));
+    }
+
+    [Fact]
+    public async Task Sends_paths_and_credential_helpers()
+    {
+        _daemon.Control.Cluster.FeatureLevel = 3;
+        Assert.Equal("r.example.org/shop\n", await _daemon.OkAsync("registry", "login", "--credential-helper", "gcr", "r.example.org/shop/"));
+        await _daemon.OkAsync("registry", "login", "--mirror", "https://near:5000/v2/hub", "docker.io");
+        SetRegistryRequest[] sent = [.. _daemon.Control.Changes.Cast<SetRegistryRequest>()];
+        Assert.Equal(("r.example.org", "shop", "gcr", false), (sent[0].Registry.Name, sent[0].Repository, sent[0].CredentialHelper, sent[0].Unchecked));
+        Assert.Equal("near:5000/hub", Assert.Single(sent[1].Registry.Mirrors));
+    }
+
+    [Fact]
+    public async Task Lists_each_login_with_the_longest_path_first()
+    {
+        RegistryLogin[] logins =
+        [
+            new() { Repository = "shop", CredentialHelper = "gcr" },
+            new() { Repository = "blog/web", User = "job", Service = "b" },
+            new() { Repository = "blog/web", User = "job", Service = "a" },
+        ];
+        _daemon.Control.Registries.Add(new Registry { Name = "r.test", User = "alice", Logins = { logins } });
+        Assert.Equal(
+            "r.test/blog/web|job||a\nr.test/blog/web|job||b\nr.test/shop||gcr|\nr.test|alice||\n",
+            await _daemon.OkAsync("registry", "ls", "--format", "{{.Name}}|{{.User}}|{{.CredentialHelper}}|{{.Service}}"));
+        Assert.Matches("MIRRORS +CREDENTIAL HELPER +SERVICE\n", await _daemon.OkAsync("registry", "ls"));
+        Assert.Equal("r.test/blog/web\nr.test/shop\nr.test\n", await _daemon.OkAsync("registry", "ls", "-q"));
     }
 
     [Fact]

@@ -75,6 +75,8 @@ public sealed class ServiceRoutesTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
         Registry registry = Assert.IsType<SetRegistryRequest>(Control.Changes[0]).Registry;
         Assert.Equal(("r.example.org", "olga", "secret"), (registry.Name, registry.User, registry.Password));
+        SetRegistryRequest request = Assert.IsType<SetRegistryRequest>(Control.Changes[0]);
+        Assert.Equal(("web", "web"), (request.Repository, request.Service));
     }
 
     [Fact]

@@ -59,7 +59,8 @@ public sealed class RegistryAccessTests
         Assert.Equal("no other node has it", await WhyNoImageAsync());
 
         async Task<string?> PasswordAsync(X509Certificate2 asker) =>
-            (await new ClusterImages(() => manager.Connect(asker), TimeProvider.System).GetRegistryAsync(Name, timeout.Token))?.Password;
+            (await new ClusterImages(() => manager.Connect(asker), TimeProvider.System).GetRegistryAsync(new(Name, "web"), timeout.Token))
+                .Logins.SingleOrDefault()?.Password ?? "";
 
         async Task<string> WhyNoImageAsync() => (await Assert.ThrowsAsync<RuntimeException>(async () =>
         {

@@ -4,11 +4,13 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Cluster.Agent.Runtime;
 using Cluster.Containers.Images;
 using Cluster.Containers.Registries;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.UnitTests.Rpc;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cluster.UnitTests.Containers.Registries;
@@ -98,7 +100,7 @@ public sealed class RegistryClientTests
                 request.RequestUri.Host == "near.example.org" && request.RequestUri.AbsolutePath.Contains("/blobs/", StringComparison.Ordinal);
             return isMissing ? new HttpResponseMessage(HttpStatusCode.NotFound) : Answer("{}");
         }, known);
-        MirroredRegistry mirrored = await MirroredRegistry.OfAsync(client, Image, CancellationToken.None);
+        MirroredRegistry mirrored = await MirroredRegistry.OfAsync(client, Image, NullLogger.Instance, CancellationToken.None);
         await mirrored.ManifestAsync(Image, null, CancellationToken.None);
         string blob = BlobDigest.Of("{}"u8);
         await using Stream content = await mirrored.BlobAsync(Image, blob, 0, CancellationToken.None);
@@ -128,7 +130,7 @@ public sealed class RegistryClientTests
             roots => new Handler(_ => roots?.Any(other => other.RawData.AsSpan().SequenceEqual(root.RawData)) == true
                 ? Answer("{}")
                 : throw new HttpRequestException(HttpRequestError.SecureConnectionError, "not trusted")),
-            (name, _) => Task.FromResult(name == known.Name ? known : null),
+            (query, _) => Task.FromResult(RegistryAccess.Of(query.Registry == known.Name ? known : null)),
             TimeProvider.System);
         await client.ManifestAsync(Image, null, CancellationToken.None);
         RegistryException other = await Assert.ThrowsAsync<RegistryException>(
@@ -148,7 +150,7 @@ public sealed class RegistryClientTests
     {
         using RegistryClient client = new(
             _ => new Handler(_ => throw new HttpRequestException(kind, "in the framework's words", new IOException(cause))),
-            (_, _) => Task.FromResult<Registry?>(null),
+            (_, _) => Task.FromResult(RegistryAccess.None),
             TimeProvider.System);
         Assert.Equal(
             expected, (await Assert.ThrowsAsync<RegistryException>(() => client.ManifestAsync(Image, null, CancellationToken.None))).Message);
@@ -163,7 +165,7 @@ public sealed class RegistryClientTests
         await using RpcTestServer server = await RpcTestServer.StartAsync();
         server.ServerCertificate = new TestAuthority("unknown").IssueServer("registry", $"http://{named.LocalEndpoint}/issuer.crt");
         Registry known = new() { Name = $"localhost:{server.TlsPort}", Roots = server.Authority.RootPem };
-        using RegistryClient client = new((_, _) => Task.FromResult<Registry?>(known), TimeProvider.System);
+        using RegistryClient client = new((_, _) => Task.FromResult(RegistryAccess.Of(known)), TimeProvider.System);
         ImageReference image = ImageReference.Parse($"{known.Name}/web:1").Value;
         await Assert.ThrowsAsync<RegistryException>(() => client.ManifestAsync(image, null, CancellationToken.None));
         Assert.False(named.Pending());
@@ -229,7 +231,7 @@ public sealed class RegistryClientTests
         Assert.Equal(addresses, string.Join(' ', RegistryAddress.Of(ImageReference.Parse(image).Value)));
 
     internal static RegistryClient Client(Func<HttpRequestMessage, HttpResponseMessage> answer, Registry? known = null) =>
-        new(_ => new Handler(answer), (_, _) => Task.FromResult(known), TimeProvider.System);
+        new(_ => new Handler(answer), (_, _) => Task.FromResult(RegistryAccess.Of(known)), TimeProvider.System);
 
     private static HttpResponseMessage Answer(string body, HttpStatusCode status = HttpStatusCode.OK) =>
         new(status) { Content = new StringContent(body, Encoding.UTF8, "application/json") };

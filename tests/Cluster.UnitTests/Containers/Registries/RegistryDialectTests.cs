@@ -26,7 +26,7 @@ public sealed class RegistryDialectTests
         _asked.Clear();
         await GetAsync(Alice with { IsInsecure = true }, Answer);
         Assert.Equal(
-            [$"https://{Manifest} ", $"http://{Manifest} ", $"http://{Name}/token?service=s Basic YTpi",
+            [$"https://{Manifest} ", $"http://{Manifest} ", $"http://{Name}/token?service=s&scope=repository%3Aweb%3Apull Basic YTpi",
             $"http://{Manifest} Bearer abc"],
             _asked);
 
@@ -54,7 +54,7 @@ public sealed class RegistryDialectTests
             if (request.Method == HttpMethod.Post) form = new StreamReader(request.Content!.ReadAsStream()).ReadToEnd();
             return WithToken(request, "https://auth.example.org/token");
         });
-        Assert.Equal("service=s&grant_type=refresh_token&refresh_token=t%2B1&client_id=cluster", form);
+        Assert.Equal("service=s&scope=repository%3Aweb%3Apull&grant_type=refresh_token&refresh_token=t%2B1&client_id=cluster", form);
         Assert.Equal(
             [$"https://{Manifest} ", "https://auth.example.org/token ", $"https://{Manifest} Bearer abc"], _asked);
     }

@@ -3,6 +3,7 @@
 
 lab_up() {
     local managers="" workers="" allowed="" election="" fast_path="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
+    local webhooks=""
     local -A tokens=()
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
@@ -26,6 +27,7 @@ lab_up() {
     [[ -z $allowed ]] || printf '%s\n' "$allowed" >"$lab_state/allowed"
     [[ -z $election ]] || printf '%s\n' "$election" >"$lab_state/election"
     [[ -z $fast_path ]] || touch "$lab_state/fast-path"
+    [[ -z $webhooks ]] || touch "$lab_state/git-webhooks"
     printf '%s\n' "$wanted" >"$lab_state/nodes"
 
     step "starting hosts: ${wanted//$'\n'/ }"

@@ -74,14 +74,16 @@ start_clusterd() {
     if ! clusterd_pid >/dev/null; then
         mkdir -p "$node_state" "$node_run"
         rm -f "$node_pid_file"
-        local allowed="" election="" fast_path=""
+        local allowed="" election="" fast_path="" webhooks=""
         [[ ! -e $lab_state/allowed ]] || allowed=$(<"$lab_state/allowed")
         [[ ! -e $lab_state/election ]] || election=$(<"$lab_state/election")
         [[ ! -e $lab_state/fast-path ]] || fast_path=yes
+        [[ ! -e $lab_state/git-webhooks ]] || webhooks=0.0.0.0:2380
         # shellcheck disable=SC2016 # expanded by the inner shell
         with_standard_files on_node setsid -f bash -c "$record_process"'; exec "$@"' - "$node_pid_file" \
             clusterd --state-dir "$node_state" --run-dir "$node_run" --container-namespace "$container_namespace" --metrics-addr 0.0.0.0:2378 \
             ${allowed:+--allow "$allowed"} ${election:+--election-timeout "$election"} ${fast_path:+--fast-path} \
+            ${webhooks:+--git-webhook-addr "$webhooks"} \
             --docker-socket "$node_run/docker.sock" --docker-addr 0.0.0.0:2376 --dashboard-addr 0.0.0.0:2379 \
             </dev/null >>"$node_log" 2>&1
         wait_until 60 test -s "$node_pid_file" || die "clusterd on $node did not start: see '$lab_command logs $node'"

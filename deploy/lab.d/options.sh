@@ -17,6 +17,7 @@ read_options() {
             --allow) allowed=${2:-}; shift ;;
             --election-timeout) election=${2:-}; shift ;;
             --fast-path) fast_path=yes ;;
+            --git-webhooks) webhooks=yes ;;
             --native) build=build_programs ;;
             --managed) build=build_managed_programs ;;
             *) bad_usage "'up' has no option '$1'" ;;

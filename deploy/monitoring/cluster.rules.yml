@@ -122,6 +122,14 @@ groups:
         annotations:
           summary: Backup job {{ $labels.service }} has been due for {{ $value | humanizeDuration }} without a successful run
           description: "'cluster explain {{ $labels.service }}' shows why."
+      - alert: ClusterGitSyncFailing
+        # The delay covers a short outage of the Git server.
+        expr: max by (stack) (cluster_stack_git_failing and on (instance) cluster_raft_is_leader == 1) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Stack {{ $labels.stack }} does not run the newest commit of its branch
+          description: "'cluster stack git status {{ $labels.stack }}' shows why."
       - alert: ClusterJobFailed
         expr: max by (service) (cluster_job_failing{backup=""} and on (instance) cluster_raft_is_leader == 1) == 1
         labels: {severity: warning}

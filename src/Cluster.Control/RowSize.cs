@@ -25,8 +25,16 @@ internal static class RowSize
             + revision.Services.Sum(static spec => Of(spec.Container) + TextOf(spec.Labels)),
         VolumeRecord volume => (8 + (2 * volume.Holders.Count) + volume.Images.Count) * Typical,
         CsiVolume volume => Of(volume),
+        StackRecord { Git: { } git } => Of(git),
         _ => Typical,
     };
+
+    private static int Of(Model.Git.GitSync git)
+    {
+        IEnumerable<ServiceSpec> services = (git.Synced?.Services ?? []).Concat(git.Attempt?.Content?.Services ?? []);
+        IEnumerable<string> texts = git.Source.Variables.Concat(git.Drift).Append(git.Source.CaCertificates).Append(git.Attempt?.Output ?? "");
+        return 40 * Typical + 3 * texts.Sum(static text => text.Length) + services.Sum(static spec => Of(spec.Container) + TextOf(spec.Labels));
+    }
 
     private static int Of(CsiVolume volume) =>
         8 * Typical + 80 * volume.Users.Count + 3 * (int)CsiVolumeSpecValidator.LengthOf(volume.Spec) + TextOf(volume.Info?.Context ?? Labels.Empty)

@@ -91,7 +91,13 @@ internal static class DaemonCommand
                 + "cert issue --browser'), subject to their roles, such as 0.0.0.0:2379 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
-        foreach (Option<string> address in (Option<string>[])[metrics, dockerAddress, dashboard])
+        Option<string> webhook = new("--git-webhook-addr")
+        {
+            Description = "HOST:PORT on which a manager receives signed webhooks over HTTP for stacks that follow Git, such as "
+                + "0.0.0.0:2380 (default: disabled)",
+            DefaultValueFactory = _ => "",
+        };
+        foreach (Option<string> address in (Option<string>[])[metrics, dockerAddress, dashboard, webhook])
         {
             address.Validators.Add(result =>
             {
@@ -175,7 +181,7 @@ internal static class DaemonCommand
         RootCommand command = new("The daemon of a Cluster node: run it as root, then 'cluster node init' or 'cluster node join'")
         {
             state, run, level, file, containerd, containers, advertise, listen, dataPath, bridge, noIpvs, fastPath, metrics, group, docker,
-            dockerAddress, dashboard, allow, generic, labels, free, unused, election, dnsHook,
+            dockerAddress, dashboard, webhook, allow, generic, labels, free, unused, election, dnsHook,
         };
         command.SetAction((parsed, ct) => DaemonProgram.RunAsync(
             new DaemonOptions
@@ -204,6 +210,7 @@ internal static class DaemonCommand
                 DockerSocket = parsed.GetValue(docker) is { Length: > 0 } path ? Path.GetFullPath(path) : null,
                 DockerAddress = parsed.GetValue(dockerAddress)!,
                 DashboardAddress = parsed.GetValue(dashboard)!,
+                WebhookAddress = parsed.GetValue(webhook)!,
             },
             ct));
         return command;

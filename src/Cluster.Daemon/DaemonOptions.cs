@@ -75,4 +75,7 @@ internal sealed record DaemonOptions
 
     /// <summary>The HOST:PORT for the dashboard over TLS. If empty, it is not served.</summary>
     public string DashboardAddress { get; init; } = "";
+
+    /// <summary>The HOST:PORT for the webhooks of Git servers. If empty, they are not served.</summary>
+    public string WebhookAddress { get; init; } = "";
 }

@@ -151,6 +151,7 @@ internal static partial class DaemonProgram
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),
+            ServeAsync("--git-webhook-addr", options.WebhookAddress, new Git.WebhookServer(roles, time).RunAsync),
             ServeAsync("--metrics-addr", options.MetricsAddress, (address, token) => MetricsServer.RunAsync(address, metrics, roles, token)),
         ];
         Task first = await Task.WhenAny([.. engines, .. parts, Task.Delay(Timeout.InfiniteTimeSpan, time, ct)]);

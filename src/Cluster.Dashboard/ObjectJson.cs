@@ -145,6 +145,16 @@ internal static class ObjectJson
         json["revision"] = stack.Revision.Number;
         json["deployedAt"] = Milliseconds(stack.Revision.At);
         json["by"] = stack.Revision.By;
+        json["git"] = stack.Git is not { } git ? null : new JsonObject
+        {
+            ["url"] = git.Source.Url,
+            ["branch"] = git.Source.Branch,
+            ["state"] = git.State,
+            ["commit"] = Model.Git.GitSync.Abbreviate(git.Synced?.Commit ?? ""),
+            ["syncedAt"] = Milliseconds(git.SyncedAt),
+            ["problem"] = git.Problem,
+            ["drift"] = new JsonArray([.. git.Drift.Select(static line => (JsonNode?)line)]),
+        };
         json["outcome"] = stack.Release?.State.ToString().ToLowerInvariant();
         return json;
     }

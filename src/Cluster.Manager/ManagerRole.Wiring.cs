@@ -10,6 +10,7 @@ using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.Csi;
 using Cluster.Manager.Dispatcher;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Git;
 using Cluster.Manager.Images;
 using Cluster.Manager.Logs;
 using Cluster.Manager.Membership;
@@ -111,6 +112,8 @@ public sealed partial class ManagerRole
         _sites = new CertificateManager(_control, proxies, options.DnsHook, ids, options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
+        _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
+        _webhooks = new GitWebhooks(_control, _git, leader);
         WatchService watch = new(_control, options.TimeProvider);
         HealthService health = new(_control);
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
@@ -137,6 +140,7 @@ public sealed partial class ManagerRole
                 Watch.BindService(watch),
                 RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
+                GitStacks.BindService(new GitStacksService(_control, _git, authorizer, ids)),
                 Grpc.Health.V1.Health.BindService(health),
                 Managers.BindService(managers),
                 V1.CertificateAuthority.BindService(authority),

@@ -7,6 +7,7 @@ using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.Csi;
 using Cluster.Manager.Dispatcher;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Git;
 using Cluster.Manager.Membership;
 using Cluster.Manager.Metrics;
 using Cluster.Manager.Raft;
@@ -39,6 +40,8 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly ManagerRegistration _registration;
     private readonly MembershipReconciler _membership;
     private readonly CsiCallRunner _csi;
+    private readonly GitSyncRunner _git;
+    private readonly GitWebhooks _webhooks;
     private readonly NodeReports _reports;
     private readonly SessionReporter _sessions;
     private readonly Control.Api.ServiceCountCache _serviceCounts = new();
@@ -93,6 +96,10 @@ public sealed partial class ManagerRole : IAsyncDisposable
     /// any thread.
     /// </summary>
     public Task<Result<ImmutableArray<ImmutableArray<byte>>>> CertifyItselfAsync(CancellationToken ct) => _own.IssueAsync(ct);
+
+    /// <summary>Verifies a Git server's webhook, and has the leader poll. Safe on any thread.</summary>
+    public Task<(int Status, string Text)> RespondToWebhookAsync(Microsoft.AspNetCore.Http.HttpRequest request, CancellationToken ct) =>
+        _webhooks.RespondAsync(request, ct);
 
     /// <summary>Lists the cluster's nodes as targets for metrics scraping. Safe on any thread.</summary>
     public IReadOnlyList<ScrapedNode> ListNodes() => ScrapedNode.List(_control.Committed.Current);
@@ -158,6 +165,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             _raft.RunAsync(together.Token),
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _git.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _sessions.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _statuses.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _load.RunAsync(together.Token), CancellationToken.None),

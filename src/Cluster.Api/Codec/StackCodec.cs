@@ -12,6 +12,7 @@ public static class StackCodec
         Revision = model.Revision == RevisionStamp.None ? null : model.Revision.ToProto(),
         LeavingNetworkIds = { model.Leaving.Select(static id => id.ToString()) },
         Release = model.Release?.ToProto(),
+        Git = model.Git?.ToProto(),
     };
 
     public static StackRecord ToModel(this V1.Stack proto) => new()
@@ -23,6 +24,7 @@ public static class StackCodec
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
         Leaving = proto.LeavingNetworkIds.Select(static id => FieldReader.RequiredId<NetworkId>(id, "leaving_network_ids")).ToValueList(),
         Release = proto.Release?.ToModel(),
+        Git = proto.Git?.ToModel(),
     };
 }
 

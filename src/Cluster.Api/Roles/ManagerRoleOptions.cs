@@ -91,6 +91,9 @@ public sealed record ManagerRoleOptions
     /// <summary>The program that sets DNS records for an ACME server; empty if there is none.</summary>
     public string DnsHook { get; init; } = "";
 
+    /// <summary>Null if this manager runs outside a daemon. It then syncs no stack with Git.</summary>
+    public GitSyncOptions? Git { get; init; }
+
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;

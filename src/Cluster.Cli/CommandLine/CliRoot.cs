@@ -68,6 +68,9 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new StackDeployCommand(context), new StackConfigCommand(context), new StackListCommand(context), new StackTasksCommand(context),
             new StackServicesCommand(context), HistoryCommand.OfStacks(context), DifferenceCommand.OfStacks(context),
             new StackLogsCommand(context), new StackRollbackCommand(context), new StackExportCommand(context), new StackRemoveCommand(context),
+            Group(
+                "git", "Manage stacks that follow a Git branch, after 'stack deploy --git'",
+                [new Git.GitStatusCommand(context), .. Git.GitSteerCommand.CreateAll(context)]),
         ]),
         Noun("network", "Manage overlay networks, which connect containers across nodes, and this machine's networks", () =>
         [

@@ -36,6 +36,7 @@ internal sealed class ExplainCommand : CliCommand
         }
 
         foreach (string line in StackExplanation.Describe(stack)) await Output.WriteLineAsync(line);
+        foreach (string line in Git.GitText.Explain(stack)) await Output.WriteLineAsync("  " + line);
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service);
         foreach (Service service in services.OrderBy(static service => service.Spec.Name, StringComparer.Ordinal))
             await ExplainAsync(service.ToModel(), flags, daemon, isAlone: false, ct);
@@ -46,6 +47,7 @@ internal sealed class ExplainCommand : CliCommand
     {
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
         await Output.WriteLineAsync(Summary(service, tasks));
+        foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);

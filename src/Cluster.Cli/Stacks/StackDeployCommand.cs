@@ -1,10 +1,14 @@
+using Cluster.Api.Roles;
 using Cluster.Api.V1;
 using Cluster.Cli.Build;
+using Cluster.Cli.Git;
 using Cluster.Cli.Routes;
 using Cluster.Cli.Services;
 using Cluster.Cli.Services.Flags;
 using Cluster.Compose;
 using Cluster.Compose.Build;
+using Grpc.Core;
+using GitSource = Cluster.Model.Git.GitSource;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
 using StackSpec = Cluster.Model.Specs.StackSpec;
 
@@ -12,6 +16,7 @@ namespace Cluster.Cli.Stacks;
 
 /// <summary>
 /// <c>stack deploy</c>: reads the file, has the managers deploy it in one step, then waits until all services run.
+/// With <c>--git</c> it only stores the source, and the leader runs this command for each commit.
 /// </summary>
 internal sealed class StackDeployCommand : CliCommand
 {
@@ -26,6 +31,8 @@ internal sealed class StackDeployCommand : CliCommand
     private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
     private readonly Option<string> _resolveImage;
+    private readonly GitSourceFlags _git = new();
+    private readonly Option<ulong> _gitAttempt = new(GitSyncOptions.AttemptFlag) { Hidden = true };
     private readonly Argument<string?> _stack;
 
     public StackDeployCommand(CliContext context)
@@ -45,17 +52,75 @@ internal sealed class StackDeployCommand : CliCommand
         _resolveImage = Text(
             "--resolve-image", "When to resolve image digests at the registry: always (default), changed (only changed image names), never");
         _resolveImage.AcceptOnlyFromAmong("always", "changed", "never");
+        foreach (Option option in _git.Options) Add(option);
+        Add(_gitAttempt);
         NoteRegistryAuth();
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        ComposeResult file =
-            StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? [], flags.GetValue(_variables));
+        if (_git.Read(flags, Context, [_dryRun, _stopTraefik, _resolveImage, _gitAttempt]) is { } source)
+        {
+            await FollowAsync(source, flags, daemon, ct);
+        }
+        else if (flags.GetValue(_gitAttempt) != 0)
+        {
+            await DeployCheckoutAsync(flags, daemon, ct);
+        }
+        else
+        {
+            ComposeResult file =
+                StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? [], flags.GetValue(_variables));
+            await DeployFileAsync(file, flags, daemon, ct);
+        }
+    }
+
+    private async Task FollowAsync(GitSource source, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        source = source with
+        {
+            Files = [.. flags.GetValue(_file) ?? []],
+            VariableFiles = [.. flags.GetValue(_variables) ?? []],
+            Profiles = [.. flags.GetValue(_profiles) ?? []],
+            Prunes = flags.GetValue(_prune),
+        };
+
+        // Checked here too, so that a URL with a password is not even sent.
+        if (Model.Git.GitSourceValidator.Validate(source) is { } error) throw new CliException(error.Message);
+        FollowGitRequest request = new() { Stack = StackName(flags), Source = source.ToProto() };
+        Stack stack = await daemon.ChangeAsync(
+            id => daemon.Git.FollowGitAsync(new FollowGitRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+        await Output.WriteLineAsync($"stack {stack.Name} follows {GitText.Describe(source)}");
+        if (Model.Git.GitUrl.Parse(source.Url).Value is { IsSsh: false, IsHttps: false } url)
+            await Context.Error.WriteLineAsync($"warning: {url.Scheme}:// does not verify the server: use SSH or HTTPS outside a trusted network");
+        if (flags.GetValue(_detach)) return;
+        await new GitSyncWaiter(daemon, Context, flags.GetValue(_quiet)).WaitAsync(stack, flags.GetValue(_timeout), ct);
+    }
+
+    private async Task DeployCheckoutAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        try
+        {
+            GitCheckout checkout = await GitCheckout.OpenAsync(daemon, StackName(flags), ct);
+            await DeployFileAsync(checkout.Read(Context, StackName(flags)), flags, daemon, ct);
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            throw new CliException(RpcErrorText.Of(e), GitSyncOptions.TransientExitCode);
+        }
+    }
+
+    private string StackName(ParseResult flags) =>
+        flags.GetValue(_stack) ?? throw new CliException("--git needs the stack's name as an argument");
+
+    private async Task DeployFileAsync(ComposeResult file, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
         file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
         Dictionary<string, string> built = await BuildAsync(file, flags, daemon, ct);
         StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = flags.GetValue(_prune), DryRun = flags.GetValue(_dryRun) };
+        request.GitAttempt = flags.GetValue(_gitAttempt);
+        if (request.GitAttempt != 0) GitCheckout.RequireDigests(spec);
         DeployStackResponse response = await DeployAsync(request, daemon, ct);
         ILookup<(StackMember, string), string> fields = FieldsOf(response);
         foreach (StackChange change in response.Changes)
@@ -71,6 +136,7 @@ internal sealed class StackDeployCommand : CliCommand
 
         if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");
         await Output.FlushAsync(ct);
+        await GitText.NotePauseAsync(Context, response.Stack);
         foreach (string warning in response.Warnings) await Context.Error.WriteLineAsync($"warning: {warning}");
         await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, spec.Services, ct);
         if (!request.DryRun)

@@ -48,7 +48,8 @@ internal static class StackFile
     private static string[] FullPaths(string[]? variableFiles) =>
         [.. (variableFiles ?? []).Select(static path => path.Length > 0 ? Path.GetFullPath(path) : throw new CliException("--env-file: is empty"))];
 
-    private static ComposeResult Read(CliContext context, IReadOnlyList<string>? paths, Func<ComposeInput, ComposeInput> complete)
+    /// <param name="complete">Adds the settings of the command, and may restrict what the files can reference.</param>
+    public static ComposeResult Read(CliContext context, IReadOnlyList<string>? paths, Func<ComposeInput, ComposeInput> complete)
     {
         if (paths is not [_, ..]) throw new CliException("no Compose file specified: use --compose-file");
         (string FileName, string Text)[] files = [.. paths.Select(path => ReadText(context, path))];

@@ -1,11 +1,15 @@
 using Cluster.Api.V1;
+using GitSync = Cluster.Model.Git.GitSync;
 
 namespace Cluster.Cli.Stacks;
 
 /// <summary><c>stack ls</c>: lists stacks.</summary>
 internal sealed class StackListCommand : CliCommand
 {
-    private static readonly ListFormat Format = new([new("Name", "NAME"), new("Services", "SERVICES")], "{{.Name}}\t{{.Services}}");
+    private const string Template = "{{.Name}}\t{{.Services}}";
+
+    private static readonly ListColumn[] Columns =
+        [new("Name", "NAME"), new("Services", "SERVICES"), new("Git", "GIT"), new("Commit", "COMMIT"), new("LastSync", "LAST SYNC")];
 
     private readonly Option<string> _format;
 
@@ -16,8 +20,24 @@ internal sealed class StackListCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         IReadOnlyList<StackSummary> stacks = await daemon.ListStacksAsync(ct);
+        string? format = flags.GetValue(_format);
+
+        // The table and the JSON of a cluster that does not use Git stay as scripts know them.
+        bool usesGit = stacks.Any(static row => row.Stack.Git is not null);
         IEnumerable<JsonObject> rows = stacks.OrderBy(row => row.Stack.Name, StringComparer.Ordinal)
-            .Select(row => new JsonObject { ["Name"] = row.Stack.Name, ["Services"] = row.Services });
-        await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, rows);
+            .Select(row => ToJson(row, withGit: usesGit || format != "json"));
+        ListFormat list = new(Columns, usesGit ? Template + "\t{{.Git}}\t{{.Commit}}\t{{.LastSync}}" : Template);
+        await list.WriteAsync(Output, format, quiet: false, rows);
+    }
+
+    private JsonObject ToJson(StackSummary row, bool withGit)
+    {
+        JsonObject json = new() { ["Name"] = row.Stack.Name, ["Services"] = row.Services };
+        if (!withGit) return json;
+        GitSync? git = row.Stack.Git?.ToModel();
+        json["Git"] = git?.State ?? "";
+        json["Commit"] = GitSync.Abbreviate(git?.Synced?.Commit ?? "");
+        json["LastSync"] = git is { SyncedAt.IsNone: false } ? HumanText.Ago(git.SyncedAt, Context.Time) : "";
+        return json;
     }
 }

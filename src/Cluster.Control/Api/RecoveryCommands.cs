@@ -16,6 +16,8 @@ public static class RecoveryCommands
     public static void KeepOneManager(WorkingTransaction transaction, NodeRecord survivor)
     {
         RestoredRun.Complete(transaction);
+        bool isFromBackup = transaction.GetNode(survivor.Id) is null;
+        if (isFromBackup) Git.GitSourceCommands.PauseAfterRestore(transaction);
         foreach (NodeRecord node in transaction.Nodes.ToList())
         {
             if (node.Id != survivor.Id && (node.Manager is not null || node.Spec.Role == NodeRole.Manager))

@@ -66,7 +66,7 @@ public static class StackCommands
         if (stack is { Removing: true })
             return ClusterError.FailedPrecondition(
                 $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone");
-        Revision? former = stack is null ? null : StackReleases.Close(transaction, stack, transaction.Now);
+        Revision? former = stack is null or { AwaitsFirstDeployment: true } ? null : StackReleases.Close(transaction, stack, transaction.Now);
         Savepoint before = transaction.Mark();
         StackDeployer deployer = new(transaction, spec, ids);
         if (deployer.Deploy(prune) is { } refused)
@@ -103,7 +103,7 @@ public static class StackCommands
         if (revision == 0 && view.RevisionsOf(stack.Id.Value).Any())
             return ClusterError.FailedPrecondition(
                 $"stack {stack.Name} has no earlier release that worked: {history}, and --to REVISION restores one anyway");
-        int number = revision == 0 ? stack.Revision.Number - 1 : revision;
+        int number = revision == 0 ? Math.Max(stack.Revision.Number - 1, 0) : revision;
         return ClusterError.NotFound($"stack {stack.Name} has no revision {number} to roll back to: {history}");
     }
 

@@ -29,7 +29,8 @@ internal sealed class StackPresenceLoop : IControlLoop
             queue.Stacks.Remove(name);
             StackRecord? stack = transaction.FindStackByName(name);
             if (stack is null && present.Contains(name)) Begin(transaction, name, context);
-            else if (stack is { Removing: false } && !present.Contains(name)) context.Put(stack, stack with { Removing = true });
+            else if (stack is { Removing: false, AwaitsFirstDeployment: false } && !present.Contains(name))
+                context.Put(stack, stack with { Removing = true });
         }
 
         return ReconcileResult.Done;

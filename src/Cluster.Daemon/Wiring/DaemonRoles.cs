@@ -77,6 +77,9 @@ internal sealed class DaemonRoles(
                 UseLogins = RequestLogins.Use,
                 ElectionTimeout = options.ElectionTimeout,
                 DnsHook = options.DnsHook,
+                Git = new GitSyncOptions(
+                    Path.Combine(options.StateDirectory, "git"), Path.Combine(options.RunDirectory, "git"),
+                    Path.Combine(AppContext.BaseDirectory, "cluster"), Path.Combine(options.RunDirectory, "clusterd.sock")),
                 TimeProvider = timeProvider,
                 Loggers = loggers,
             },

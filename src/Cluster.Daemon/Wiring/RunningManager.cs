@@ -30,5 +30,8 @@ internal sealed class RunningManager(ManagerRole role) : IManagerRole
 
     public IReadOnlyList<ScrapedNode> ListNodes() => role.ListNodes();
 
+    public Task<(int Status, string Text)> RespondToWebhookAsync(Microsoft.AspNetCore.Http.HttpRequest request, CancellationToken ct) =>
+        role.RespondToWebhookAsync(request, ct);
+
     public ValueTask DisposeAsync() => role.DisposeAsync();
 }

@@ -4,6 +4,7 @@ import {button, rollBackButton, updateButtons} from './actions.js';
 import {latestChanges} from './changes.js';
 import {cluster, detail, reloadSoon, View} from './cluster.js';
 import {h} from './dom.js';
+import {gitTroubles} from './git.js';
 import {complaintOf, healthOf, quorum, severity} from './judgement.js';
 import {t, tn} from './language.js';
 import {bar, card, icon, lazy, link, nodeLink, serviceLink, title} from './parts.js';
@@ -100,7 +101,8 @@ function* otherTroubles() {
 
 /** Returns what needs a look. Hints come last: they are about things that still work. */
 export const findTroubles = () =>
-  [...nodeTroubles(), ...serviceTroubles(), ...otherTroubles()].sort((a, b) => !!a.isHint - !!b.isHint);
+  [...nodeTroubles(), ...serviceTroubles(), ...gitTroubles(), ...otherTroubles()]
+    .sort((a, b) => !!a.isHint - !!b.isHint);
 
 function verdict(troubles, busy) {
   const peaks = cluster.all('node').filter(node => sharesOf(node).cpu >= busyShare).length;

@@ -5,6 +5,7 @@ import {who} from './changes.js';
 import {cluster, View} from './cluster.js';
 import {h} from './dom.js';
 import './editor.js';
+import {gitCard, gitState} from './git.js';
 import {revisions} from './history.js';
 import {healthOf, severity} from './judgement.js';
 import {t, tn} from './language.js';
@@ -19,6 +20,7 @@ function judge(stack) {
   const bad = tones.filter(tone => tone === 'bad').length;
   if (stack.isRemoving) return ['ending', t('removing')];
   if (bad > 0) return ['bad', tn(bad, '{n} service needs attention', '{n} services need attention')];
+  if (stack.revision === 0) return ['waiting', t('waiting')];
   if (tones.includes('starting')) return ['starting', t('starting')];
   return tones.includes('waiting') ? ['waiting', t('waiting')] : ['up', t('running')];
 }
@@ -46,15 +48,19 @@ class StacksView extends View {
           cell: stack => some(cluster.servicesOfStack(stack.name).sort(byName), serviceLink, 3),
         },
         {name: t('Tasks'), kind: 'number', cell: tasksOf},
+        ...cluster.all('stack').some(stack => stack.git) ? [{name: 'Git', cell: gitState}] : [],
         {name: t('Deployed'), kind: 'time', sort: stack => -stack.deployedAt, cell: deployed},
       ], {empty: unless(empty)})));
   }
 }
 
-const actions = ({id, name, revision, isRemoving}) => !isRemoving && [
+const actions = ({id, name, revision, isRemoving, git}) => !isRemoving && [
   revision > 1 && button(t('Roll back'), name, 'rollback-stack', {stack: id}, {
     question: t('Roll back {name}?', {name}),
-    consequence: t('The last release that worked is restored, and anything added since is removed.'),
+    consequence: [
+      t('The last release that worked is restored, and anything added since is removed.'),
+      ...git ? [t('Syncing with Git is paused.')] : [],
+    ],
   }),
   button(t('Remove'), name, 'remove-stack', {stack: id}, {
     kind: 'danger',
@@ -81,6 +87,7 @@ class StackView extends View {
             fact(t('Tasks'), tasksOf(stack)), fact(t('Revision'), stack.revision), fact(t('Deployed'), deployed(stack)),
             fact(t('Networks'), networks.length > 0
               && some(networks, network => h('a', {href: `#/networks/${network.id}`}, network.name))))),
+          gitCard(stack),
           card(t('Services'), serviceTable(cluster.servicesOfStack(name), nothing(t('None.')))),
         ]],
         ['logs', t('Logs'), () => h('log-view', {subject: {stack: name}})],

@@ -81,6 +81,7 @@ public sealed class EventReader
                 if (change.PreviousStack is { } former)
                     attributes.Changed("revision", Number(former.Revision?.Number), Number(change.Stack.Revision?.Number));
                 if (change.Stack.Removing && change.PreviousStack is { Removing: false }) attributes.Add("removing", "true");
+                GitAttributes.Add(attributes, change.Stack.Git?.ToModel(), change.PreviousStack?.Git?.ToModel());
                 return ("stack", change.Stack.Id);
             default:
                 Describe(change.Cluster, change.PreviousCluster, attributes);

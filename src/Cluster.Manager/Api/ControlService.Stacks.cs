@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
+using Cluster.Control.Git;
 using Cluster.Control.Scheduler;
 using Cluster.Model.Objects;
 using Cluster.Store;
@@ -19,10 +20,17 @@ internal sealed partial class ControlService
         Model.Specs.StackSpec spec = request.Spec.ToModel();
         if (request.DryRun) return await PlanAsync(spec, request.Prune, context.CancellationToken);
         RequestId requestId = ReadRequestId(request.RequestId);
+        bool isSync = request.GitAttempt != 0;
+        if (isSync && authorizer.CallerOf(context).LocalNode is null)
+            throw Replies.Refused(ErrorKind.Invalid, "git_attempt: only the managers' own sync may set it");
         StackDeployment deployment = (await control.SubmitAsync(
-            ActorOf(context), requestId, StackCommands.DeployRequest, tx => StackCommands.Deploy(tx, spec, request.Prune, ids, request.Commit),
+            isSync ? Model.Git.GitSync.Actor : ActorOf(context), requestId, StackCommands.DeployRequest, Deploy,
             context.CancellationToken)).OrThrow();
         return new DeployStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
+
+        Result<StackDeployment> Deploy(WorkingTransaction tx) => isSync
+            ? GitSyncCommands.Deploy(tx, spec, request.GitAttempt, ids)
+            : GitSourceCommands.PauseAfter(tx, StackCommands.Deploy(tx, spec, request.Prune, ids, request.Commit), "after a manual deployment");
     });
 
     /// <summary>Runs the deployment as a dry run on a transaction that is discarded.</summary>
@@ -52,7 +60,8 @@ internal sealed partial class ControlService
         StackId id = new(ReadId(request.StackId, "stack_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         StackDeployment deployment = (await control.SubmitAsync(
-            ActorOf(context), requestId, StackCommands.RollbackRequest, tx => StackCommands.Rollback(tx, id, request.Revision, ids),
+            ActorOf(context), requestId, StackCommands.RollbackRequest,
+            tx => GitSourceCommands.PauseAfter(tx, StackCommands.Rollback(tx, id, request.Revision, ids), "after a rollback"),
             context.CancellationToken)).OrThrow();
         return new RollbackStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
     });
@@ -64,7 +73,8 @@ internal sealed partial class ControlService
             : view.GetStack(new StackId(id)) is { } stack ? RevisionHistory.Of(view, stack)
             : throw Replies.Refused(ErrorKind.NotFound, $"no such service or stack: {request.ObjectId}");
         ListPage<Model.Objects.Revision, V1.Revision> page = ListPage.Of(
-            revisions.Where(revision => revision.Key.Number > request.AfterNumber), request.Limit, RevisionHistory.Kept + 1, RevisionCodec.ToProto);
+            revisions.Where(revision => request.AfterNumber == 0 || revision.Key.Number > request.AfterNumber),
+            request.Limit, RevisionHistory.Kept + 1, RevisionCodec.ToProto);
         return new ListRevisionsResponse { Revisions = { page.Items }, HasMore = page.HasMore, Files = { SecretsOf(view, page.Rows) } };
     });
 

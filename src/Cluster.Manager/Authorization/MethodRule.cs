@@ -21,6 +21,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
             RouteControl.Descriptor,
             Watch.Descriptor,
             CsiVolumes.Descriptor,
+            GitStacks.Descriptor,
         }
         from method in service.Methods
         select KeyValuePair.Create($"/{service.FullName}/{method.Name}", Read(method.GetOptions())))

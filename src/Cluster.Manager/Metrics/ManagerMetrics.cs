@@ -44,6 +44,7 @@ internal sealed class ManagerMetrics(
         ClusterMetrics.Write(text, committed, counts, failed);
         (ClusterTime time, VolumeHealth[] volumes) = await control.AskAsync(() => (control.Core.Now, JudgeVolumes(committed)), ct);
         JobMetrics.Write(text, committed, time);
+        GitMetrics.Write(text, committed);
         VolumeMetrics.WriteReplicas(text, volumes);
         VolumeMetrics.WriteFailovers(text, committed, failovers);
         VolumeMetrics.WriteMissingData(text, committed);

@@ -35,4 +35,10 @@ public sealed record StackRecord
     /// Set when the stack is removed. Services are deleted first, then the objects they used, then this record.
     /// </summary>
     public bool Removing { get; init; }
+
+    /// <summary>Null unless the stack follows a Git branch.</summary>
+    public Git.GitSync? Git { get; init; }
+
+    /// <summary>Whether the record exists only for its <see cref="Git"/> source, of which no commit was deployed yet.</summary>
+    public bool AwaitsFirstDeployment => Revision.Number == 0;
 }

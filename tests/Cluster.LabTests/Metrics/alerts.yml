@@ -126,6 +126,22 @@ tests:
         exp_alerts:
           - {exp_labels: {severity: warning, job: cluster, instance: w2}, exp_annotations: {summary: Prometheus cannot scrape the metrics of w2}}
 
+  - name: a broken commit, and a Git server that is down for two minutes
+    interval: 1m
+    input_series:
+      - {series: 'cluster_raft_is_leader{instance="m1"}', values: 1x20}
+      - {series: 'cluster_stack_git_failing{instance="m1",stack="shop"}', values: 1x20}
+      - {series: 'cluster_stack_git_failing{instance="m1",stack="blog"}', values: 0x4 1x1 0x13}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ClusterGitSyncFailing}
+      - eval_time: 6m
+        alertname: ClusterGitSyncFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, stack: shop}
+            exp_annotations:
+              summary: Stack shop does not run the newest commit of its branch
+              description: "'cluster stack git status shop' shows why."
+
   - name: a nightly backup that fails once, one that has never succeeded and hangs, and one that is merely slow
     interval: 1m
     input_series:

@@ -46,9 +46,11 @@ public sealed class HttpsServer : IDisposable
                 string head = await ReadHeadAsync(stream, ct);
                 (int status, string body) = answer(head, await ReadBodyAsync(stream, head, ct));
                 byte[] bytes = Encoding.UTF8.GetBytes(body);
+                string challenge = status == 401 ? "WWW-Authenticate: Basic realm=\"test\"\r\n" : "";
                 await stream.WriteAsync(
                     Encoding.ASCII.GetBytes(
-                        $"HTTP/1.1 {status} Said\r\nContent-Type: application/json\r\nContent-Length: {bytes.Length}\r\nConnection: close\r\n\r\n"),
+                        $"HTTP/1.1 {status} Said\r\n{challenge}Content-Type: application/json\r\n"
+                        + $"Content-Length: {bytes.Length}\r\nConnection: close\r\n\r\n"),
                     ct);
                 await stream.WriteAsync(bytes, ct);
             }

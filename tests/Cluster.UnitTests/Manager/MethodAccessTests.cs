@@ -59,6 +59,7 @@ public sealed partial class MethodAccessTests
         "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
+        "GitStacks/GetGitProgress",
     ];
 
     private static readonly string[] ForChanging =
@@ -72,6 +73,7 @@ public sealed partial class MethodAccessTests
         "Control/AdoptVolume", "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
         "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
         "CsiVolumes/UpdateCsiVolume", "Control/NoteVolumeRestore", "Control/RestartVolumeTasks",
+        "GitStacks/FollowGit", "GitStacks/SteerGit",
     ];
 
     private static readonly string[] ForAdministering =
@@ -86,6 +88,7 @@ public sealed partial class MethodAccessTests
         "Managers/TakeNodeNews", "Managers/UpdateTaskStatuses", "Managers/UpdateStatusesOfNodes",
         "Managers/ReportVolumes", "RaftPeers/SendSnapshot",
         "Managers/ReportLoad",
+        "GitStacks/PollGit",
     ];
 
     public static TheoryData<string, StatusCode, string[]> Everybody => new()

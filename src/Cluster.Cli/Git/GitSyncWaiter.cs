@@ -1,0 +1,185 @@
+using Cluster.Cli.Stacks;
+using Cluster.Model.Git;
+using Cluster.Model.Time;
+using Grpc.Core;
+using V1 = Cluster.Api.V1;
+
+namespace Cluster.Cli.Git;
+
+/// <summary>
+/// Follows the sync that a command has requested: shows the build's output and the services' progress, and ends with
+/// the managers' verdict. The sync does not depend on this process, and continues across a change of leader.
+/// </summary>
+internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context, bool isQuiet)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How long the display of the services may take to catch up with the verdict.</summary>
+    private static readonly TimeSpan DisplayGrace = TimeSpan.FromSeconds(3);
+
+    private V1.GitProgress _shown = new();
+    private Task? _services;
+    private ulong _servicesAttempt;
+    private bool _hasHostKeys;
+
+    /// <param name="requested">The stack as the request has left it.</param>
+    /// <param name="timeout">Null means no timeout.</param>
+    public Task WaitAsync(V1.Stack requested, TimeSpan? timeout, CancellationToken ct)
+    {
+        string continues = $"the sync: 'cluster stack git status {requested.Name}' shows its state";
+        return WaitTimeout.WaitAsync(context, timeout, continues, ending => WaitAsync(requested, ending), ct);
+    }
+
+    private async Task WaitAsync(V1.Stack requested, CancellationToken ct)
+    {
+        GitSync atRequest = requested.RequireGit();
+        _hasHostKeys = !atRequest.Source.HostKeys.IsEmpty;
+        using CancellationTokenSource display = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        GitSync? git = null;
+        try
+        {
+            while (git is null || !HasEnded(git, atRequest.Request))
+            {
+                await Task.Delay(Period, context.Time, ct);
+                git = await TryFollowAsync(requested.Id, atRequest.Request, display.Token);
+            }
+
+            await Task.WhenAny(_services ?? Task.CompletedTask, Task.Delay(DisplayGrace, context.Time, ct));
+        }
+        finally
+        {
+            await display.CancelAsync();
+            await (_services ?? Task.CompletedTask);
+        }
+
+        await ReportAsync(requested.Name, git, atRequest.Request);
+    }
+
+    /// <summary>Shows what is new. Returns null while the cluster has no leader.</summary>
+    private async Task<GitSync?> TryFollowAsync(string stackId, long request, CancellationToken ct)
+    {
+        try
+        {
+            V1.Stack stack = await daemon.GetStackAsync(stackId, ct);
+            GitSync git = stack.RequireGit();
+            await ShowHostKeysAsync(git.Source);
+            if (git.Attempt is not { } attempt || attempt.Request < request)
+            {
+                return git;
+            }
+
+            await ShowOutputAsync(stackId, attempt, ct);
+            bool isShown = _servicesAttempt == attempt.Number || _services is { IsCompleted: false };
+            if (attempt is { State: GitAttemptState.Deploying, Content: { } content } && !isShown)
+            {
+                _servicesAttempt = attempt.Number;
+                _services = ShowServicesAsync(stack, content, ct);
+            }
+
+            return git;
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            return null;
+        }
+    }
+
+    private bool HasEnded(GitSync git, long request)
+    {
+        bool hasPollFailed = git.PollError.Length > 0 && git.PollErrorRequest >= request;
+        if (git.Attempt is not { } attempt || attempt.Request < request)
+        {
+            return hasPollFailed || git.IsPaused;
+        }
+
+        // A new leader that has to build the commit again retries at once.
+        ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
+        bool isRetrying = !attempt.RetryAt.IsNone && attempt.RetryAt <= now && !hasPollFailed && !git.IsPaused;
+        return !attempt.IsActive && !isRetrying;
+    }
+
+    private async Task ReportAsync(string stack, GitSync git, long request)
+    {
+        GitAttempt? attempt = git.Attempt?.Request >= request ? git.Attempt : null;
+        if (attempt is { State: GitAttemptState.Succeeded })
+        {
+            await context.Output.WriteLineAsync($"stack {stack} is at commit {GitSync.Abbreviate(attempt.Commit)}");
+            foreach (string drift in git.Drift)
+            {
+                await context.Error.WriteLineAsync(
+                    $"note: {drift}; 'cluster stack git sync --prune {stack}' removes it"
+                );
+            }
+
+            return;
+        }
+
+        if (attempt is { State: GitAttemptState.Failed } || git.PollError.Length > 0)
+        {
+            throw new CliException($"{git.Problem}; {GitText.DescribeNextStep(stack, git)}");
+        }
+
+        throw new CliException(
+            git.IsPaused ? GitText.DescribePause(stack, git) : "another command has replaced this sync"
+        );
+    }
+
+    private async Task ShowHostKeysAsync(GitSource source)
+    {
+        if (_hasHostKeys || source.HostKeys.IsEmpty)
+        {
+            return;
+        }
+
+        _hasHostKeys = true;
+        await context.Error.WriteLineAsync(
+            $"note: recorded the server's host key {GitText.Fingerprint(source.HostKeys[0])}: "
+                + "compare it with the one that the server's operator publishes"
+        );
+    }
+
+    private async Task ShowOutputAsync(string stackId, GitAttempt attempt, CancellationToken ct)
+    {
+        if (isQuiet)
+        {
+            return;
+        }
+
+        V1.GetGitProgressRequest request = new()
+        {
+            StackId = stackId,
+            Attempt = _shown.Attempt,
+            FromLine = _shown.NextLine,
+        };
+        V1.GitProgress progress = await daemon.CallAsync(() =>
+            daemon.Git.GetGitProgressAsync(request, daemon.Soon(ct))
+        );
+        if (progress.Attempt != attempt.Number)
+        {
+            return;
+        }
+
+        _shown = progress;
+        foreach (string line in progress.Lines)
+        {
+            await context.Error.WriteLineAsync(line);
+        }
+    }
+
+    /// <summary>Only a display: the managers decide the outcome, and roll back.</summary>
+    private async Task ShowServicesAsync(V1.Stack stack, GitContent content, CancellationToken ct)
+    {
+        string[] names = [.. content.Services.Select(static service => service.Name)];
+        try
+        {
+            await new StackWaiter(daemon, context, isQuiet).WaitAsync(stack, names, timeout: null, ct);
+        }
+        catch (Exception e) when (CliCommand.Describe(e) is { } error)
+        {
+            if (!ct.IsCancellationRequested)
+            {
+                await context.Error.WriteLineAsync(error);
+            }
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using Cluster.Cli.CommandLine;
+using Cluster.Cli.Git;
+using Cluster.Compose;
+using Cluster.Model.Git;
+using Xunit;
+
+namespace Cluster.UnitTests.Git;
+
+/// <summary>A checkout, beside a directory that stands for the manager's files.</summary>
+public sealed class GitCheckoutTests : IDisposable
+{
+    private const string Private = "private-value";
+
+    private static readonly GitSource Source = new() { Url = "https://git.test/app.git", Files = ["compose.yml"] };
+
+    private readonly DirectoryInfo _top = Directory.CreateTempSubdirectory("git-checkout");
+    private readonly StringWriter _errors = new();
+    private readonly string _root;
+
+    public GitCheckoutTests()
+    {
+        _root = _top.CreateSubdirectory("checkout").FullName;
+        string outside = _top.CreateSubdirectory("checkout-outside").FullName;
+        File.WriteAllText(Path.Combine(outside, "file"), $"VALUE={Private}\n");
+        File.WriteAllText(Path.Combine(outside, "compose.yml"), $"services: {{base: {{image: {Private}}}}}");
+        Directory.CreateDirectory(Path.Combine(_root, "app"));
+        Write("app/Dockerfile", "FROM scratch");
+        Write("app/values", "VALUE=inside\n");
+        Link("absolute", outside);
+        Link("relative", "../checkout-outside");
+        Link("app/up", "..");
+        Link("indirect", "app/up/../checkout-outside/file");
+        Link("loop", "loop");
+        Link("inside", "app/up/app/values");
+    }
+
+    public void Dispose()
+    {
+        _errors.Dispose();
+        _top.Delete(recursive: true);
+    }
+
+    [Theory]
+    [InlineData("services: {web: {image: web, env_file: ../checkout-outside/file}}")]
+    [InlineData("services: {web: {image: web, env_file: absolute/file}}")]
+    [InlineData("services: {web: {image: web, env_file: indirect}}")]
+    [InlineData("services: {web: {image: web, env_file: loop}}")]
+    [InlineData("services: {web: {image: web, env_file: [{path: relative/absent, required: false}]}}")]
+    [InlineData("services: {web: {image: web, label_file: relative/file}}")]
+    [InlineData("services: {web: {image: web, security_opt: ['seccomp=relative/file']}}")]
+    [InlineData("services: {web: {extends: {file: relative/compose.yml, service: base}}}")]
+    [InlineData("{include: [relative/compose.yml], services: {web: {image: web}}}")]
+    [InlineData("{services: {web: {image: web, secrets: [s]}}, secrets: {s: {file: relative/file}}}")]
+    [InlineData("{services: {web: {image: web, configs: [c]}}, configs: {c: {file: absolute/file}}}")]
+    [InlineData("{services: {web: {build: {context: app, secrets: [s]}}}, secrets: {s: {file: indirect}}}")]
+    [InlineData("services: {web: {build: ..}}")]
+    [InlineData("services: {web: {build: relative}}")]
+    [InlineData("services: {web: {build: {context: app, dockerfile: ../indirect}}}")]
+    [InlineData("services: {web: {build: {context: app, additional_contexts: {more: ./absolute}}}}")]
+    public void Refuses_a_path_that_leaves_the_repository(string compose)
+    {
+        string error = Refusal(compose, Source with { AllowsHostAccess = true });
+        Assert.Contains("outside the repository", error, StringComparison.Ordinal);
+        Assert.DoesNotContain(Private, error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(".env")]
+    [InlineData("app/.dockerignore")]
+    [InlineData("app/Dockerfile.dockerignore")]
+    public void Refuses_a_link_in_place_of_a_file_that_is_read_implicitly(string name)
+    {
+        Link(name, Path.Combine(_top.FullName, "checkout-outside/file"));
+        Assert.Contains(
+            "outside the repository",
+            Refusal("services: {web: {build: app}}", Source),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void Refuses_a_linked_compose_file_or_env_file()
+    {
+        const string Compose = "services: {web: {image: web}}";
+        Assert.Contains(
+            "outside",
+            Refusal(Compose, Source with { Files = ["relative/compose.yml"] }),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "outside",
+            Refusal(Compose, Source with { VariableFiles = ["indirect"] }),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Theory]
+    [InlineData("image: web, volumes: ['/srv:/data']")]
+    [InlineData("image: web, volumes: ['disk:/data']")]
+    [InlineData("image: web, volumes: ['typed:/data']")]
+    [InlineData("image: web, privileged: true")]
+    [InlineData("image: web, pid: host")]
+    [InlineData("image: web, ipc: host")]
+    [InlineData("image: web, network_mode: host")]
+    [InlineData("image: web, devices: [/dev/fuse]")]
+    [InlineData("image: web, cap_add: [SYS_ADMIN]")]
+    [InlineData("image: web, security_opt: ['seccomp=unconfined']")]
+    [InlineData("image: web, labels: {cluster.backup.cli: x}")]
+    [InlineData("image: web, logging: {driver: syslog, options: {syslog-address: 'unix:///run/log.sock'}}")]
+    [InlineData("build: {context: app, network: host}")]
+    [InlineData("build: app, image: 'cluster.invalid/restic:local'")]
+    public void Allows_host_access_only_with_the_flag(string service)
+    {
+        const string Disk =
+            "volumes: {disk: {driver_opts: {type: none, o: bind, device: /srv}}, "
+            + "typed: {driver_opts: {type: tmpfs, o: bind, device: /srv}}}";
+        string compose = "{services: {web: {" + service + "}}, " + Disk + "}";
+        Assert.Contains("--git-allow-host-access", Refusal(compose, Source), StringComparison.Ordinal);
+        Assert.Single(Read(compose, Source with { AllowsHostAccess = true }).Stack!.Services);
+    }
+
+    [Fact]
+    public void Refuses_a_bind_mount_of_the_checkout()
+    {
+        string error = Refusal(
+            "services: {web: {image: web, volumes: ['./app:/app']}}",
+            Source with
+            {
+                AllowsHostAccess = true,
+            }
+        );
+        Assert.Contains("files of the repository", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Reads_links_inside_and_only_the_variables_of_the_source()
+    {
+        Write("production.env", "FILE=file\n");
+        ComposeResult result = Read(
+            """
+            services:
+              web:
+                build: app
+                profiles: [live]
+                cap_add: [CHOWN]
+                env_file: inside
+                environment: [GIVEN, "A=${FILE}", "B=${DAEMON:-unset}"]
+            """,
+            Source with
+            {
+                Variables = ["GIVEN=a=b"],
+                VariableFiles = ["production.env"],
+                Profiles = ["live"],
+            }
+        );
+        Assert.Equal(
+            ["A=file", "B=unset", "GIVEN=a=b", "VALUE=inside"],
+            Assert.Single(result.Stack!.Services).Container.Env.Order(StringComparer.Ordinal)
+        );
+        Assert.Throws<CliException>(() => GitCheckout.RequireDigests(result.Stack!));
+    }
+
+    private string Refusal(string compose, GitSource source) =>
+        Assert.Throws<CliException>(() => Read(compose, source)).Message + _errors;
+
+    private ComposeResult Read(string compose, GitSource source)
+    {
+        Write("compose.yml", compose);
+        CliContext context = new()
+        {
+            RawOutput = TextWriter.Null,
+            RawError = _errors,
+            Environment = static _ => Private,
+        };
+        return new GitCheckout(_root, source).Read(context, "app");
+    }
+
+    private void Write(string name, string text) => File.WriteAllText(Path.Combine(_root, name), text);
+
+    private void Link(string name, string target) => File.CreateSymbolicLink(Path.Combine(_root, name), target);
+}

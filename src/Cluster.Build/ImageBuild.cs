@@ -161,6 +161,7 @@ internal sealed class ImageBuild(
             return await workshop.OpenAsync(name, build.Lease, ct);
         if (ImageReference.Parse(name) is { IsOk: true, Value: var image })
             RequestLogins.Use(await build.Client.ReadLoginsAsync(image.Domain, ct));
+        if (!build.Request.IsPulled) name = await build.Client.ChooseImageAsync(name, ct);
         if (build.Request.IsPulled) await images.PullAsync(name, static _ => { }, ct);
         else await images.EnsureAsync(name, ct);
         return await workshop.OpenAsync(name, build.Lease, ct);

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Security.Cryptography;
 using Cluster.Agent.Build;
+using Cluster.Agent.Build.Transfer;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Images;
 using Cluster.Agent.Standalone;
@@ -122,13 +123,20 @@ internal static partial class DaemonProgram
         });
         engine.Needs = () => containers.Needs;
         DaemonRoles roles = new(options, engine, volumes, network, containers, heap, Version, time, loggers);
+        FileCache buildFiles = new(Path.Combine(options.StateDirectory, "builds", "files"), time);
+        roles.ImageServices =
+        [
+            ImageServices.Bind(engine.Images, containers),
+            BuildServices.Bind(BuildEngine.Create(engine, time), containers, buildFiles, roles.FindNewestImageAsync),
+            BuildServices.BindArchives(engine.Images, containers, buildFiles),
+        ];
         NodeHost host = new(
             node,
             roles,
             [
-                ImageServices.Bind(engine.Images, containers), VolumeServices.Bind(volumes.Store, containers, volumes.Services),
+                .. roles.ImageServices, VolumeServices.Bind(volumes.Store, containers, volumes.Services),
                 StandaloneContainers.Bind(containers),
-                StandaloneContainers.BindNetworks(containers), BuildServices.Bind(BuildEngine.Create(engine, time), containers),
+                StandaloneContainers.BindNetworks(containers),
                 new VolumeRequests(volumes.Store, volumes.Snapshots, containers).Bind(),
             ],
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), time, loggers);
@@ -147,7 +155,7 @@ internal static partial class DaemonProgram
         Task[] parts =
         [
             host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token),
-            RunContainersAsync(engine, containers, ending.Token), heap.RunAsync(ending.Token),
+            RunContainersAsync(engine, containers, ending.Token), heap.RunAsync(ending.Token), buildFiles.RunAsync(ending.Token),
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),

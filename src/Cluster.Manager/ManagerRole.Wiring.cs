@@ -93,12 +93,13 @@ public sealed partial class ManagerRole
             _serviceCounts, _reports, failovers, options.LogDirectory, limits.MaxRequests);
         Subscribe(_control.Core, peers, sessions, new AutolockNotifier(options.LockChanged), failed);
 
+        _newestImages = new NewestImageFinder(options.NodeId, options.FindOwnImageAsync, _channels.To, options.TimeProvider);
         LogBroker broker = new(_control, sessions, ids);
         CredentialHelperProgram helpers = new(Environment.GetEnvironmentVariable("PATH") ?? "", options.TimeProvider);
         RegistryLookup registries = new(new CredentialHelperCache(helpers.GetAsync, options.TimeProvider), options.NodeId);
         ControlService control = new(
             _control, _raft, authorizer, signer, problems,
-            new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider),
+            new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider, _newestImages),
             options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
         {
             Reports = _reports, RegistryLookup = registries, UseLogins = options.UseLogins,
@@ -157,6 +158,7 @@ public sealed partial class ManagerRole
                 V1.Insight.BindService(
                     new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
                 RaftPeers.BindService(new PeerService(_snapshotReceiver)),
+                .. options.ImageServices,
             ],
             Protocols = [new PeerStreamService(admission, _raft, options.TimeProvider).Protocol],
             Authorize = authorizer.Authorize,

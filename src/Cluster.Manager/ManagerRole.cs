@@ -54,6 +54,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly ExternalSigner _external;
     private readonly AddressedCertificate _addressed;
     private readonly OwnCertificate _own;
+    private readonly Images.NewestImageFinder _newestImages;
     private readonly CertificateManager _sites;
     private readonly ManagerMetrics _metrics;
     private readonly bool _isStillJoining;
@@ -72,6 +73,10 @@ public sealed partial class ManagerRole : IAsyncDisposable
     /// thread.
     /// </summary>
     public void UseDataKey(ImmutableArray<byte> dataKey) => _storage.UseDataKey(dataKey.AsSpan());
+
+    /// <summary>Returns the newest image of a name, or null unless another manager has built or loaded one. Safe on any thread.</summary>
+    public Task<V1.ResolvedImage?> FindNewestImageAsync(Model.Parsing.ImageReference image, CancellationToken ct) =>
+        _newestImages.FindAsync(_control.Committed.Current.Managers, image, ct);
 
     /// <summary>Whether any log or snapshot file is encrypted with this key. Safe on any thread.</summary>
     public bool NeedsDataKey(ImmutableArray<byte> dataKey) => _storage.NeedsDataKey(dataKey.AsSpan());

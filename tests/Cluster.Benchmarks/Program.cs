@@ -1,3 +1,4 @@
+using Cluster.Benchmarks.Build;
 using Cluster.Benchmarks.Control;
 using Cluster.Benchmarks.Create;
 using Cluster.Benchmarks.Docker;
@@ -46,6 +47,7 @@ internal static class Program
         ("idle", IdleBenchmark.RunAsync),
         ("services", ServicesBenchmark.RunAsync),
         ("stack", StackBenchmark.RunAsync),
+        ("remote-build", RemoteBuildBenchmark.RunAsync),
         ("limits", LimitsBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
         ("failover", FailoverBenchmark.RunAsync),

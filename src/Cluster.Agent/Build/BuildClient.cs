@@ -1,6 +1,8 @@
+using Cluster.Agent.Build.Transfer;
 using Cluster.Agent.Runtime;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
+using Cluster.Model.Parsing;
 using Google.Protobuf;
 using Grpc.Core;
 using Registry = Cluster.Model.Objects.Registry;
@@ -11,10 +13,12 @@ namespace Cluster.Agent.Build;
 /// <summary>
 /// The caller of one BuildImage. A plain caller sends the context, secrets and logins at the start, reads the progress
 /// as text, and is asked only for the directories of named contexts. An interactive caller is asked for files, secrets
-/// and logins when a step needs them, one question at a time.
+/// and logins when a step needs them, one question at a time. A remote caller is a plain one, except that it is asked
+/// for the context too, and sends only the files that the cache lacks.
 /// </summary>
 internal sealed class BuildClient(
-    BuildStart start, IAsyncStreamReader<BuildImageRequest> requests, IServerStreamWriter<BuildImageResponse> responses)
+    BuildStart start, IAsyncStreamReader<BuildImageRequest> requests, IServerStreamWriter<BuildImageResponse> responses,
+    FileCache cache, NewestImageLookup findNewestAsync)
     : IBuildClient
 {
     private const int PartBytes = 256 << 10;
@@ -39,9 +43,20 @@ internal sealed class BuildClient(
         string directory, IReadOnlyList<string> paths, IReadOnlyList<string> excluded, Stream archive,
         CancellationToken ct)
     {
+        BuildFiles files = new() { Directory = directory, Paths = { paths }, Excluded = { excluded } };
+        if (start.TransfersFiles)
+        {
+            await responses.WriteAsync(new BuildImageResponse { Question = new BuildQuestion { Files = files } }, ct);
+            TransferReceiver receiver = new(
+                cache,
+                async token => await requests.MoveNext(token) ? requests.Current.Transfer : null,
+                needs => responses.WriteAsync(new BuildImageResponse { Needs = needs }, ct));
+            await receiver.ReceiveAsync(archive, ct);
+            return;
+        }
+
         if (start.Interactive || directory.Length > 0)
         {
-            BuildFiles files = new() { Directory = directory, Paths = { paths }, Excluded = { excluded } };
             await AskAsync(new BuildQuestion { Files = files }, archive, ct);
             return;
         }
@@ -71,6 +86,15 @@ internal sealed class BuildClient(
         if (_logins.TryGetValue(registry, out IReadOnlyList<Registry>? known)) return known;
         BuildReply reply = await AskAsync(new BuildQuestion { Registry = registry }, Stream.Null, ct);
         return _logins[registry] = reply.Login is { } login ? [RegistryCodec.ToModel(login)] : [];
+    }
+
+    public async Task<string> ChooseImageAsync(string name, CancellationToken ct)
+    {
+        // A remote caller may have built the image on another manager, while this one was down.
+        if (!start.TransfersFiles || ImageReference.Parse(name) is not { IsOk: true, Value: { Digest: null } image }) return name;
+        if (await findNewestAsync(image, ct) is not { } newest) return name;
+        if (newest.Warning.Length > 0) await SayAsync($"warning: image {newest.Warning}", ct);
+        return newest.Reference;
     }
 
     private Task SayAsync(string line, CancellationToken ct) =>

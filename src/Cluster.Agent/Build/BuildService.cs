@@ -1,3 +1,4 @@
+using Cluster.Agent.Build.Transfer;
 using Cluster.Agent.Standalone;
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
@@ -9,8 +10,9 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Agent.Build;
 
-/// <summary>The gRPC service on the daemon's local socket that builds images on this machine.</summary>
-internal sealed class BuildService(IImageBuilder builder, Standalone.StandaloneContainers containers) : Builds.BuildsBase
+/// <summary>The gRPC service that builds images on this machine, on the daemon's local socket and on a manager's port.</summary>
+internal sealed class BuildService(
+    IImageBuilder builder, Standalone.StandaloneContainers containers, FileCache files, NewestImageLookup findNewestAsync) : Builds.BuildsBase
 {
     public override async Task BuildImage(
         IAsyncStreamReader<BuildImageRequest> requestStream, IServerStreamWriter<BuildImageResponse> responseStream, ServerCallContext context)
@@ -24,7 +26,7 @@ internal sealed class BuildService(IImageBuilder builder, Standalone.StandaloneC
         {
             end = await GuardAsync(async () =>
             {
-                BuildClient client = new(start, requestStream, responseStream);
+                BuildClient client = new(start, requestStream, responseStream, files, findNewestAsync);
                 string digest = await builder.BuildAsync(request, client, containers, ct);
                 foreach (string name in request.Names) containers.Events.Tell(ObjectEvent.OfImage("tag", digest, name));
                 return new BuildImageResponse { Digest = digest };
@@ -68,6 +70,7 @@ internal sealed class BuildService(IImageBuilder builder, Standalone.StandaloneC
     public override Task<PruneStepsResponse> PruneSteps(PruneStepsRequest request, ServerCallContext context) => GuardAsync(async () =>
     {
         DateTimeOffset until = request.UntilTicks > 0 ? new ClusterTime(request.UntilTicks).ToUtc() : DateTimeOffset.MaxValue;
+        await files.PruneAsync(until, context.CancellationToken);
         return new PruneStepsResponse { Ids = { await builder.ForgetStepsAsync(until, context.CancellationToken) } };
     });
 

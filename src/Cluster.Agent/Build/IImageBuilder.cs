@@ -56,6 +56,9 @@ public interface IBuildClient
     /// <summary>Returns null if the client has no such secret.</summary>
     Task<byte[]?> ReadSecretAsync(string id, CancellationToken ct);
 
+    /// <summary>Returns the image that the client means by a name in FROM or --from: the name, or the name with a digest.</summary>
+    Task<string> ChooseImageAsync(string name, CancellationToken ct);
+
     /// <summary>The client's logins, among them the one for this registry if it has one.</summary>
     Task<IReadOnlyList<Model.Objects.Registry>> ReadLoginsAsync(string registry, CancellationToken ct);
 }

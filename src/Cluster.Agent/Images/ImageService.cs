@@ -114,13 +114,14 @@ internal sealed class ImageService(IImageStore images, ImageEvents events) : Api
         Until = filter.UntilTicks > 0 ? new DateTimeOffset(filter.UntilTicks, TimeSpan.Zero) : null,
     };
 
-    private static Image ToProto(ImageInfo image) => new()
+    internal static Image ToProto(ImageInfo image) => new()
     {
         Reference = image.Reference,
         Digest = image.Digest,
         SizeBytes = image.SizeBytes,
         CreatedAtTicks = ClusterTime.FromUtc(image.MadeAt).Ticks,
         Local = image.Origin != ImageOrigin.Registry,
+        NamedAtTicks = ClusterTime.FromUtc(image.NamedAt).Ticks,
     };
 }
 
@@ -131,4 +132,12 @@ public static class ImageServices
     /// <param name="containers">Owns the event stream, which also carries image events.</param>
     public static ServerServiceDefinition Bind(IImageStore images, StandaloneContainers containers) =>
         Api.V1.Images.BindService(new ImageService(images, new ImageEvents(images, containers.Events)));
+
+    /// <summary>Returns the image that was built or loaded on this node under a familiar name, or null.</summary>
+    public static async Task<Image?> FindOwnAsync(IImageStore images, string name, CancellationToken ct)
+    {
+        IReadOnlyList<ImageInfo> all = await GuardAsync(() => images.ListAsync(ct));
+        ImageInfo? own = all.FirstOrDefault(image => image.Origin == ImageOrigin.Archive && image.Reference == name);
+        return own is null ? null : ImageService.ToProto(own);
+    }
 }

@@ -81,6 +81,9 @@ public interface IImageStore
 /// <param name="Origin">Where the image came from.</param>
 public sealed record ImageInfo(string Reference, string Digest, long SizeBytes, DateTimeOffset CreatedAt, ImageOrigin Origin)
 {
+    /// <summary>When the name was last given to an image on this node, by a build, load, tag, pull or push.</summary>
+    public DateTimeOffset NamedAt { get; init; } = CreatedAt;
+
     /// <summary>The creation time that the image declares, or else the time when it arrived on this node.</summary>
     public DateTimeOffset MadeAt { get; init; } = CreatedAt;
 }

@@ -68,6 +68,13 @@ public sealed record ManagerRoleOptions
     public Func<string, CancellationToken, Task<Result<string>>> FindImageAsync { get; init; } =
         static (reference, _) => Task.FromResult<Result<string>>(reference);
 
+    /// <summary>Returns the image that was built or loaded on this machine under a familiar name, or null.</summary>
+    public Func<string, CancellationToken, Task<V1.Image?>> FindOwnImageAsync { get; init; } =
+        static (_, _) => Task.FromResult<V1.Image?>(null);
+
+    /// <summary>This machine's services for images and builds, which the manager serves to the users of contexts.</summary>
+    public IReadOnlyList<Grpc.Core.ServerServiceDefinition> ImageServices { get; init; } = [];
+
     /// <summary>
     /// Returns the platforms that an image declares, given its name with a digest; empty if they are unknown.
     /// </summary>

@@ -1,20 +1,30 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Build.Transfer;
 using Cluster.Rpc;
 using Google.Protobuf;
 using Grpc.Core;
 
 namespace Cluster.Cli.Build;
 
-/// <summary>One build on this machine, for <c>image build</c> and stacks: sends the files, and follows it.</summary>
+/// <summary>One build, on this machine or through a context, for <c>image build</c> and stacks: sends the files, and follows it.</summary>
 /// <param name="start">The directories of its named contexts are full paths.</param>
 /// <param name="files">The build context.</param>
 internal sealed class BuildCall(BuildStart start, BuildContext files)
 {
     private const int PartBytes = 256 << 10;
 
+    /// <param name="isQuiet">The transfer to a manager shows no progress.</param>
     /// <param name="printAsync">Gets the output of the steps.</param>
     /// <returns>The last message: it has the image's digest, or an error.</returns>
-    public async Task<BuildImageResponse> RunAsync(
+    public Task<BuildImageResponse> RunAsync(
+        CliContext context, DaemonConnection daemon, bool isQuiet, Func<ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
+    {
+        if (!daemon.IsRemote) return RunHereAsync(daemon, printAsync, ct);
+        RemoteBuildCall remote = new(context, daemon, isQuiet);
+        return ManagerFailover.RunAsync(context, daemon, () => remote.RunAsync(start, FilesFor, printAsync, ct), canRepeat: true, ct);
+    }
+
+    private async Task<BuildImageResponse> RunHereAsync(
         DaemonConnection daemon, Func<ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
     {
         using AsyncDuplexStreamingCall<BuildImageRequest, BuildImageResponse> call =
@@ -43,7 +53,9 @@ internal sealed class BuildCall(BuildStart start, BuildContext files)
         }
     }
 
-    private BuildContext FilesFor(BuildFiles wanted) =>
+    private BuildContext FilesFor(BuildFiles wanted) => wanted.Directory.Length == 0 ? files : NamedContextFor(wanted);
+
+    private BuildContext NamedContextFor(BuildFiles wanted) =>
         start.Contexts.Any(context => context.HasDirectory && context.Directory == wanted.Directory)
             ? new BuildContext(wanted.Directory, dockerfile: "")
                 { HasOnlyRules = wanted.Paths is [IgnoreRules.FileName] }

@@ -20,14 +20,23 @@ internal sealed class BuildContext(string directory, string dockerfile)
     /// <summary>Only <c>.dockerignore</c> is sent.</summary>
     public bool HasOnlyRules { get; init; }
 
-    public async Task WriteAsync(Stream archive, CancellationToken ct)
+    public string Root => directory;
+
+    /// <summary>Lists the entries sorted by name, each directory before its content, so that the same files give the same archive.</summary>
+    public IEnumerable<ContextEntry> List()
     {
         string? rules = _ruleFiles.Select(file => Path.Combine(directory, file)).FirstOrDefault(File.Exists);
         IgnoreRules? ignored = rules is null ? null : IgnoreRules.Parse(InputFile.ReadText(rules)).OrFail();
+        IEnumerable<ContextEntry> entries = List(new DirectoryInfo(directory), "", ignored);
+
+        // An archive without entries would be none.
+        return dockerfile.Length == 0 ? entries.Prepend(new ContextEntry("./", Path.Join(directory, "."), IsDirectory: true)) : entries;
+    }
+
+    public async Task WriteAsync(Stream archive, CancellationToken ct)
+    {
         await using TarWriter tar = new(archive, TarEntryFormat.Pax, leaveOpen: true);
-        if (dockerfile.Length == 0) // an archive without entries would be none
-            await tar.WriteEntryAsync(new PaxTarEntry(TarEntryType.Directory, "./"), ct);
-        await AddAsync(tar, new DirectoryInfo(directory), "", ignored, ct);
+        foreach (ContextEntry entry in List()) await AddFileAsync(tar, entry.FullPath, entry.Name, ct);
         foreach ((string name, string text) in Added)
         {
             using MemoryStream content = new(System.Text.Encoding.UTF8.GetBytes(text));
@@ -35,23 +44,42 @@ internal sealed class BuildContext(string directory, string dockerfile)
         }
     }
 
-    /// <summary>Adds files sorted by name, so that the same files give the same archive.</summary>
-    private async Task AddAsync(TarWriter tar, DirectoryInfo folder, string prefix, IgnoreRules? ignored, CancellationToken ct)
+    private IEnumerable<ContextEntry> List(DirectoryInfo folder, string prefix, IgnoreRules? ignored)
     {
         foreach (FileSystemInfo entry in folder.EnumerateFileSystemInfos().OrderBy(static entry => entry.Name, StringComparer.Ordinal))
         {
             string name = prefix + entry.Name;
             if (HasOnlyRules && name != IgnoreRules.FileName) continue;
+            bool isIgnored = ignored?.Ignores(name) == true;
             if (entry is DirectoryInfo { LinkTarget: null } inner)
             {
-                await tar.WriteEntryAsync(entry.FullName, name, ct); // also an ignored one: something in it may be wanted all the same
-                await AddAsync(tar, inner, name + "/", ignored, ct);
+                if (isIgnored && !MayHoldWantedFiles(name + "/", ignored!)) continue;
+                yield return EntryOf(name, entry, isDirectory: true);
+                foreach (ContextEntry below in List(inner, name + "/", ignored)) yield return below;
             }
-            else if (ignored?.Ignores(name) != true || name == dockerfile || _ruleFiles.Contains(name))
+            else if (!isIgnored || name == dockerfile || _ruleFiles.Contains(name))
             {
-                await AddFileAsync(tar, entry.FullName, name, ct);
+                yield return EntryOf(name, entry, isDirectory: false);
             }
         }
+    }
+
+    /// <summary>The daemon's tar reader cannot parse a line break in a name, and would not say which file has one.</summary>
+    private static ContextEntry EntryOf(string name, FileSystemInfo entry, bool isDirectory) => name.Contains('\n')
+        ? throw new CliException($"the name of {entry.FullName} contains a line break: rename it, or list it in .dockerignore")
+        : new ContextEntry(name, entry.FullName, isDirectory);
+
+    /// <summary>Whether an ignored directory must be entered all the same: for the Dockerfile, or for an exception of the rules.</summary>
+    private bool MayHoldWantedFiles(string prefix, IgnoreRules ignored)
+    {
+        if (dockerfile.StartsWith(prefix, StringComparison.Ordinal)) return true;
+        foreach (string exception in ignored.Patterns.Where(static pattern => pattern.StartsWith('!')))
+        {
+            string literal = exception[1..].Split('*', '?', '[', '\\')[0];
+            if (literal.StartsWith(prefix, StringComparison.Ordinal) || prefix.StartsWith(literal, StringComparison.Ordinal)) return true;
+        }
+
+        return false;
     }
 
     private static async Task AddFileAsync(TarWriter tar, string path, string name, CancellationToken ct)

@@ -15,7 +15,7 @@ internal sealed class ImageBuildCommand : CliCommand
     private readonly Option<bool> _isNew, _isPulled, _quiet;
 
     public ImageBuildCommand(CliContext context)
-        : base(context, "build", "Build an image from a Dockerfile on this machine: cluster image build -t shop/web:1 .")
+        : base(context, "build", "Build an image from a Dockerfile, on this machine or through a context: cluster image build -t shop/web:1 .")
     {
         _directory = One("DIRECTORY", "Build context: the directory with the Dockerfile and the files to copy, except those in .dockerignore");
         _tags = Texts("--tag", "Name of the image; without one, the image has only an id", "-t");
@@ -27,7 +27,7 @@ internal sealed class ImageBuildCommand : CliCommand
         _isPulled = Switch("--pull", "Always pull the newest base images");
         _quiet = Switch("--quiet", "Print only the image id", "-q");
         _secrets = Texts("--secret", "Secret for RUN --mount=type=secret: id=NAME,src=FILE or id=NAME,env=VARIABLE");
-        _platform = Text("--platform", "Fail unless this is the machine's platform, such as linux/amd64");
+        _platform = Text("--platform", "Fail unless this is the platform of the machine that builds, such as linux/amd64");
         _network = Text("--network", "Network of the RUN steps: default, host or none");
         _contexts = Texts("--build-context", "Additional build context for FROM and --from: NAME=DIRECTORY or NAME=docker-image://IMAGE");
         _hosts = Texts("--add-host", "Add an entry to /etc/hosts of the RUN steps, name:address");
@@ -63,7 +63,7 @@ internal sealed class ImageBuildCommand : CliCommand
         bool isQuiet = flags.GetValue(_quiet);
         await using Stream output = Context.OpenOutput();
         BuildImageResponse end = await new BuildCall(start, new BuildContext(directory, start.Dockerfile))
-            .RunAsync(daemon, bytes => isQuiet ? Task.CompletedTask : output.WriteAsync(bytes, ct).AsTask(), ct);
+            .RunAsync(Context, daemon, isQuiet, bytes => isQuiet ? Task.CompletedTask : output.WriteAsync(bytes, ct).AsTask(), ct);
         if (end.Error.Length == 0) await Output.WriteLineAsync(isQuiet ? end.Digest : $"Built {end.Digest}");
         else await Context.Error.WriteLineAsync($"cluster: {end.Error}");
         ExitCode = end.ExitCode;

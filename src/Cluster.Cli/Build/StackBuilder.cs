@@ -8,13 +8,16 @@ using Grpc.Core;
 namespace Cluster.Cli.Build;
 
 /// <summary>
-/// Builds the images of a stack on this manager. Other nodes get them from here, as they get any image that was built
-/// or loaded. The output of the steps goes to stderr.
+/// Builds the images of a stack on this manager, or on one of a context. Other nodes get them from there,
+/// as they get any image that was built or loaded. The output of the steps goes to stderr.
 /// </summary>
 internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, bool isQuiet)
 {
     /// <summary>The name in the archive of a Dockerfile that is inline or outside of the context.</summary>
     private const string AddedDockerfile = ".compose.Dockerfile";
+
+    /// <summary>The manager of a context that has the images built so far.</summary>
+    private string? _manager;
 
     /// <summary>
     /// Decides which images are built. Without <c>--build</c>, a named image is left to its registry, a service that
@@ -53,9 +56,6 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
             await context.Error.WriteLineAsync($"warning: image {build.Image} is used as it is: add --build to build it");
         }
 
-        if (builds.Count > 0 && daemon.IsRemote)
-            throw new CliException($"image {builds[0].Image} must be built, which a context cannot do: "
-                + "run this command on a manager, or push the image to a registry and name it under image");
         builds.ForEach(Check);
         return (builds, kept);
     }
@@ -102,8 +102,11 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
         Decoder decoder = Encoding.UTF8.GetDecoder(); // a character may be split between two messages
         try
         {
-            BuildImageResponse end = await new BuildCall(start, files).RunAsync(daemon, PrintAsync, ct);
-            return end.Error.Length == 0 ? end.Digest : throw Failed(build, end.Error);
+            BuildImageResponse end = await new BuildCall(start, files).RunAsync(context, daemon, isQuiet, PrintAsync, ct);
+            if (end.Error.Length > 0) throw Failed(build, end.Error);
+            _manager ??= daemon.Manager;
+            return _manager == daemon.Manager ? end.Digest : throw new CliException(
+                $"manager {_manager} was lost with the images that it had built, so nothing was deployed: run the command again");
         }
         catch (RpcException e) when (!ct.IsCancellationRequested)
         {

@@ -109,7 +109,7 @@ internal static class CompletionValues
         (await daemon.ListSecretsAsync(SecretKind.Config, ct)).Select(static file => file.Name);
 
     private static async Task<IEnumerable<string>> ImagesAsync(DaemonConnection daemon, CancellationToken ct) =>
-        (await daemon.Images.ListImagesAsync(new ListImagesRequest(), cancellationToken: ct)).Images.Select(static image => image.Reference);
+        (await daemon.HostImages.ListImagesAsync(new(), cancellationToken: ct)).Images.Select(static image => image.Reference);
 
     private static async Task<IEnumerable<string>> NetworksAsync(DaemonConnection daemon, CancellationToken ct) =>
         (await daemon.ListAllNetworksAsync(TextWriter.Null, ct)).Select(static network => network.Spec.Name);

@@ -37,7 +37,13 @@ internal static class ConnectionChoice
         if (name == ContextStore.Default && hosts is not null)
             throw new CliException("--host needs an identity: give --identity FILE too ('cluster cert issue' creates one), or a context");
         if (name == ContextStore.Default) return new DaemonConnection(context, socket ?? CliContext.DefaultSocket);
-        return new DaemonConnection(context, name, () => At(contexts.Load(name), hosts));
+        if (hosts is not null) return new DaemonConnection(context, name, () => At(contexts.Load(name), hosts));
+
+        // Builds stay on one manager while it is up, because it has their files and steps.
+        return new DaemonConnection(context, name, () => StartingWith(contexts.Load(name), contexts.BuildManagerOf(name)))
+        {
+            StoreManager = manager => contexts.SetBuildManager(name, manager),
+        };
     }
 
     /// <summary>Returns the connection flags that were given, for a command that runs other commands.</summary>
@@ -56,6 +62,9 @@ internal static class ConnectionChoice
 
     private static IdentityBundle At(IdentityBundle identity, IReadOnlyList<string>? hosts) =>
         hosts is null ? identity : identity with { Managers = hosts };
+
+    private static IdentityBundle StartingWith(IdentityBundle identity, string? first) =>
+        At(identity, [.. identity.Managers.OrderBy(manager => RpcAddress.Parse(manager).ToString() != first)]);
 
     public static IReadOnlyList<string> ParseHosts(string text)
     {

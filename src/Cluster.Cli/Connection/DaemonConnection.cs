@@ -11,12 +11,17 @@ namespace Cluster.Cli.Connection;
 /// <summary>A connection to the services of the local daemon or a remote manager.</summary>
 internal sealed class DaemonConnection : ClusterConnection
 {
+    /// <summary>A build step can be silent for minutes, so only pings notice a connection that was cut meanwhile.</summary>
+    private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(15), PingTimeout = TimeSpan.FromSeconds(45);
+
     private readonly CliContext _context;
+    private readonly Func<IdentityBundle>? _identity;
     private readonly string? _socket;
     private readonly string _contextName;
     private readonly Func<RpcChannel> _open;
     private Lazy<RpcChannel> _channel;
     private volatile string? _distrust;
+    private string? _avoided;
 
     /// <summary>Selects the daemon on this machine.</summary>
     public DaemonConnection(CliContext context, string socket)
@@ -28,6 +33,7 @@ internal sealed class DaemonConnection : ClusterConnection
     public DaemonConnection(CliContext context, string name, Func<IdentityBundle> identity)
         : this(context, name, socket: null, daemon => daemon.Connect(context, identity()))
     {
+        _identity = identity;
     }
 
     private DaemonConnection(CliContext context, string name, string? socket, Func<DaemonConnection, RpcChannel> open)
@@ -44,6 +50,20 @@ internal sealed class DaemonConnection : ClusterConnection
     /// The user whose permissions apply, set once a remote call was made. Null means root on this machine.
     /// </summary>
     public UserIdentity? Person { get; private set; }
+
+    /// <summary>The manager's address, set once a remote call was made.</summary>
+    public string Manager { get; private set; } = "";
+
+    /// <summary>Stores the manager that the context tries first from now on. Null if there is no stored context.</summary>
+    public Action<string>? StoreManager { get; init; }
+
+    /// <summary>The images of this machine or of the connected manager, for the methods that managers serve too.</summary>
+    public Api.V1.Images.ImagesClient HostImages => new(_channel.Value);
+
+    /// <inheritdoc cref="HostImages"/>
+    public Builds.BuildsClient HostBuilds => new(_channel.Value);
+
+    public ImageArchives.ImageArchivesClient Archives => new(_channel.Value);
 
     public LocalNode.LocalNodeClient Node => IsRemote ? throw OnlyHere() : new LocalNode.LocalNodeClient(_channel.Value);
 
@@ -88,10 +108,25 @@ internal sealed class DaemonConnection : ClusterConnection
     /// <summary>
     /// Reconnects to the first manager of the context that accepts a connection now. No other call may be in progress.
     /// </summary>
-    public void ChooseAgain()
+    /// <param name="avoided">The address of a manager to try last.</param>
+    public void ChooseAgain(string? avoided = null)
     {
         Close();
+        _avoided = avoided;
         _channel = new Lazy<RpcChannel>(_open);
+    }
+
+    public void RememberManager() => StoreManager?.Invoke(Manager);
+
+    /// <summary>Whether an Unavailable call has lost its connection or its server, as opposed to having failed there.</summary>
+    public bool IsLost(RpcException e) =>
+        _distrust is null && (e.Status.DebugException is not null || e.Status.Detail.StartsWith("The server is stopping", StringComparison.Ordinal));
+
+    /// <summary>Returns a new connection for each manager of the context, and none for the local daemon.</summary>
+    public IReadOnlyList<DaemonConnection> OpenEachManager()
+    {
+        if (_identity?.Invoke() is not { } identity) return [];
+        return [.. identity.Managers.Select(manager => new DaemonConnection(_context, _contextName, () => identity with { Managers = [manager] }))];
     }
 
     protected override void Close()
@@ -116,7 +151,17 @@ internal sealed class DaemonConnection : ClusterConnection
                 $"the identity of {_contextName} is damaged ({e.Message}): use another copy of the file, or a new one from 'cluster cert issue'");
         }
 
-        return new RpcChannel(new RpcChannelOptions { Address = ManagerProbe.FirstReachable(identity.Managers), Tls = tls });
+        RpcAddress address =
+            ManagerProbe.FirstReachable([.. identity.Managers.OrderBy(manager => RpcAddress.Parse(manager).ToString() == _avoided)]);
+        Manager = address.ToString();
+        return new RpcChannel(new RpcChannelOptions
+        {
+            Address = address,
+            Tls = tls,
+            KeepAlivePingDelay = PingDelay,
+            KeepAlivePingTimeout = PingTimeout,
+            PingsOnlyDuringCalls = true,
+        });
     }
 
     private string? WhyNobodyListens()

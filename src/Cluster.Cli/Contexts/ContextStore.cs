@@ -10,7 +10,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
     /// <summary>Selects the daemon on this machine.</summary>
     public const string Default = "default";
 
-    private const string Extension = ".pem";
+    private const string Extension = ".pem", BuildManagerExtension = ".manager";
 
     private string Root => Path.Combine(
         environment("XDG_CONFIG_HOME") is { Length: > 0 } config
@@ -29,6 +29,31 @@ internal sealed class ContextStore(Func<string, string?> environment)
             : [];
 
     public IdentityBundle Load(string name) => IdentityBundle.Read(Existing(name));
+
+    /// <summary>Returns the address of the manager that last built or loaded an image for the context, if it is known.</summary>
+    public string? BuildManagerOf(string name)
+    {
+        try
+        {
+            return File.Exists(BuildManagerPathOf(name)) ? File.ReadAllText(BuildManagerPathOf(name)).Trim() : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public void SetBuildManager(string name, string manager)
+    {
+        try
+        {
+            if (BuildManagerOf(name) != manager) File.WriteAllText(BuildManagerPathOf(name), manager + "\n");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The configuration is read-only, so each build starts with the context's first manager.
+        }
+    }
 
     public async Task CreateAsync(string name, IdentityBundle bundle)
     {
@@ -56,7 +81,10 @@ internal sealed class ContextStore(Func<string, string?> environment)
         string path = Existing(name);
         if (Current == name) Use(Default);
         File.Delete(path);
+        File.Delete(BuildManagerPathOf(name));
     }
+
+    private string BuildManagerPathOf(string name) => Path.ChangeExtension(PathOf(name), BuildManagerExtension);
 
     private string Existing(string name)
     {

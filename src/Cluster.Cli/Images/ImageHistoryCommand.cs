@@ -20,7 +20,7 @@ internal sealed class ImageHistoryCommand : CliCommand
     private readonly Argument<string> _image;
 
     public ImageHistoryCommand(CliContext context)
-        : base(context, "history", "Show the build steps of an image on this machine, newest first")
+        : base(context, "history", "Show the build steps of an image, newest first")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE'");
         _noTrunc = Switch("--no-trunc", "Do not truncate ids and steps");
@@ -33,7 +33,9 @@ internal sealed class ImageHistoryCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         DescribeImageRequest request = new() { Reference = flags.GetRequiredValue(_image) };
-        DescribeImageResponse image = await daemon.CallAsync(() => daemon.Builds.DescribeImageAsync(request, daemon.Soon(ct)));
+        using ImageHosts hosts = await ImageHosts.OpenAsync(Context, daemon, ct);
+        DaemonConnection host = hosts.HostOf(request.Reference);
+        DescribeImageResponse image = await host.CallAsync(() => host.HostBuilds.DescribeImageAsync(request, host.Soon(ct)));
         bool noTrunc = flags.GetValue(_noTrunc);
         await Format.WriteAsync(
             Output, flags.GetValue(_format), flags.GetValue(_quiet), ImageHistory.Of(image, []).Select(step => Row(step!.AsObject(), noTrunc)));

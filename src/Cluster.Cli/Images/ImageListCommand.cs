@@ -22,7 +22,7 @@ internal sealed class ImageListCommand : CliCommand
     private readonly Option<string[]> _filter;
 
     public ImageListCommand(CliContext context)
-        : base(context, "ls", "List the images on this machine", "list")
+        : base(context, "ls", "List the images on this machine, or on the managers of a context", "list")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE'");
         _quiet = Switch("--quiet", "Print only ids", "-q");
@@ -39,9 +39,10 @@ internal sealed class ImageListCommand : CliCommand
     {
         ListImagesRequest request =
             new() { Filter = ImageFilterFlag.Read(flags.GetValue(_filter), Context.Time, "reference", "dangling", "before", "since") };
-        ListImagesResponse response = await daemon.CallAsync(() => daemon.Images.ListImagesAsync(request, daemon.Soon(ct)));
+        using ImageHosts hosts = await ImageHosts.OpenAsync(Context, daemon, ct);
+        IEnumerable<Image> images = await hosts.ListAsync(request, ct);
         bool noTrunc = flags.GetValue(_noTrunc);
-        IEnumerable<JsonObject> rows = response.Images.OrderBy(image => image.Reference, StringComparer.Ordinal).Select(image => Row(image, noTrunc));
+        IEnumerable<JsonObject> rows = images.OrderBy(image => image.Reference, StringComparer.Ordinal).Select(image => Row(image, noTrunc));
         bool isQuiet = flags.GetValue(_quiet);
         string? format = flags.GetValue(_format) ?? (flags.GetValue(_digests) && !isQuiet ? WithDigests : null);
         await Format.WriteAsync(Output, format, isQuiet, rows);

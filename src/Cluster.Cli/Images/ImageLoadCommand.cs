@@ -1,9 +1,10 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Build.Transfer;
 using Grpc.Core;
 
 namespace Cluster.Cli.Images;
 
-/// <summary><c>image load</c>: imports an archive into this machine's images.</summary>
+/// <summary><c>image load</c>: imports an archive into the images of this machine, or of a manager of a context.</summary>
 internal sealed class ImageLoadCommand : CliCommand
 {
     private const int PartBytes = 1 << 20;
@@ -13,7 +14,8 @@ internal sealed class ImageLoadCommand : CliCommand
 
     public ImageLoadCommand(CliContext context)
         : base(context, "load",
-            "Load an archive (from 'docker save', or an OCI layout) on this machine; other nodes can fetch it only if this is a manager")
+            "Load an archive (from 'docker save', or an OCI layout) on this machine or through a context; "
+                + "other nodes can fetch it only from a manager")
     {
         _input = Text("--input", "Archive to read (default: standard input)", "-i");
         _quiet = Switch("--quiet", "Print only image references", "-q");
@@ -23,10 +25,29 @@ internal sealed class ImageLoadCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         await using Stream archive = Open(flags.GetValue(_input));
+        bool isQuiet = flags.GetValue(_quiet);
+        IEnumerable<string> references = daemon.IsRemote
+            ? await ManagerFailover.RunAsync(Context, daemon, () => LoadOnManagerAsync(daemon, archive, isQuiet, ct), archive.CanSeek, ct)
+            : await LoadHereAsync(daemon, archive, ct);
+        foreach (string reference in references) await Output.WriteLineAsync(isQuiet ? reference : ImageText.Loaded(reference));
+    }
+
+    private static async Task<IEnumerable<string>> LoadHereAsync(DaemonConnection daemon, Stream archive, CancellationToken ct)
+    {
         using AsyncClientStreamingCall<LoadImageRequest, LoadImageResponse> call = daemon.Images.LoadImage(cancellationToken: ct);
-        LoadImageResponse response = await Upload.SendAsync(daemon, call, archive, PartBytes, part => new LoadImageRequest { Data = part }, ct);
-        foreach (string reference in response.References)
-            await Output.WriteLineAsync(flags.GetValue(_quiet) ? reference : ImageText.Loaded(reference));
+        return (await Upload.SendAsync(daemon, call, archive, PartBytes, part => new LoadImageRequest { Data = part }, ct)).References;
+    }
+
+    /// <summary>Sends only the parts that no earlier archive has brought to the manager.</summary>
+    private async Task<IEnumerable<string>> LoadOnManagerAsync(DaemonConnection daemon, Stream archive, bool isQuiet, CancellationToken ct)
+    {
+        if (archive.CanSeek) archive.Position = 0; // this may be a second attempt
+        using TurnTakingCall<TransferRequest, LoadArchiveResponse> call = new(daemon.Archives.LoadArchive(cancellationToken: ct));
+        using TransferProgress progress = new(Context, daemon.Manager, isQuiet);
+        TransferSender sender = new(call.SendAsync, async token => (await call.ReadAsync(token)).Needs, progress);
+        await sender.SendAsync(Chunker.Split(archive).Select(ContentPart.OfChunk), ct);
+        progress.EndArchive();
+        return (await call.ReadAsync(ct)).References;
     }
 
     private Stream Open(string? path)

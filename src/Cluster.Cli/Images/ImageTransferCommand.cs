@@ -35,14 +35,16 @@ internal sealed class ImageTransferCommand : CliCommand
         context, isPush: false, "pull", "Pull or update an image from its registry or another node; nodes do this automatically for services");
 
     public static ImageTransferCommand Push(CliContext context) => new(
-        context, isPush: true, "push", "Push an image from this machine to its registry; name it for that registry with 'cluster image tag'");
+        context, isPush: true, "push", "Push an image to its registry; name it for that registry with 'cluster image tag'");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         PullImageRequest request = new() { Reference = flags.GetRequiredValue(_image) };
+        using ImageHosts? hosts = _isPush ? await ImageHosts.OpenAsync(Context, daemon, ct) : null;
+        DaemonConnection host = hosts?.HostOf(request.Reference) ?? daemon;
         using AsyncServerStreamingCall<PullImageResponse> call =
-            _isPush ? daemon.Images.PushImage(request, cancellationToken: ct) : daemon.Images.PullImage(request, cancellationToken: ct);
-        Image image = await FollowAsync(Context, daemon, call, flags.GetValue(_quiet), ct);
+            _isPush ? host.HostImages.PushImage(request, cancellationToken: ct) : host.Images.PullImage(request, cancellationToken: ct);
+        Image image = await FollowAsync(Context, host, call, flags.GetValue(_quiet), ct);
         if (!flags.GetValue(_quiet)) await Output.WriteLineAsync($"Digest: {image.Digest}");
         await Output.WriteLineAsync(image.Reference);
     }

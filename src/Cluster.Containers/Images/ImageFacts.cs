@@ -17,6 +17,7 @@ internal sealed class ImageFacts(ImageCache cache, BlobStore blobs)
         DateTimeOffset cameAt = image.CreatedAt?.ToDateTimeOffset() ?? DateTimeOffset.UnixEpoch;
         return new ImageInfo(ImageNames.Familiar(image.Name), image.Target.Digest, size, cameAt, ImageInstaller.OriginOf(image))
         {
+            NamedAt = ImageInstaller.NamedAtOf(image) ?? cameAt,
             MadeAt = layers?.MadeAt ?? cameAt,
         };
     }

@@ -16,6 +16,9 @@ internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, I
 
     private const string RefPrefix = "containerd.io/gc.ref.";
 
+    /// <summary>In ticks. containerd's own time of a record also changes with its labels.</summary>
+    private const string NamedAtLabel = "cluster.named-at";
+
     public async Task UnpackAsync(string name, DescriptorDocument target, string lease, CancellationToken ct)
     {
         (ImageLayers image, IReadOnlyList<string> path) = await ReadCompleteAsync(name, target, ct);
@@ -36,11 +39,16 @@ internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, I
     public static ImageOrigin OriginOf(Image image) =>
         System.Enum.TryParse(image.Labels.GetValueOrDefault(OriginLabel), out ImageOrigin origin) ? origin : ImageOrigin.Archive;
 
+    /// <summary>Returns null for a record of an earlier release, or of another program.</summary>
+    public static DateTimeOffset? NamedAtOf(Image image) =>
+        long.TryParse(image.Labels.GetValueOrDefault(NamedAtLabel), out long ticks) ? new DateTimeOffset(ticks, TimeSpan.Zero) : null;
+
     /// <summary>Points the name at this image, replacing any earlier target.</summary>
     public async Task NameAsync(string name, DescriptorDocument target, ImageOrigin origin, CancellationToken ct)
     {
         OciDescriptor descriptor = new() { MediaType = target.MediaType ?? ManifestWriter.MediaType, Digest = target.Digest!, Size = target.Size };
         Image image = new() { Name = name, Target = descriptor };
+        image.Labels[NamedAtLabel] = $"{TimeProvider.System.GetUtcNow().UtcTicks}";
         image.Labels[OriginLabel] = origin.ToString();
         try
         {

@@ -31,6 +31,9 @@ internal sealed class DaemonRoles(
     /// <summary>Null unless the role is running. Thread-safe.</summary>
     public RunningAgent? Agent => _agent is { Completion.IsCompleted: false } agent ? agent : null;
 
+    /// <summary>The services that a manager also serves on its port. Set before any role starts.</summary>
+    public IReadOnlyList<Grpc.Core.ServerServiceDefinition> ImageServices { get; set; } = [];
+
     public async Task<Result<BootstrapState>> BootstrapAsync(BootstrapRequest request, CancellationToken ct)
     {
         Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
@@ -72,6 +75,8 @@ internal sealed class DaemonRoles(
             settings with
             {
                 FindImageAsync = FindImageAsync,
+                FindOwnImageAsync = (name, token) => Cluster.Agent.Images.ImageServices.FindOwnAsync(engine.Images, name, token),
+                ImageServices = ImageServices,
                 FindPlatformsAsync = FindPlatformsAsync,
                 CheckRegistryAsync = CheckRegistryAsync,
                 UseLogins = RequestLogins.Use,
@@ -94,6 +99,9 @@ internal sealed class DaemonRoles(
         network.Proxy?.UseSecrets([]);
         return TaskCleanup.RemoveAsync(engine, containers, timeProvider, ct);
     }
+
+    public Task<Api.V1.ResolvedImage?> FindNewestImageAsync(Model.Parsing.ImageReference image, CancellationToken ct) =>
+        Manager?.FindNewestImageAsync(image, ct) ?? Task.FromResult<Api.V1.ResolvedImage?>(null);
 
     /// <summary>Skipped on a manager, which has all secrets and configs in memory anyway.</summary>
     private void ForgetSecrets()

@@ -28,6 +28,9 @@ internal sealed class RunningManager(ManagerRole role) : IManagerRole
 
     public Task<Result<ImmutableArray<ImmutableArray<byte>>>> CertifyItselfAsync(CancellationToken ct) => role.CertifyItselfAsync(ct);
 
+    public Task<Api.V1.ResolvedImage?> FindNewestImageAsync(Model.Parsing.ImageReference image, CancellationToken ct) =>
+        role.FindNewestImageAsync(image, ct);
+
     public IReadOnlyList<ScrapedNode> ListNodes() => role.ListNodes();
 
     public Task<(int Status, string Text)> RespondToWebhookAsync(Microsoft.AspNetCore.Http.HttpRequest request, CancellationToken ct) =>

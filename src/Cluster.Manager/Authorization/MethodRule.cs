@@ -22,9 +22,12 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
             Watch.Descriptor,
             CsiVolumes.Descriptor,
             GitStacks.Descriptor,
+            Builds.Descriptor, V1.Images.Descriptor, ImageArchives.Descriptor,
         }
         from method in service.Methods
-        select KeyValuePair.Create($"/{service.FullName}/{method.Name}", Read(method.GetOptions())))
+        let rule = Read(method.GetOptions())
+        where rule.Access != Access.Local
+        select KeyValuePair.Create($"/{service.FullName}/{method.Name}", rule))
     {
         [PeerStreams.Method] = new(Access.Peer),
 

@@ -19,8 +19,10 @@ namespace Cluster.Manager.Images;
 /// <param name="find">Returns the name with the digest that nodes or its registry have for it, or an error.</param>
 /// <param name="platforms">Determines the image's platforms.</param>
 /// <param name="timeProvider">Measures the registry timeout.</param>
+/// <param name="newest">Chooses among the managers that have built or loaded an image under one name.</param>
 internal sealed class ImageResolver(
-    Func<string, CancellationToken, Task<Result<string>>> find, ImagePlatformFinder platforms, TimeProvider timeProvider)
+    Func<string, CancellationToken, Task<Result<string>>> find, ImagePlatformFinder platforms, TimeProvider timeProvider,
+    NewestImageFinder? newest = null)
 {
     /// <summary>Shorter than the callers' timeout.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -42,6 +44,7 @@ internal sealed class ImageResolver(
         string? known = view.Services.SelectMany(service => service.Spec.Container.Images())
             .FirstOrDefault(other => other.StartsWith(image.Familiar + "@", StringComparison.Ordinal));
         if (preferKnown && known is not null) return new ResolvedImage { Reference = known };
+        if (newest is not null && await newest.FindAsync(view.Managers, image, ct) is { } built) return built;
         Result<string> answer = await FindAsync(image.Familiar, ct);
         if (answer.Error is not { } error) return new ResolvedImage { Reference = answer.Value };
         return known is not null

@@ -10,6 +10,9 @@ public sealed class InMemoryImageStore(params string[] references) : IImageStore
 
     public event Action? Changed;
 
+    /// <summary>Takes archives and returns their names. By default they are refused.</summary>
+    public Func<Stream, Task<IReadOnlyList<string>>> Loader { get; set; } = static _ => throw NotHere();
+
     public static string DigestOf(string reference) =>
         "sha256:" + Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(reference)));
 
@@ -40,7 +43,7 @@ public sealed class InMemoryImageStore(params string[] references) : IImageStore
 
     public Task<string> ResolveAsync(string reference, CancellationToken ct) => Task.FromResult($"{reference}@{DigestOf(reference)}");
 
-    public Task<IReadOnlyList<string>> LoadAsync(Stream archive, CancellationToken ct) => throw NotHere();
+    public Task<IReadOnlyList<string>> LoadAsync(Stream archive, CancellationToken ct) => Loader(archive);
 
     public Task SaveAsync(IReadOnlyList<string> references, Stream archive, CancellationToken ct) => throw NotHere();
 

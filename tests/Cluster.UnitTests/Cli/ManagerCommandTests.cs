@@ -95,7 +95,8 @@ public sealed class ManagerCommandTests : IAsyncLifetime
         Assert.Equal("edge\n", await ContextAsync("use", "edge"));
         Assert.Equal("default false\nedge true\nlab false\n", await ContextAsync("ls", "--format", "{{.Name}} {{.Current}}"));
         Assert.Contains("192.0.2.7:2377,[2001:db8::1]:99", await ContextAsync("ls"), StringComparison.Ordinal);
-        Assert.Contains("works only on the local machine", (await CliResult.OfAsync(Environment, "image", "ls")).Error, StringComparison.Ordinal);
+        CliResult pruned = await CliResult.OfAsync(Environment, "image", "prune", "--force");
+        Assert.Contains("works only on the local machine", pruned.Error, StringComparison.Ordinal);
         Assert.Equal("edge\n", await ContextAsync("rm", "edge"));
         Assert.Equal("default\nlab\n", await ContextAsync("ls", "-q"));
         Assert.Contains("no such context: edge", await ContextAsync("use", "edge"), StringComparison.Ordinal);

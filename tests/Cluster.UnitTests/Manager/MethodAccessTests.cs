@@ -24,9 +24,7 @@ public sealed partial class MethodAccessTests
     private static readonly string[] OnTheMachine =
     [
         "LocalVolumeData/RunOnVolume",
-        "Builds/BuildImage", "Builds/CommitContainer", "Builds/DescribeImage", "Builds/PruneSteps",
-        "Images/ListImages", "Images/LoadImage", "Images/PruneImages", "Images/PullImage", "Images/PushImage", "Images/RemoveImage",
-        "Images/SaveImages", "Images/TagImage",
+        "Builds/CommitContainer", "Builds/PruneSteps", "Images/LoadImage", "Images/PruneImages", "Images/PullImage",
         "LocalContainers/AttachContainer", "LocalContainers/CompareContainerFiles", "LocalContainers/CreateCommand",
         "LocalContainers/CreateContainer",
         "LocalContainers/GetCommand", "LocalContainers/KillContainer", "LocalContainers/ListContainers", "LocalContainers/PauseContainer",
@@ -55,7 +53,7 @@ public sealed partial class MethodAccessTests
         "Control/ListNodes", "Control/ListRegistries", "Control/ListManagedVolumes",
         "Control/ListRevisions", "Control/ListServices", "Control/ListStacks", "Control/ListTasks", "Control/ListVolumeClaims",
         "Logs/SubscribeLogs", "Managers/DescribeManager", "Usage/ReadUsage", "VolumeData/ListNodeVolumes",
-        "RouteControl/ListRoutes", "Usage/ExplainScaling",
+        "RouteControl/ListRoutes", "Usage/ExplainScaling", "Images/ListImages",
         "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
@@ -70,6 +68,8 @@ public sealed partial class MethodAccessTests
         "Control/RollbackService", "Control/RollbackStack", "Control/SetRegistry", "Control/UpdateFile", "Control/UpdateNode",
         "Control/UpdateService", "Exec/Run", "Control/CreateConfig", "Control/CreateSecret", "Control/RemoveConfig",
         "Control/RemoveSecret", "Control/UpdateConfig", "Control/UpdateSecret",
+        "Builds/BuildImage", "Builds/DescribeImage", "ImageArchives/LoadArchive", "Images/PushImage", "Images/RemoveImage",
+        "Images/SaveImages", "Images/TagImage",
         "Control/AdoptVolume", "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
         "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
         "CsiVolumes/UpdateCsiVolume", "Control/NoteVolumeRestore", "Control/RestartVolumeTasks",
@@ -107,7 +107,8 @@ public sealed partial class MethodAccessTests
     [MemberData(nameof(Everybody))]
     public async Task Opens_to_each_what_is_theirs_and_nothing_else(string who, StatusCode refused, string[] allowed)
     {
-        await using RunningManager manager = await RunningManager.StartAsync();
+        await using Build.FakeBuildHost host = new();
+        await using RunningManager manager = await RunningManager.StartAsync(imageServices: host.Services);
         await using RunningManager other = await RunningManager.StartAsync();
         await using RpcChannel channel = await ConnectAsync(manager, other, who);
         int nodes = (await manager.NodesAsync()).Count;

@@ -70,8 +70,10 @@ internal sealed class RunningManager : IAsyncDisposable
     /// <param name="loggers">Null: nothing is logged.</param>
     /// <param name="sequencer">Null: as a manager has it.</param>
     /// <param name="lockChanged">Is called on the event loop.</param>
+    /// <param name="imageServices">Null: it serves no images and builds, like the first releases.</param>
     public static async Task<RunningManager> StartAsync(
-        TimeProvider? time = null, ILoggerFactory? loggers = null, SequencerOptions? sequencer = null, Action<ClusterLock>? lockChanged = null)
+        TimeProvider? time = null, ILoggerFactory? loggers = null, SequencerOptions? sequencer = null, Action<ClusterLock>? lockChanged = null,
+        IReadOnlyList<ServerServiceDefinition>? imageServices = null)
     {
         time ??= TimeProvider.System;
         string directory = Directory.CreateTempSubdirectory("cluster-manager-").FullName;
@@ -97,6 +99,7 @@ internal sealed class RunningManager : IAsyncDisposable
             Bootstrap = new BootstrapState(cluster, node),
             TimeProvider = time,
             Loggers = loggers ?? NullLoggerFactory.Instance,
+            ImageServices = imageServices ?? [],
             LockChanged = lockChanged ?? (static _ => { }),
         };
         RunningManager manager = new(directory, key, shown, options, cluster, node) { Limits = sequencer ?? new() };
@@ -109,7 +112,8 @@ internal sealed class RunningManager : IAsyncDisposable
     /// </summary>
     /// <param name="time">Its clock; null: as this one's.</param>
     /// <param name="wasStopped">It was stopped before it heard anything, and starts again: this returns before it counts.</param>
-    public async Task<RunningManager> AddAsync(TimeProvider? time = null, bool wasStopped = false)
+    public async Task<RunningManager> AddAsync(
+        TimeProvider? time = null, bool wasStopped = false, IReadOnlyList<ServerServiceDefinition>? imageServices = null)
     {
         string directory = Directory.CreateTempSubdirectory("cluster-manager-").FullName;
         ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -141,6 +145,7 @@ internal sealed class RunningManager : IAsyncDisposable
             LogDirectory = Path.Combine(directory, "raft"),
             Bootstrap = null,
             JoinThrough = [_options.AdvertiseAddress],
+            ImageServices = imageServices ?? [],
         };
         RunningManager manager = new(directory, key, shown, options, Cluster, node) { Limits = Limits };
         if (wasStopped)

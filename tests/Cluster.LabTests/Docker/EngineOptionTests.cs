@@ -40,11 +40,12 @@ public sealed class EngineOptionTests(SmallLabFixture fixture, ITestOutputHelper
             inside() { docker run --rm --entrypoint sh "$@"; }
             test "$(inside --uts host {{Base}} -c 'readlink /proc/self/ns/uts')" = "$(readlink /proc/self/ns/uts)"
             inside --cgroupns private {{Base}} -c 'cut -d: -f3 /proc/self/cgroup | sort -u'
-            open='mknod /dev/tun c 10 200 && (: </dev/tun) 2>/dev/null && echo opened || echo denied'
+            # No driver has this number, so the error tells whether the cgroup let the call through.
+            open='mknod /dev/none c 60 7 && cat /dev/none 2>&1 | sed "s/.*: //"'
             inside {{Base}} -c "$open"
-            inside --device-cgroup-rule 'c 10:* r' {{Base}} -c "$open"
+            inside --device-cgroup-rule 'c 60:* r' {{Base}} -c "$open"
             """,
-            ["/", "denied", "opened"]
+            ["/", "Operation not permitted", "No such device or address"]
         );
 
     [Fact]

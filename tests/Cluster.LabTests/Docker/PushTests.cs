@@ -25,13 +25,13 @@ public sealed class PushTests(SmallLabFixture fixture, ITestOutputHelper output)
             await OkAsync("tag", "lab/nginx:1", copy);
             await OkAsync("push", copy);
             await OkAsync("rmi", copy);
-            await OkAsync("pull", copy);
+            Assert.Contains($"Status: Downloaded newer image for {copy}", (await OkAsync("pull", copy)).Lines);
             Assert.Equal(copy, (await OkAsync("images", "--format", "{{.Repository}}:{{.Tag}}", copy)).Output);
 
             // What the cluster knows now is whom to trust; the login is the client's alone.
             (await lab.ClusterAsync(["registry", "logout", PrivateRegistry.Address], ct)).OrThrow();
             (await lab.ClusterAsync(["registry", "login", "--no-check", "--ca-cert", registry.Certificate, PrivateRegistry.Address], ct)).OrThrow();
-            await OkAsync("pull", copy);
+            Assert.Contains($"Status: Image is up to date for {copy}", (await OkAsync("pull", copy)).Lines);
             await OkAsync("logout", PrivateRegistry.Address);
             Assert.NotEqual(0, (await DockerAsync("pull", copy)).ExitCode);
         }

@@ -1,3 +1,4 @@
+using Cluster.Agent.Images;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Copies;
 using Cluster.Containers.Files;
@@ -33,6 +34,7 @@ public sealed class ContainerEngine : IDisposable
     private readonly RegistryClient _registry;
     private readonly LayerUnpacker _unpacker;
     private readonly ImagePuller _puller;
+    private readonly ImageRecords _records;
     private readonly ImageStore _images;
     private readonly VolumeStore _volumes;
     private readonly MountMaker _mounts;
@@ -64,10 +66,13 @@ public sealed class ContainerEngine : IDisposable
         _unpacker = new LayerUnpacker(_client);
         _registry = new RegistryClient(FindRegistryAsync, timeProvider);
         ImageLeases leases = new(_client, blobs, timeProvider, loggers.CreateLogger<ImageLeases>());
-        ImageInstaller installer = new(_client, blobs, reader, _unpacker);
+        NeededImages = new NeededImageLookup(timeProvider);
+        _records = new ImageRecords(_client, NeededImages);
+        ImageInstaller installer = new(_records, blobs, reader, _unpacker);
         _puller = new ImagePuller(
             _registry, new ImageDownloader(blobs, reader, timeProvider), leases, installer, loggers.CreateLogger<ImagePuller>());
-        ImageRemover remover = new(_client, () => Needs());
+        ImageNeedsReader needs = new(NeededImages);
+        ImageRemover remover = new(_client, _records, needs, () => Needs());
         ImageCache known = new(reader);
         _images = new ImageStore(
             _client, blobs, known, new ImageFacts(known, blobs), leases, installer,
@@ -76,7 +81,7 @@ public sealed class ContainerEngine : IDisposable
             new ImageSaver(_client, blobs, installer), remover,
             loggers.CreateLogger<ImageStore>());
         Sweeper = new ImageGarbageCollector(
-            _client, _images, remover, leases, options, timeProvider, loggers.CreateLogger<ImageGarbageCollector>());
+            _client, _images, remover, needs, leases, options, timeProvider, loggers.CreateLogger<ImageGarbageCollector>());
         _volumes = new VolumeStore(_paths.Volumes);
         _volumes.KeepLeft();
         _logs = new LogCollector(_paths.TaskLogs, timeProvider, loggers.CreateLogger<LogCollector>());
@@ -111,6 +116,9 @@ public sealed class ContainerEngine : IDisposable
     public ILocalRuntime Runtime => _runtime;
 
     public IImageStore Images => _images;
+
+    /// <summary>Tells which images the cluster needs. These are never deleted.</summary>
+    public NeededImageLookup NeededImages { get; }
 
     /// <summary>The directory in which each volume has a subdirectory with its name.</summary>
     public string VolumeDirectory => _paths.Volumes;
@@ -231,6 +239,7 @@ public sealed class ContainerEngine : IDisposable
         _runtime.Dispose();
         _checker.Dispose();
         _images.Dispose();
+        _records.Dispose();
         _unpacker.Dispose();
         _registry.Dispose();
         _volumes.Dispose();

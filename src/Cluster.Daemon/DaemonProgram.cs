@@ -141,6 +141,7 @@ internal static partial class DaemonProgram
             ],
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), time, loggers);
         volumes.Services.IsInCluster = () => host.IsInCluster;
+        engine.NeededImages.IsInCluster = () => host.IsInCluster;
 
         DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket, roles, time, loggers);
         DashboardServers dashboard = new(node.LocalSocketPath, roles, time, loggers);

@@ -115,6 +115,7 @@ public sealed partial class ManagerRole
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
         _webhooks = new GitWebhooks(_control, _git, leader);
+        _images = new ImageCopier(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<ImageCopier>());
         WatchService watch = new(_control, options.TimeProvider);
         HealthService health = new(_control);
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
@@ -149,7 +150,8 @@ public sealed partial class ManagerRole
                     _control, sessions, leaderReports, assignments, authorizer, _statuses, _load, options.TimeProvider)),
                 LogRelay.BindService(new LogRelayService(broker, authorizer)),
                 ExecRelay.BindService(new ExecRelayService(execBroker, authorizer)),
-                ImageRelay.BindService(new ImageRelayService(nodeExec, _control.Committed, authorizer, registries)),
+                ImageRelay.BindService(
+                    new ImageRelayService(nodeExec, _control.Committed, authorizer, registries) { ReadLatestAsync = _control.ReadForUserAsync }),
                 VolumeRelay.BindService(new VolumeRelayService(nodeExec, _control.Committed, authorizer)),
                 VolumeData.BindService(new VolumeDataService(
                     nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider,

@@ -42,6 +42,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly CsiCallRunner _csi;
     private readonly GitSyncRunner _git;
     private readonly GitWebhooks _webhooks;
+    private readonly Images.ImageCopier _images;
     private readonly NodeReports _reports;
     private readonly SessionReporter _sessions;
     private readonly Control.Api.ServiceCountCache _serviceCounts = new();
@@ -171,6 +172,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _git.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _images.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _sessions.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _statuses.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _load.RunAsync(together.Token), CancellationToken.None),

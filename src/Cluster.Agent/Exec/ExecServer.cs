@@ -41,6 +41,7 @@ internal sealed partial class ExecServer(
         Start(_images, request.ExecId, $"sending a part of image {request.Part.Reference} to another node", async (client, ct) =>
         {
             if (images is null) throw new RuntimeException("this node does not serve images to other nodes", IsTemporary: false);
+            if (request.PullsFirst) await images.PullAsync(request.Part.Reference, static _ => { }, ct);
             await images.SendAsync(request.Part, piece => client.WriteAsync(ContainerStream.Stdout, piece, ct), ct);
             return 0;
         });

@@ -45,7 +45,7 @@ public sealed class ClusterImages(Func<ChannelBase?> open, TimeProvider timeProv
         // can also come from a registry.
         ChannelBase channel = part.Digest.Length > 0 ? Open() : await OpenAsync(ct);
         using IDisposable? owned = channel as IDisposable;
-        ReadImageRequest request = new() { Reference = part.Reference, Digest = part.Digest, Offset = part.Offset };
+        ReadImageRequest request = new() { Reference = part.Reference, Digest = part.Digest, Offset = part.Offset, Fallback = part.IsFallback };
         using AsyncServerStreamingCall<Api.V1.ImagePart> call = new ImageRelay.ImageRelayClient(channel).ReadImage(request, cancellationToken: ct);
         while (await MoveNextAsync(call.ResponseStream, ct)) yield return call.ResponseStream.Current.Data.Memory;
     }

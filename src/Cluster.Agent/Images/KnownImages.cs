@@ -7,17 +7,27 @@ namespace Cluster.Agent.Images;
 /// Lists the images that other nodes can pull from this one, as reported to the managers. Images from a registry are
 /// left out, and a copy of another node's image is listed by digest only.
 /// </summary>
-public sealed class KnownImages(IImageStore store, TimeProvider time)
+public sealed class KnownImages(IImageStore store, NeededImageLookup cluster, TimeProvider time)
 {
     /// <summary>
     /// The maximum total length of names and digests, in characters: the managers store the list for every node.
     /// </summary>
     private const int MaxLength = 8 * 1024;
 
+    /// <summary>
+    /// Needed images have room of their own, within the managers' limit for a node's whole description. Nodes find
+    /// those beyond it as they find an image whose registry has failed.
+    /// </summary>
+    private const int MaxNeededLength = 16 * 1024, MaxTotalLength = 20 * 1024;
+
+    /// <summary>The node's other reports wait for this list.</summary>
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
+
     /// <summary>Nobody tells of what another program does to containerd's images.</summary>
     private static readonly TimeSpan LongestKept = TimeSpan.FromMinutes(1);
 
     private ValueList<string> _last = [];
+    private IReadOnlyList<string> _needed = [];
     private long _listedAt;
     private volatile bool _isStale = true;
 
@@ -31,7 +41,9 @@ public sealed class KnownImages(IImageStore store, TimeProvider time)
         (_isStale, _listedAt) = (false, time.GetTimestamp());
         try
         {
-            return _last = KeysOf(await store.ListAsync(ct));
+            IReadOnlyList<ImageInfo> images = await store.ListAsync(ct);
+            await UpdateNeededAsync([.. OfferedKeys(images)], ct);
+            return _last = KeysOf(images, _needed);
         }
         catch (Exception e)
         {
@@ -41,24 +53,49 @@ public sealed class KnownImages(IImageStore store, TimeProvider time)
         }
     }
 
-    internal static ValueList<string> KeysOf(IReadOnlyList<ImageInfo> images)
+    /// <param name="images">All images of the node.</param>
+    /// <param name="needed">The keys that the cluster needs, the most important first.</param>
+    internal static ValueList<string> KeysOf(IReadOnlyList<ImageInfo> images, IReadOnlyList<string>? needed = null)
     {
-        SortedSet<string> keys = new(StringComparer.Ordinal);
-        int length = 0;
-        IEnumerable<ImageInfo> newest = images
-            .Where(image => image.Origin != ImageOrigin.Registry)
-            .OrderBy(image => image.Origin) // what came from an archive first: others have copies of the rest
-            .ThenByDescending(image => image.CreatedAt)
-            .ThenBy(image => image.Reference, StringComparer.Ordinal);
-        foreach (ImageInfo image in newest)
-        {
-            string name = ImageReference.KeyOf(image.Reference);
-            length += name.Length + image.Digest.Length;
-            if (length > MaxLength) break;
-            if (image.Origin == ImageOrigin.Archive) keys.Add(name);
-            keys.Add(image.Digest);
-        }
+        string[] offered = [.. OfferedKeys(images)];
+        string[] first = [.. TakeUpTo(MaxNeededLength, (needed ?? []).Intersect(offered))];
+        int room = Math.Min(MaxLength, MaxTotalLength - first.Sum(static key => key.Length));
+        return first.Concat(TakeUpTo(room, offered.Except(first))).Order(StringComparer.Ordinal).ToValueList();
+    }
 
-        return keys.ToValueList();
+    /// <summary>Asks only if the list is too long. Without a response, the last one still holds.</summary>
+    private async Task UpdateNeededAsync(string[] offered, CancellationToken ct)
+    {
+        if (offered.Sum(static key => key.Length) <= MaxLength) return;
+        using CancellationTokenSource timeout = new(AskTimeout, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        try
+        {
+            _needed = [.. (await cluster.FindAsync(offered, either.Token)).Select(static image => image.Key)];
+        }
+        catch (Exception e) when (e is RuntimeException or OperationCanceledException && !ct.IsCancellationRequested)
+        {
+            Forget();
+        }
+    }
+
+    /// <summary>Returns the names and digests that other nodes could ask for, the most recent first.</summary>
+    private static IEnumerable<string> OfferedKeys(IReadOnlyList<ImageInfo> images) => images
+        .Where(static image => image.Origin != ImageOrigin.Registry)
+        .OrderByDescending(static image => image.ChangedAt)
+        .ThenBy(static image => image.Reference, StringComparer.Ordinal)
+        .SelectMany(static image =>
+            image.Origin == ImageOrigin.Archive ? (string[])[image.Digest, ImageReference.KeyOf(image.Reference)] : [image.Digest])
+        .Distinct();
+
+    private static IEnumerable<string> TakeUpTo(int maxLength, IEnumerable<string> keys)
+    {
+        int length = 0;
+        foreach (string key in keys)
+        {
+            length += key.Length;
+            if (length > maxLength) yield break;
+            yield return key;
+        }
     }
 }

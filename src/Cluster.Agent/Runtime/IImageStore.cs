@@ -63,7 +63,7 @@ public interface IImageStore
 
     /// <summary>
     /// Removes an image by name or id prefix. Returns the removed names, followed by the ids of the images deleted with
-    /// them.
+    /// them. An image that the cluster needs loses only its tag.
     /// </summary>
     Task<IReadOnlyList<string>> RemoveAsync(string reference, bool force, CancellationToken ct);
 
@@ -86,6 +86,9 @@ public sealed record ImageInfo(string Reference, string Digest, long SizeBytes, 
 
     /// <summary>The creation time that the image declares, or else the time when it arrived on this node.</summary>
     public DateTimeOffset MadeAt { get; init; } = CreatedAt;
+
+    /// <summary>When the name last moved to another image, or the image was last found to be needed.</summary>
+    public DateTimeOffset ChangedAt { get; init; } = CreatedAt;
 }
 
 public enum ImageOrigin

@@ -132,7 +132,7 @@ internal static class SessionCodec
     {
         if (request.Close) return new ManagerMessage.ExecClose(request.ExecId);
         if (request.Start?.ReadImage is { } part)
-            return new ManagerMessage.ImageRequest(request.ExecId, new Runtime.ImagePart(part.Reference, part.Digest, part.Offset));
+            return new ManagerMessage.ImageRequest(request.ExecId, new Runtime.ImagePart(part.Reference, part.Digest, part.Offset), part.Pull);
         if (request.Start?.CsiCall is { } call) return new ManagerMessage.CsiRequest(request.ExecId, call);
         if (request.Start?.VolumeRequest is { IsEmpty: false } volume)
             return new ManagerMessage.VolumeDataRequest(request.ExecId, volume.Memory);

@@ -105,7 +105,7 @@ public abstract record ManagerMessage
     public sealed record ExecRequest(string ExecId, TaskId TaskId, ExecPlan Plan) : ManagerMessage;
 
     /// <summary>Requests a part of an image for another node that lacks it.</summary>
-    public sealed record ImageRequest(string ExecId, ImagePart Part) : ManagerMessage;
+    public sealed record ImageRequest(string ExecId, ImagePart Part, bool PullsFirst = false) : ManagerMessage;
 
     /// <summary>Asks for work on the files or snapshots of a volume. The request is a VolumeRequest message.</summary>
     public sealed record VolumeDataRequest(string ExecId, ReadOnlyMemory<byte> Request) : ManagerMessage;

@@ -59,6 +59,7 @@ internal sealed class ExplainCommand : CliCommand
         foreach (string port in (await ClosedPorts.ReadAsync(daemon, [service], ct)).Describe(service)) await Output.WriteLineAsync("  " + port);
         foreach (string line in await Volumes.VolumeMoves.DescribeAsync(daemon, service, now: null, ct))
             await Output.WriteLineAsync("  " + line);
+        foreach (string line in await Images.ImageCopyReport.DescribeAsync(daemon, service.Spec, ct)) await Output.WriteLineAsync("  " + line);
         await WriteAsync(daemon, troubles, ct);
 
         // Placement reasons do not explain a task that has a node and fails there.

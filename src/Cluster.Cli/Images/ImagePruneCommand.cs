@@ -10,7 +10,7 @@ internal sealed class ImagePruneCommand : CliCommand
     private readonly Option<bool> _force;
 
     public ImagePruneCommand(CliContext context)
-        : base(context, "prune", "Remove images that no container on this machine uses, except those that were built or loaded here with a name")
+        : base(context, "prune", "Remove images that no container, service or revision needs, except those built or loaded here with a name")
     {
         _all = Switch("--all", "Also remove images that were built here, or loaded from archives", "-a");
         _force = Switch("--force", "Do not prompt for confirmation", "-f");
@@ -24,7 +24,7 @@ internal sealed class ImagePruneCommand : CliCommand
         string which = request.Filter.CalculateSize() > 0 ? "the images matching the filter"
             : all ? "all images" : "all images without a name, or from registries and other nodes";
         if (!flags.GetValue(_force))
-            await Confirmation.AskAsync(Context, $"This removes {which} that no container on this machine uses. Continue?", ct);
+            await Confirmation.AskAsync(Context, $"This removes {which} that no container, service or revision needs. Continue?", ct);
         RemoveImagesResponse response = await daemon.CallAsync(() => daemon.Images.PruneImagesAsync(request, daemon.Soon(ct)));
         if (response.References.Count > 0) await Output.WriteLineAsync("Deleted Images:");
         foreach (string reference in response.References) await Output.WriteLineAsync(reference);

@@ -54,6 +54,7 @@ internal sealed class ServiceCreateCommand : CliCommand
         if (flags.GetValue(_detach)) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [response.Service], flags.GetValue(_timeout), ct);
         await ClosedPorts.WarnAsync(daemon, Context, [response.Service.ToModel()], ct);
+        await Images.ImageCopyReport.WaitAsync(daemon, Context, [spec], ct);
     }
 
     private ServiceSpec Read(ParseResult flags)

@@ -67,6 +67,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
         if (flags.GetValue(_detach) || action == _pause) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [changed], flags.GetValue(_timeout), ct);
         if (_spec.PublishesPorts(flags)) await ClosedPorts.WarnAsync(daemon, Context, [changed.ToModel()], ct);
+        await Images.ImageCopyReport.WaitAsync(daemon, Context, [changed.Spec.ToModel()], ct);
     }
 
     /// <summary>Returns the given flag that acts on an update instead of changing the spec, or null.</summary>

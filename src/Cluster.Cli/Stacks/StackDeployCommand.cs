@@ -150,6 +150,7 @@ internal sealed class StackDeployCommand : CliCommand
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(response.Stack, ct)).Select(static row => row.Service);
         await ClosedPorts.WarnAsync(
             daemon, Context, [.. services.Where(service => deployed.Contains(service.Spec.Name)).Select(static service => service.ToModel())], ct);
+        await Images.ImageCopyReport.WaitAsync(daemon, Context, [.. spec.Services], ct);
     }
 
     /// <summary>Returns null after the first deployment, and if all that this one changed has rolled back by itself.</summary>

@@ -19,6 +19,7 @@ internal sealed class ImageFacts(ImageCache cache, BlobStore blobs)
         {
             NamedAt = ImageInstaller.NamedAtOf(image) ?? cameAt,
             MadeAt = layers?.MadeAt ?? cameAt,
+            ChangedAt = image.UpdatedAt?.ToDateTimeOffset() ?? cameAt,
         };
     }
 

@@ -1,7 +1,6 @@
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Wire.Images;
 using Cluster.Containers.Wire.Types;
-using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 
 namespace Cluster.Containers.Images;
@@ -10,9 +9,9 @@ namespace Cluster.Containers.Images;
 /// Turns blobs in the content store into an image. The image is named only once it is complete and unpacked; until then
 /// only the lease refers to its parts.
 /// </summary>
-internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, ImageReader reader, LayerUnpacker unpacker)
+internal sealed class ImageInstaller(ImageRecords records, BlobStore blobs, ImageReader reader, LayerUnpacker unpacker)
 {
-    private const string OriginLabel = "cluster.origin";
+    public const string OriginLabel = "cluster.origin";
 
     private const string RefPrefix = "containerd.io/gc.ref.";
 
@@ -50,15 +49,7 @@ internal sealed class ImageInstaller(ContainerdClient client, BlobStore blobs, I
         Image image = new() { Name = name, Target = descriptor };
         image.Labels[NamedAtLabel] = $"{TimeProvider.System.GetUtcNow().UtcTicks}";
         image.Labels[OriginLabel] = origin.ToString();
-        try
-        {
-            await client.Images.CreateAsync(new CreateImageRequest { Image = image }, cancellationToken: ct);
-        }
-        catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
-        {
-            UpdateImageRequest update = new() { Image = image, UpdateMask = new FieldMask { Paths = { "target", "labels" } } };
-            await client.Images.UpdateAsync(update, cancellationToken: ct);
-        }
+        await records.PutAsync(image, ct);
     }
 
     /// <summary>Reads the image, and verifies that all its parts for this machine are present.</summary>

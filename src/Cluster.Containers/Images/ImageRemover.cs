@@ -8,16 +8,20 @@ using Grpc.Core;
 namespace Cluster.Containers.Images;
 
 /// <summary>
-/// Removes images from this node. The content that a container uses is kept until the container is removed.
+/// Removes images from this node. The content that a container uses is kept until the container is removed, and
+/// an image that the cluster needs is kept as long as it does.
 /// </summary>
-internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<ContainerNeeds>> needs)
+internal sealed class ImageRemover(ContainerdClient client, ImageRecords records, ImageNeedsReader cluster, Func<IEnumerable<ContainerNeeds>> needs)
 {
     /// <param name="wanted">A name or an id prefix.</param>
     /// <param name="force">Removes the image even if a container uses it.</param>
     /// <param name="ct">Cancels the operation.</param>
-    public Task<IReadOnlyList<string>> RemoveAsync(string wanted, bool force, CancellationToken ct) => GuardAsync(async () =>
+    public Task<IReadOnlyList<string>> RemoveAsync(string wanted, bool force, CancellationToken ct) =>
+        GuardAsync(() => records.ChangeAsync(images => RemoveAsync(images, wanted, force, ct), ct), ct);
+
+    private async Task<IReadOnlyList<string>> RemoveAsync(IReadOnlyList<Image> images, string wanted, bool force, CancellationToken ct)
     {
-        IReadOnlyList<Image> images = await ListAsync(ct), found = ImageSearch.Find(images, wanted);
+        IReadOnlyList<Image> found = ImageSearch.Find(images, wanted);
         if (found.Count == 0) throw ImageSearch.Missing(wanted);
         if (found.Any(IsNamed)) found = [.. found.Where(IsNamed)];
         if (!force && found.Count > 1)
@@ -30,10 +34,15 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
         bool hasOtherName = images.Any(image => IsNamed(image) && image.Name != found[0].Name && image.Target.Digest == found[0].Target.Digest);
         if (!force && (used.Contains(found[0].Name) || (used.Contains(found[0].Target.Digest) && !hasOtherName)))
             throw new RuntimeException($"a container on this node uses {wanted}: --force removes the name anyway", IsTemporary: false);
-        return await RemoveAsync(images, found, used, ct);
-    }, ct);
 
-    /// <summary>Removes images that no container uses.</summary>
+        ImageNeeds ofCluster = await cluster.ReadAsync(images, ct);
+        List<Image> all = [.. images];
+        foreach (Image tag in ofCluster.CheckRemoval(images, WithTheirIds(images, found).Gone, force))
+            all.Add(await records.KeepUntaggedAsync(tag, ct));
+        return await RemoveAsync(all, found, used, ct);
+    }
+
+    /// <summary>Removes images that no container uses and the cluster does not need.</summary>
     /// <param name="all">Also removes named images from archives, which would have to be loaded again.</param>
     /// <param name="meant">The candidates' names, in familiar form.</param>
     /// <param name="ct">Cancels the operation.</param>
@@ -42,7 +51,18 @@ internal sealed class ImageRemover(ContainerdClient client, Func<IEnumerable<Con
         ILookup<bool, Image> byUse = await ByUseAsync(ct);
         Image[] unused = [.. byUse[false].Where(image => meant.Contains(ImageNames.Familiar(image.Name))
             && (all || !IsNamed(image) || ImageInstaller.OriginOf(image) != ImageOrigin.Archive))];
-        return await RemoveAsync([.. byUse[false], .. byUse[true]], unused, [.. byUse[true].Select(static image => image.Target.Digest)], ct);
+        if (unused.Length == 0) return [];
+
+        Image[] images = [.. byUse[false], .. byUse[true]];
+        ImageNeeds ofCluster = await cluster.ReadAsync(images, ct);
+        HashSet<string> used = [.. byUse[true].Select(static image => image.Target.Digest)];
+        IReadOnlyList<string> removed = await RemoveAsync(images, [.. unused.Where(ofCluster.MayDelete)], used, ct);
+        int inDoubt = unused.Count(ofCluster.IsInDoubt);
+        if (inDoubt == 0) return removed;
+        throw new RuntimeException(
+            $"{inDoubt} of {unused.Length} unused images were kept, because services may need them and {ofCluster.Doubt}: "
+                + "try again later, or remove an image with 'cluster image rm --force ID'",
+            IsTemporary: false);
     }, ct);
 
     /// <summary>Groups the images by whether a container uses them.</summary>

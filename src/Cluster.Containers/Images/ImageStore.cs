@@ -24,7 +24,7 @@ internal sealed partial class ImageStore(
     private const string LoadLease = ImageLeases.Prefix + "load";
 
     private readonly SemaphoreSlim _loading = new(1, 1);
-    private readonly SharedPulls _pulls = new(puller.PullAsync);
+    private readonly SharedPulls _pulls = new(new FallbackPuller(puller).PullAsync);
 
     public event Action? Changed;
 
@@ -216,9 +216,14 @@ internal sealed partial class ImageStore(
         }
 
         HashSet<string> meant = [.. (await FindAsync(filter, ct)).Select(static image => image.Reference)];
-        IReadOnlyList<string> removed = await remover.PruneAsync(all, meant, ct);
-        Changed?.Invoke();
-        return removed;
+        try
+        {
+            return await remover.PruneAsync(all, meant, ct);
+        }
+        finally
+        {
+            Changed?.Invoke();
+        }
     }
 
     /// <summary>

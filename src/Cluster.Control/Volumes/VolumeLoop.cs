@@ -247,7 +247,7 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
         {
             Policy = policy,
             WasRestarted = volume.WasRestarted && policy == volume.Policy,
-            Images = group.Services(transaction).Select(static service => service.Spec.Container.Image).Distinct()
+            Images = group.Services(transaction).SelectMany(static service => service.Spec.Container.Images()).Distinct()
                 .ToValueList(),
         }, context);
     }

@@ -68,7 +68,7 @@ internal sealed class RunningAgent : IAgentRole
             Random = new Random(settings.NodeId.Value.GetHashCode()),
             Logger = loggers.CreateLogger<DispatcherClient>(),
         });
-        _images = new KnownImages(engine.Images, timeProvider);
+        _images = new KnownImages(engine.Images, engine.NeededImages, timeProvider);
         _dispatcher = dispatcher;
         Cluster.Volumes.Pool.PoolAlarm poolAlarm = new();
         _csi = new CsiNode(Path.Combine(options.RunDirectory, "csi"), new CsiMounts(), timeProvider, loggers.CreateLogger<CsiNode>());
@@ -132,6 +132,7 @@ internal sealed class RunningAgent : IAgentRole
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
         volumeEngine.ClusterSnapshots = new Agent.Volumes.ClusterSnapshots(
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
+        engine.NeededImages.OpenChannel = () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null;
         volumeEngine.Assignments = () => _host.VolumeAssignments;
         volumeEngine.Services.OpenChannel = () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null;
         Completion = RunAsync(settings.DataPathPort, _stopping.Token);
@@ -214,6 +215,7 @@ internal sealed class RunningAgent : IAgentRole
         _engine.VolumesChanged -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
+        _engine.NeededImages.OpenChannel = null;
         _volumeEngine.ClusterSnapshots = null;
         _volumeEngine.Assignments = static () => null;
         _volumeEngine.Services.OpenChannel = null;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Cluster.Api.V1;
+using Cluster.Control.Images;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.NodeRelay;
@@ -21,12 +22,22 @@ namespace Cluster.Manager.Images;
 internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer, RegistryLookup registries)
     : ImageRelay.ImageRelayBase
 {
+    /// <summary>Reads a state that includes every change committed before the call.</summary>
+    public required Func<CancellationToken, Task<StoreSnapshot>> ReadLatestAsync { get; init; }
+
     public override Task<GetRegistryResponse> GetRegistry(GetRegistryRequest request, ServerCallContext context) =>
         registries.AnswerAsync(committed.Current, AskerOf(context), request, context.CancellationToken);
 
     public override async Task ReadImage(ReadImageRequest request, IServerStreamWriter<ImagePart> responseStream, ServerCallContext context)
     {
         NodeId asker = AskerOf(context);
+        request.Pull = false; // a node must not make others pull
+        if (request.Fallback)
+        {
+            await ReadFromAnyNodeAsync(asker, request, responseStream, context.CancellationToken);
+            return;
+        }
+
         string key = ImageReference.KeyOf(request.Reference);
         if (IsClosedTo(committed.Current, asker, request.Reference))
         {
@@ -46,22 +57,54 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
         string reason = all.Length > 0 ? $"node {all[0].Spec.Name} has it, but is not connected"
             : having.Length > 0 ? $"only worker {having[0].Spec.Name} has it, and image names are resolved only by managers: load it on a manager"
             : ImageErrors.NoHolder;
+        if (await RelayAsync(holders, reason, request, responseStream, context.CancellationToken) is not { } error) return;
+
+        // While a node has this image, a registry's image of the same name must not be used instead.
+        throw new RpcException(new Status(all.Length == 0 ? StatusCode.NotFound : StatusCode.Unavailable, error));
+    }
+
+    /// <summary>The node deletes what is not listed, so the response must not come from a manager that is behind.</summary>
+    public override Task<FindNeededImagesResponse> FindNeededImages(FindNeededImagesRequest request, ServerCallContext context) =>
+        Api.Replies.Of(async () =>
+        {
+            HashSet<string> keys = [.. request.Keys];
+            StoreSnapshot view = await ReadLatestAsync(context.CancellationToken);
+            IEnumerable<V1.NeededImage> needed = NeededImages.Of(view)
+                .Select(static (image, rank) => new V1.NeededImage { Key = image.Key, User = image.User, Rank = rank });
+            return new FindNeededImagesResponse { Images = { needed.Where(image => keys.Contains(image.Key)) } };
+        });
+
+    private async Task ReadFromAnyNodeAsync(NodeId asker, ReadImageRequest request, IServerStreamWriter<ImagePart> output, CancellationToken ct)
+    {
+        StoreSnapshot view = committed.Current;
+        if (ImageReference.Parse(request.Reference) is not { IsOk: true, Value.Digest: { } digest } || !FallbackSources.IsOpenTo(view, asker, digest))
+            throw new RpcException(new Status(StatusCode.NotFound, "a node gets a registry's image from other nodes only if its tasks need it"));
+
+        IReadOnlyList<NodeRecord> sources = FallbackSources.Of(view, asker, digest, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)));
+        if (await RelayAsync(sources, ImageErrors.NoHolder, request, output, ct) is not null)
+            throw new RpcException(new Status(StatusCode.NotFound, ImageErrors.NoHolder));
+    }
+
+    /// <summary>Relays the part from the first node that has it.</summary>
+    /// <returns>Null on success. Otherwise the last node's error, or <paramref name="reason"/> if there are no nodes.</returns>
+    private async Task<string?> RelayAsync(
+        IEnumerable<NodeRecord> holders, string reason, ReadImageRequest request, IServerStreamWriter<ImagePart> output, CancellationToken ct)
+    {
         foreach (NodeRecord holder in holders)
         {
             bool hasBegun = false;
             ExecStart start = new() { NodeId = holder.Id.ToString(), ReadImage = request };
-            string? error = await nodes.ReadAsync(start, async (data, ct) =>
+            string? error = await nodes.ReadAsync(start, async (data, token) =>
             {
                 hasBegun = true;
-                await responseStream.WriteAsync(new ImagePart { Data = data }, ct);
-            }, context.CancellationToken);
-            if (error is null) return;
+                await output.WriteAsync(new ImagePart { Data = data }, token);
+            }, ct);
+            if (error is null) return null;
             if (hasBegun) throw new RpcException(new Status(StatusCode.Unavailable, $"node {holder.Spec.Name} aborted the transfer: {error}"));
             reason = error;
         }
 
-        // While a node has this image, a registry's image of the same name must not be used instead.
-        throw new RpcException(new Status(all.Length == 0 ? StatusCode.NotFound : StatusCode.Unavailable, reason));
+        return reason;
     }
 
     private NodeId AskerOf(ServerCallContext context) =>
@@ -71,6 +114,6 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
     /// Whether the image needs a registry login that the node does not get. Docker's registry is exempt: it also covers
     /// all names without a registry, such as locally built images, and those are for all nodes.
     /// </summary>
-    private static bool IsClosedTo(StoreSnapshot view, NodeId node, string reference) =>
+    internal static bool IsClosedTo(StoreSnapshot view, NodeId node, string reference) =>
         ImageReference.Parse(reference) is { IsOk: true, Value: { IsDockers: false } image } && LoginGrants.IsDenied(view, node, image);
 }

@@ -24,6 +24,25 @@ public sealed class KnownImagesTests
     }
 
     [Fact]
+    public void Gives_needed_images_however_old_they_are_and_however_many_others_there_are()
+    {
+        ImageInfo[] images = [.. Enumerable.Range(1, 1_000).Select(i => Image($"lab/web:{i}", $"{i:x64}", i))];
+        string[] needed = [.. images.Take(200).Select(image => image.Digest)];
+        IReadOnlyList<string> keys = KnownImages.KeysOf(images, [.. needed, "sha256:absent"]);
+        Assert.Empty(needed.Except(keys));
+        Assert.Contains("docker.io/lab/web:1000", keys);
+        Assert.DoesNotContain("sha256:absent", keys);
+        Assert.True(keys.Sum(key => key.Length) <= 20 * 1024);
+    }
+
+    [Fact]
+    public void Gives_an_old_name_that_was_just_built_again()
+    {
+        ImageInfo rebuilt = Image("app", "a") with { ChangedAt = DateTimeOffset.UnixEpoch.AddDays(2_000) };
+        Assert.Contains("sha256:a", KnownImages.KeysOf([rebuilt, .. Enumerable.Range(1, 1_000).Select(i => Image($"lab/web:{i}", $"{i}", i))]));
+    }
+
+    [Fact]
     public void Leaves_out_what_every_node_can_get_and_names_of_copies() =>
         Assert.Equal(
             ["docker.io/lab/web:1", "sha256:a", "sha256:c"],
@@ -37,7 +56,7 @@ public sealed class KnownImagesTests
     public async Task Asks_the_store_again_when_told_of_a_change_or_after_a_minute()
     {
         (InMemoryImageStore store, ManualTime time) = (new("a:1", "b:1", "c:1"), new());
-        KnownImages images = new(store, time);
+        KnownImages images = new(store, new NeededImageLookup(time), time);
         Assert.Contains("docker.io/library/a:1", await images.ListAsync(default));
 
         await store.RemoveAsync("a:1", force: false, default);

@@ -9,8 +9,6 @@ namespace Cluster.UnitTests.Build;
 /// <summary><c>stack deploy</c> of files with <c>build</c>.</summary>
 public sealed class StackBuildTests : IAsyncLifetime
 {
-    private const string StackId = "00000000000000000000000k1";
-
     private readonly string _directory = Directory.CreateTempSubdirectory("stack-").FullName;
     private FakeDaemon _daemon = null!;
 
@@ -147,24 +145,6 @@ public sealed class StackBuildTests : IAsyncLifetime
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(expected, result.Error, StringComparison.Ordinal);
         Assert.Empty(Deployed);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Keeps_a_built_image_while_a_rollback_can_return_to_it(bool isInHistory)
-    {
-        const string Own = "app-web:app-aaaaaaaaaaaa";
-        _daemon.Images.References.AddRange([Own, "app-web:other-aaaaaaaaaaaa", "app-web:app-1"]);
-        await DeployAsync("build: web");
-        Assert.Equal(("app-web:latest", Own), _daemon.Images.Tagged);
-
-        _daemon.Images.Removed.Clear();
-        ServiceSpec spec = _daemon.Control.Changes.OfType<DeployStackRequest>().Last().Spec.Services[0];
-        if (isInHistory)
-            _daemon.Control.StackRevisions.Add(new Revision { OwnerId = StackId, Number = 1, Services = { spec } });
-        Assert.Equal(0, (await DeployAsync("build: web", "--build")).ExitCode);
-        Assert.Equal(isInHistory ? [] : [Own], _daemon.Images.Removed);
     }
 
     [Fact]

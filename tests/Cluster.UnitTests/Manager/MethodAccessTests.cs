@@ -42,7 +42,7 @@ public sealed partial class MethodAccessTests
 
     private static readonly string[] ForNodes =
     [
-        "Dispatcher/Session", "ExecRelay/Attach", "ImageRelay/GetRegistry", "ImageRelay/ReadImage", "LogRelay/Publish",
+        "Dispatcher/Session", "ExecRelay/Attach", "ImageRelay/FindNeededImages", "ImageRelay/GetRegistry", "ImageRelay/ReadImage", "LogRelay/Publish",
         "VolumeRelay/FindVolumeServices", "VolumeRelay/ReadSnapshot",
     ];
 

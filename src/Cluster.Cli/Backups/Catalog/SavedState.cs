@@ -20,6 +20,7 @@ internal sealed class SavedState
     private readonly List<NodeRecord> _nodes = [];
     private readonly List<ServiceRecord> _services = [];
     private readonly List<VolumeClaim> _claims = [];
+    private readonly List<Revision> _revisions = [];
     private readonly Dictionary<ServiceId, int> _running = [];
     private readonly Dictionary<string, ByteString> _secrets = [];
     private readonly Api.Storage.Cluster _cluster;
@@ -69,6 +70,9 @@ internal sealed class SavedState
     public IReadOnlyList<ServiceRecord> Services => _services;
 
     public IReadOnlyList<VolumeClaim> Claims => _claims;
+
+    /// <summary>The kept revisions of services and stacks.</summary>
+    public IReadOnlyList<Revision> Revisions => _revisions;
 
     /// <summary>Reads the present state from a manager. That needs the administrator role.</summary>
     public static async Task<SavedState> ReadAsync(DaemonConnection daemon, CancellationToken ct)
@@ -136,6 +140,9 @@ internal sealed class SavedState
                     _services.Add(service);
                 }
 
+                break;
+            case Row.RowOneofCase.Revision:
+                _revisions.Add((Revision)RowCodec.ToModel(row));
                 break;
             case Row.RowOneofCase.VolumeClaim:
                 _claims.Add((VolumeClaim)RowCodec.ToModel(row));

@@ -8,8 +8,8 @@ using Grpc.Core;
 namespace Cluster.Cli.Backups.Scheduling;
 
 /// <summary>
-/// Gathers on this manager the images that exist in no registry: those that services use, wherever they are, and all
-/// that were built or loaded on a manager.
+/// Gathers on this manager the images that exist in no registry: those that services and their revisions use, wherever
+/// they are, and all that were built or loaded on a manager.
 /// </summary>
 internal sealed class ImageSelection(DaemonConnection daemon, CliContext context, SavedState state)
 {
@@ -28,9 +28,10 @@ internal sealed class ImageSelection(DaemonConnection daemon, CliContext context
             .. earlier.Select(static image => image.Digest),
         ];
         HashSet<string> needed = [.. state.Services.SelectMany(static service => service.Spec.Container.Images())];
-        IEnumerable<string> forRollback = state.Services.SelectMany(static service =>
-            (service.PreviousSpec ?? service.Spec).Container.Images()
-        );
+        IEnumerable<string> forRollback = state
+            .Services.Select(static service => service.PreviousSpec ?? service.Spec)
+            .Concat(state.Revisions.SelectMany(static revision => revision.Services))
+            .SelectMany(static spec => spec.Container.Images());
         IEnumerable<string> onManagers = state
             .Nodes.Where(static node => node.Manager is not null)
             .SelectMany(static node => node.Description.Images)

@@ -66,8 +66,8 @@ public static class RegistryValidator
 
     private static ClusterError? Mirrors(Registry registry)
     {
-        string? wrong = registry.Mirrors.FirstOrDefault(
-            mirror => RepositoryPrefix.ParseMirror(mirror) is not { IsOk: true, Value: var place } || $"{place}" != mirror || mirror == registry.Name);
+        string? wrong = registry.Mirrors.FirstOrDefault(mirror =>
+            RepositoryPrefix.ParseMirror(mirror) is not { IsOk: true, Value: var place } || $"{place}" != mirror || mirror == registry.Name);
         if (wrong is not null) return ClusterError.Invalid($"registry {registry.Name}: '{wrong}' is not the name of another registry");
         return registry.Mirrors.Count <= MaxMirrors ? null : ClusterError.Invalid($"registry {registry.Name}: more than {MaxMirrors} mirrors");
     }

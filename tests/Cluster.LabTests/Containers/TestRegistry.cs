@@ -48,8 +48,9 @@ internal sealed class TestRegistry : IAsyncDisposable
     public void Push(string path, string tag, string layerType, byte[] layer, string diffId)
     {
         byte[] config = System.Text.Encoding.UTF8.GetBytes($$$"""{"os":"linux","rootfs":{"diff_ids":["{{{diffId}}}"]}}""");
+        string configDescriptor = Add("application/vnd.docker.container.image.v1+json", config);
         _contents[$"/v2/{path}/manifests/{tag}"] = System.Text.Encoding.UTF8.GetBytes(
-            $$"""{"schemaVersion":2,"config":{{Add("application/vnd.docker.container.image.v1+json", config)}},"layers":[{{Add(layerType, layer)}}]}""");
+            $$"""{"schemaVersion":2,"config":{{configDescriptor}},"layers":[{{Add(layerType, layer)}}]}""");
 
         string Add(string type, byte[] content)
         {

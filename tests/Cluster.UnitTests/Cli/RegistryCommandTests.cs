@@ -66,7 +66,8 @@ public sealed class RegistryCommandTests : IAsyncLifetime
         Assert.Equal("r.example.org/shop\n", await _daemon.OkAsync("registry", "login", "--credential-helper", "gcr", "r.example.org/shop/"));
         await _daemon.OkAsync("registry", "login", "--mirror", "https://near:5000/v2/hub", "docker.io");
         SetRegistryRequest[] sent = [.. _daemon.Control.Changes.Cast<SetRegistryRequest>()];
-        Assert.Equal(("r.example.org", "shop", "gcr", false), (sent[0].Registry.Name, sent[0].Repository, sent[0].CredentialHelper, sent[0].Unchecked));
+        Assert.Equal(
+            ("r.example.org", "shop", "gcr", false), (sent[0].Registry.Name, sent[0].Repository, sent[0].CredentialHelper, sent[0].Unchecked));
         Assert.Equal("near:5000/hub", Assert.Single(sent[1].Registry.Mirrors));
     }
 

@@ -41,7 +41,7 @@ internal sealed class StackDeployCommand : CliCommand
         Add(_file);
         Add(_variables);
         _profiles = Texts("--profile", "Deploy services of this profile too (also: COMPOSE_PROFILES)");
-        _build = Switch("--build", "Build the images of all services with 'build' on this manager first");
+        _build = Switch("--build", "Build the images of all services with 'build' first, on this manager or through the context");
         _prune = Switch("--prune", "Remove services and other objects that are no longer in the file");
         _stopTraefik = Switch("--stop-traefik", "Deploy the stack's Traefik without tasks and ports, before 'route config --traefik-labels'");
         _dryRun = Switch("--dry-run", "Show what would change, without applying it");

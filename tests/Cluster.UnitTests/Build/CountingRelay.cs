@@ -67,7 +67,7 @@ internal sealed class CountingRelay : IAsyncDisposable
         );
     }
 
-    private async Task SendAsync(Stream client, Stream server)
+    private async Task SendAsync(NetworkStream client, NetworkStream server)
     {
         byte[] buffer = new byte[64 << 10];
         while (await client.ReadAsync(buffer, _stopping.Token) is > 0 and var count)

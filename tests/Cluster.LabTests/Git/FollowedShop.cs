@@ -118,6 +118,12 @@ internal sealed class FollowedShop(Lab lab, ShopRepository repository)
     {
         (await RunAsync(["stack", "rm", Name], ct)).OrThrow();
         (await RunAsync(["secret", "rm", KeySecret, WebhookSecret], ct)).OrThrow();
+
+        // A daemon that is killed during a build keeps the unfinished layers for a day, or until a prune.
+        foreach (string manager in lab.Managers)
+        {
+            (await lab.ClusterAsync(manager, ["image", "prune", "--force"], ct)).OrThrow();
+        }
     }
 
     private Task HasPageAsync(string url, string line, CancellationToken ct) =>

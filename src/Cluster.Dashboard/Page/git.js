@@ -17,10 +17,10 @@ const states = {
 /** The state and the synced commit. Nothing for a stack that does not follow Git. */
 export const gitState = ({git}) => git && [state(...states[git.state]), git.commit && quiet(` · ${git.commit}`)];
 
-export const gitCard = ({git}) => git && card('Git', facts(
+export const gitCard = ({git}) => git && card(t('Git'), facts(
   fact(t('Source'), [code(git.url), git.branch && quiet(` · ${git.branch}`)]),
   fact(t('State'), state(...states[git.state])),
-  fact('Commit', git.commit && code(git.commit)),
+  fact(t('Commit'), git.commit && code(git.commit)),
   fact(t('Last sync'), git.syncedAt && when(git.syncedAt)),
   fact(t('Problem'), git.problem && h('div', {class: 'reason'}, git.problem)),
   fact(t('Drift'), lines(git.drift))));

@@ -48,7 +48,7 @@ class StacksView extends View {
           cell: stack => some(cluster.servicesOfStack(stack.name).sort(byName), serviceLink, 3),
         },
         {name: t('Tasks'), kind: 'number', cell: tasksOf},
-        ...cluster.all('stack').some(stack => stack.git) ? [{name: 'Git', cell: gitState}] : [],
+        ...cluster.all('stack').some(stack => stack.git) ? [{name: t('Git'), cell: gitState}] : [],
         {name: t('Deployed'), kind: 'time', sort: stack => -stack.deployedAt, cell: deployed},
       ], {empty: unless(empty)})));
   }

@@ -1,5 +1,4 @@
 using Cluster.Metrics;
-using Cluster.Model.Git;
 using Cluster.Model.Objects;
 using Cluster.Store;
 
@@ -11,24 +10,27 @@ internal static class GitMetrics
     public static void Write(MetricsText text, StoreView committed)
     {
         StackRecord[] stacks = [.. committed.Stacks.Where(static stack => stack is { Removing: false, Git: not null })];
-        Gauge(
+        text.Gauge(
             "cluster_stack_git_failing",
             "1 while the remote of a stack that follows Git cannot be read, or its newest commit has failed.",
-            static git => git.Problem.Length > 0 ? 1 : 0
+            stacks.Select(static stack => new Sample(stack.Git!.Problem.Length > 0 ? 1 : 0, LabelsOf(stack)))
         );
-        Gauge("cluster_stack_git_paused", "1 while syncing is paused.", static git => git.IsPaused ? 1 : 0);
-        Gauge(
+        text.Gauge(
+            "cluster_stack_git_paused",
+            "1 while syncing is paused.",
+            stacks.Select(static stack => new Sample(stack.Git!.IsPaused ? 1 : 0, LabelsOf(stack)))
+        );
+        text.Gauge(
             "cluster_stack_git_drifted_objects",
             "Objects of the stack that differ from the commit that was last synced.",
-            static git => git.Drift.Count
+            stacks.Select(static stack => new Sample(stack.Git!.Drift.Count, LabelsOf(stack)))
         );
-        Gauge(
+        text.Gauge(
             "cluster_stack_git_last_sync_timestamp_seconds",
             "When the last successful sync ended, as Unix time; 0 if there is none.",
-            static git => UnixTime.Of(git.SyncedAt)
+            stacks.Select(static stack => new Sample(UnixTime.Of(stack.Git!.SyncedAt), LabelsOf(stack)))
         );
-
-        void Gauge(string name, string help, Func<GitSync, double> valueOf) =>
-            text.Gauge(name, help, stacks.Select(stack => new Sample(valueOf(stack.Git!), [("stack", stack.Name)])));
     }
+
+    private static (string Name, string Value)[] LabelsOf(StackRecord stack) => [("stack", stack.Name)];
 }

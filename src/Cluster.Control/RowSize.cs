@@ -43,7 +43,7 @@ internal static class RowSize
 
     /// <summary>Includes the previous spec, which is kept for rollbacks.</summary>
     private static int Of(ServiceRecord service) =>
-        Of(service.Spec.Container) + TextOf(service.Spec.Labels)
+        Of(service.Spec.Container) + TextOf(service.Spec.Labels) + TextOf(service.ClientNotes)
             + (service.PreviousSpec is { } previous ? Of(previous.Container) + TextOf(previous.Labels) : 0)
             + (service.Job?.Runs.Sum(static run => 80 + 3 * run.Message.Length) ?? 0)
             + service.Scaling.Steps.Sum(static step => 30 + 3 * step.Reason.Length);

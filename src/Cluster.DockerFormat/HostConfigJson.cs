@@ -92,7 +92,7 @@ public static class HostConfigJson
     }
 
     public static string NetworkModeOf(StandaloneSpec spec) => spec.NetworkOf.Length > 0 ? OtherContainer + spec.NetworkOf
-        : spec.Networks.IsEmpty ? spec.Network.ToString().ToLowerInvariant()
+        : spec.Networks.IsEmpty || spec.Bridge != BridgeConnection.Unchanged ? spec.Network.ToString().ToLowerInvariant()
         : spec.Networks[0].Name;
 
     /// <summary>Anonymous volumes belong in Docker's Config.</summary>

@@ -63,13 +63,14 @@ public static class LocalContainerJson
                 .Select(static own => KeyValuePair.Create("IPv4Address", (JsonNode?)own.Address.ToString())));
             JsonObject endpoint = EndpointOf(container, network.Id, address);
             endpoint["IPAMConfig"] = chosen.Count > 0 ? chosen : null;
+            endpoint["Links"] = spec.Links.IsEmpty ? null : JsonText.Of(spec.Links.Select(static link => $"{link.Container}:{link.Alias}"));
             endpoint["Aliases"] = JsonText.Of(network.Aliases);
             endpoint["DNSNames"] =
                 JsonText.Of(network.Aliases.Prepend(spec.Name).Append(ShortIdOf(container.Id)).Distinct());
             json[network.Name] = endpoint;
         }
 
-        if (json.Count > 0) return json;
+        if (json.Count > 0 || spec.HasNoNetwork()) return json;
         string mode = HostConfigJson.NetworkModeOf(spec);
         json[mode] = EndpointOf(container, networkId: "", container.Status.Addresses.FirstOrDefault() ?? "");
         json[mode]!["NetworkID"] = mode;

@@ -35,7 +35,7 @@ public static class NetworkJson
         ["EnableIPv6"] = !network.Ipv6Subnet.IsNone,
         ["IPAM"] = new JsonObject { ["Driver"] = "default", ["Config"] = AddressesOf(network) },
         ["Internal"] = network.Spec.IsInternal,
-        ["Attachable"] = network.IsLocal || network.Spec.IsAttachable,
+        ["Attachable"] = network.Spec.IsAttachable,
         ["Ingress"] = network.IsIngress,
         ["Options"] = OptionsOf(network),
         ["Labels"] = JsonText.Of(network.Spec.Labels.Items),
@@ -153,8 +153,11 @@ public static class NetworkJson
         if (!network.Spec.AuxiliaryAddresses.IsEmpty)
             json["AuxiliaryAddresses"] = JsonText.Of(
                 network.Spec.AuxiliaryAddresses.Select(auxiliary => KeyValuePair.Create(auxiliary.Name, auxiliary.Address.ToString())));
+        JsonObject ipv6 = new() { ["Subnet"] = network.Ipv6Subnet.ToString() };
+        if (!network.Spec.Ipv6Range.IsNone) ipv6["IPRange"] = network.Spec.Ipv6Range.ToString();
+        if (!network.Spec.Ipv6Gateway.IsNone) ipv6["Gateway"] = network.Spec.Ipv6Gateway.ToString();
         // Avoid collection expressions, which add items through a method that native code does not support.
-        return network.Ipv6Subnet.IsNone ? new JsonArray(json) : new JsonArray(json, new JsonObject { ["Subnet"] = network.Ipv6Subnet.ToString() });
+        return network.Ipv6Subnet.IsNone ? new JsonArray(json) : new JsonArray(json, ipv6);
     }
 
     private static JsonObject OptionsOf(NetworkRecord network)

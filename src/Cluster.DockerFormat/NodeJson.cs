@@ -32,6 +32,7 @@ public static class NodeJson
                 {
                     ["EngineVersion"] = node.Description.EngineVersion,
                     ["Labels"] = JsonText.Of(node.Description.EngineLabels.Items),
+                    ["Plugins"] = Plugins(),
                 },
                 ["EncryptionKeys"] = JsonText.Of(node.Description.TunnelKeys.Select(key => key.ToString())),
             },
@@ -60,5 +61,18 @@ public static class NodeJson
         }
 
         return json;
+    }
+
+    /// <summary>Docker lists its built-in drivers as plugins.</summary>
+    private static JsonArray Plugins()
+    {
+        return new JsonArray(
+        [
+            .. Model.Specs.LogDriver.Names.Select(static name => Plugin("Log", name)),
+            .. ((string[])[NetworkJson.LocalDriver, "host", "null", NetworkJson.Driver]).Select(static name => Plugin("Network", name)),
+            Plugin("Volume", Volumes.VolumeJson.Driver),
+        ]);
+
+        static JsonNode Plugin(string type, string name) => new JsonObject { ["Type"] = type, ["Name"] = name };
     }
 }

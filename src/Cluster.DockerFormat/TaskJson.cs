@@ -1,4 +1,5 @@
 using Cluster.Model.Objects;
+using Cluster.Model.States;
 
 namespace Cluster.DockerFormat;
 
@@ -7,8 +8,9 @@ public static class TaskJson
 {
     public static JsonObject Of(TaskRecord task, TaskTemplate? template)
     {
-        // On its node, a task is the container with the same id.
-        string containerId = task.NodeId.IsNone ? "" : task.Id.ToString();
+        // On its node, a task is the container with the same id. Clients take the id as the sign that they can use it.
+        bool hasStarted = task.Status.Pid > 0 || task.Status.State is >= TaskState.Running and not TaskState.Rejected;
+        string containerId = hasStarted && !task.NodeId.IsNone ? task.Id.ToString() : "";
         JsonObject container = new() { ["ContainerID"] = containerId, ["PID"] = task.Status.Pid };
         if (task.Status.ExitCode is { } code) container["ExitCode"] = code;
         JsonObject json = new()

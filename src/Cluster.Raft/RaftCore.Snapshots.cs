@@ -26,13 +26,14 @@ public sealed partial class RaftCore
     /// <param name="snapshot">The metadata from <see cref="DescribeSnapshot"/>.</param>
     /// <param name="keepTrailing">If false, nothing before the snapshot is kept, and a member that lacks any of it is
     /// sent the snapshot.</param>
-    public void SnapshotSaved(SnapshotMetadata snapshot, bool keepTrailing = true)
+    /// <param name="trailingEntries">Replaces <see cref="RaftOptions.TrailingEntries"/> unless it is 0.</param>
+    public void SnapshotSaved(SnapshotMetadata snapshot, bool keepTrailing = true, int trailingEntries = 0)
     {
         var last = _snapshot?.Index ?? 0;
         if (snapshot.Index < last || (snapshot.Index == last && keepTrailing) || _installing is not null) return;
         Invariant.Check(snapshot.Index <= _delivered && _log.Holds(snapshot.Position));
         _snapshot = snapshot;
-        _log.Compact(keepTrailing ? CompactionPoint(snapshot.Index) : snapshot.Index);
+        _log.Compact(keepTrailing ? CompactionPoint(snapshot.Index, trailingEntries) : snapshot.Index);
         _memberships.Compact(snapshot.Index);
         _pendingMark = new SnapshotMark(snapshot.Position, _log.Begin.Index, ResetsLog: false);
     }
@@ -41,9 +42,9 @@ public sealed partial class RaftCore
     /// A member that is receiving a snapshot needs the entries after it; without them it would need another snapshot
     /// each time one arrives.
     /// </summary>
-    private ulong CompactionPoint(ulong snapshot)
+    private ulong CompactionPoint(ulong snapshot, int trailingEntries)
     {
-        var usual = _log.CompactionPoint(snapshot, _options.TrailingEntries, _options.TrailingBytes);
+        var usual = _log.CompactionPoint(snapshot, trailingEntries > 0 ? trailingEntries : _options.TrailingEntries, _options.TrailingBytes);
         if (_role != RaftRole.Leader) return usual;
         var awaited = _progress.Values.Where(static member => member.State == MemberState.Snapshot)
             .Select(static member => member.PendingSnapshot).DefaultIfEmpty(usual).Min();

@@ -12,12 +12,13 @@ internal static class LocalLinks
         foreach (LocalLink link in container.Spec.Links)
         {
             string text = $"link {link.Container}:{link.Alias}";
-            if (others.FirstOrDefault(other => other.Name == link.Container) is not { } target)
+            StandaloneContainer? target = others.FirstOrDefault(other => other.Name == link.Container);
+            if (target is null && !container.Spec.AllowsMissingLinks)
                 return ClusterError.Invalid($"{text}: there is no container {link.Container} on this machine");
 
             // There may be no common network yet, if the client connects the container later.
-            IEnumerable<NetworkId> common = NetworksOf(container).Intersect(NetworksOf(target));
-            foreach (NetworkId network in common.Where(network => !NamesOf(target, network, others).Contains(link.Alias)))
+            IEnumerable<NetworkId> common = NetworksOf(container).Intersect(NetworksOf(target ?? container));
+            foreach (NetworkId network in common.Where(network => target is null || !NamesOf(target, network, others).Contains(link.Alias)))
             {
                 if (others.FirstOrDefault(other => !container.Spec.Links.Contains(new LocalLink(other.Name, link.Alias))
                     && NamesOf(other, network, others).Contains(link.Alias)) is { } known)
@@ -27,6 +28,11 @@ internal static class LocalLinks
 
         return null;
     }
+
+    /// <summary>Returns the container with further links, whose targets need not exist yet.</summary>
+    public static StandaloneContainer With(StandaloneContainer container, ValueList<LocalLink> links) => links.IsEmpty
+        ? container
+        : container with { Spec = container.Spec with { Links = [.. container.Spec.Links.Union(links)], AllowsMissingLinks = true } };
 
     /// <summary>Returns the aliases that links give the target on a network.</summary>
     public static IEnumerable<string> AliasesOf(StandaloneContainer target, NetworkId network, IEnumerable<StandaloneContainer> containers) =>

@@ -94,7 +94,20 @@ internal static class LocalNetworkRules
         StandaloneContainer container, NetworkAttachment wanted, NetworkAddress address, IReadOnlyList<NetworkRecord> networks,
         IEnumerable<StandaloneContainer> others, bool isInCluster = false)
     {
+        if (DefaultBridgeRules.CheckStopped(container) is { } running) return running;
         StandaloneSpec spec = container.Spec with { Networks = [.. container.Spec.Networks, wanted] };
+        if (container.Status.State == LocalState.Created && FindOwn(container, wanted.Name, networks) is { } own)
+        {
+            // As in Docker, this completes the attachment of a new container. Terraform relies on it.
+            wanted = own with { Aliases = [.. own.Aliases.Union(wanted.Aliases)] };
+            spec = spec with { Networks = [.. container.Spec.Networks.Select(network => network == own ? wanted : network)] };
+            if (!address.IsNone)
+            {
+                spec = spec with { Addresses = [.. spec.Addresses.Where(chosen => chosen.Network != own.Name)] };
+                container = container with { Addresses = [.. container.Addresses.Where(given => given.NetworkId != own.Id)] };
+            }
+        }
+
         if (!address.IsNone) spec = spec with { Addresses = [.. spec.Addresses, new WantedAddress(wanted.Name, address)] };
         if (StandaloneSpecValidator.Validate(spec) is { } wrong) return wrong;
         return Place(container with { Spec = spec }, networks, others, isInCluster);
@@ -108,7 +121,7 @@ internal static class LocalNetworkRules
         NetworkId id = found.Value.Id;
         if (container.Addresses.All(own => own.NetworkId != id))
             return ClusterError.Invalid($"container {container.Name} is not connected to network {found.Value.Spec.Name}");
-        return container with
+        return DefaultBridgeRules.AfterDisconnect(container with
         {
             Spec = container.Spec with
             {
@@ -116,15 +129,22 @@ internal static class LocalNetworkRules
                 Addresses = container.Spec.Addresses.Where(own => own.Network != found.Value.Spec.Name).ToValueList(),
             },
             Addresses = container.Addresses.Where(own => own.NetworkId != id).ToValueList(),
-        };
+        });
     }
 
     /// <summary>Returns the container disconnected from a cluster network.</summary>
-    public static Result<StandaloneContainer> Without(StandaloneContainer container, NetworkAttachment network) =>
-        container with { Spec = container.Spec with { Networks = container.Spec.Networks.Where(own => own != network).ToValueList() } };
+    public static Result<StandaloneContainer> Without(StandaloneContainer container, NetworkAttachment network) => DefaultBridgeRules.AfterDisconnect(
+        container with { Spec = container.Spec with { Networks = container.Spec.Networks.Where(own => own != network).ToValueList() } });
 
     public static Result<NetworkRecord> Find(IReadOnlyList<NetworkRecord> networks, string name) => NameSearch.Find(
         networks, name, static network => network.Spec.Name, static network => network.Id.ToString(), $"network {name} not found on this machine");
+
+    /// <summary>Returns the container's attachment to a network, or null if it has none.</summary>
+    private static NetworkAttachment? FindOwn(StandaloneContainer container, string name, IReadOnlyList<NetworkRecord> networks)
+    {
+        string fullName = Find(networks, name) is { IsOk: true, Value: var local } ? local.Spec.Name : name;
+        return container.Spec.Networks.FirstOrDefault(network => network.Name == fullName);
+    }
 
     private static Result<Subnet> ChooseSubnet(Subnet wanted, IReadOnlyList<NetworkRecord> networks, IReadOnlyList<Subnet> occupied)
     {

@@ -23,6 +23,7 @@ internal sealed class LocalNetworkService(StandaloneContainers containers) : Loc
         if (request.Network.Length > 0) all = [LocalNetworkRules.Find(all, request.Network).OrThrow()];
         ListLocalNetworksResponse response = new() { Networks = { all.Select(static network => network.ToProto()) } };
         response.BridgeSubnet = containers.BridgeSubnet.ToString();
+        response.ClusterNetworks.Add(containers.ClusterNetworks.Select(static network => RecordOf(network).ToProto()));
         return System.Threading.Tasks.Task.FromResult(response);
     }
 
@@ -34,7 +35,8 @@ internal sealed class LocalNetworkService(StandaloneContainers containers) : Loc
         ContainerController controller = await FindAsync(request.Container, context);
         if (!NetworkAddress.TryParse(request.Address, out NetworkAddress address))
             throw ClusterError.Invalid($"'{request.Address}' is not an IP address").ToRpcException();
-        (await containers.ConnectAsync(controller, Read(request.Network, NetworkCodec.ToModel), address, context.CancellationToken)).OrThrow();
+        ValueList<Model.Specs.LocalLink> links = [.. request.Links.Select(static link => new Model.Specs.LocalLink(link.Container, link.Alias))];
+        (await containers.ConnectAsync(controller, Read(request.Network, NetworkCodec.ToModel), address, context.CancellationToken, links)).OrThrow();
         return await AnswerAsync(controller, context);
     });
 
@@ -58,6 +60,16 @@ internal sealed class LocalNetworkService(StandaloneContainers containers) : Loc
         Container = containers.Complete(await controller.UntilAsync(
             static container => container.Status.State != LocalState.Running || container.Status.Attached == container.Places,
             context.CancellationToken)).ToProto(),
+    };
+
+    private static NetworkRecord RecordOf(Model.Objects.NetworkAssignment network) => new()
+    {
+        Id = network.Id,
+        Spec = new() { Name = network.Name, IsEncrypted = network.IsEncrypted, IsInternal = network.IsInternal, Mtu = network.Mtu },
+        Vni = network.Vni,
+        Subnet = network.Subnet,
+        Ipv6Subnet = network.Ipv6Subnet,
+        IsIngress = network.IsIngress,
     };
 
     private static LocalNetworkResponse Answer(NetworkRecord network) => new() { Network = network.ToProto() };

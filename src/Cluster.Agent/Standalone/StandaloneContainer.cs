@@ -46,7 +46,9 @@ public sealed record StandaloneContainer(TaskId Id, StandaloneSpec Spec, string 
     /// <summary>The container's desired networks and addresses.</summary>
     internal LocalPlaces Places => new(Addresses, Spec.Networks);
 
-    public NetworkRequest Network => new(
+    public NetworkRequest Network => Spec.HasNoNetwork() ? new(Id, NetworkMode.None, [], []) : OwnNetwork;
+
+    private NetworkRequest OwnNetwork => new(
         Id, Spec.Network,
         Spec.Ports.Where(static port => port.Address.IsNone).Select(static port => new HostPort(port.Protocol, port.TargetPort, port.PublishedPort))
             .ToValueList(),

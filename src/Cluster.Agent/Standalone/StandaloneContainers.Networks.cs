@@ -29,6 +29,9 @@ public sealed partial class StandaloneContainers
     /// <summary>Sorted by name.</summary>
     internal IReadOnlyList<NetworkRecord> Networks => [.. _made.OrderBy(static network => network.Spec.Name, StringComparer.Ordinal)];
 
+    /// <summary>The cluster's networks that this node is on.</summary>
+    internal ValueList<NetworkAssignment> ClusterNetworks => _cluster.Networks;
+
     internal async Task<Result<NetworkRecord>> CreateNetworkAsync(NetworkSpec spec, CancellationToken ct)
     {
         ValueList<Subnet> occupied = await _networks.ReadOccupiedAsync(ct);
@@ -97,21 +100,38 @@ public sealed partial class StandaloneContainers
     /// <exception cref="RuntimeException">The container is running and the managers reject the attachment. The
     /// container is unchanged.</exception>
     internal async Task<Result<StandaloneContainer>> ConnectAsync(
-        ContainerController controller, NetworkAttachment network, NetworkAddress address, CancellationToken ct)
+        ContainerController controller, NetworkAttachment network, NetworkAddress address, CancellationToken ct, ValueList<LocalLink> links = default)
     {
+        if (network.Name == DefaultBridgeRules.Name)
+        {
+            if (links.Except(controller.Container.Spec.Links).Any())
+                return ClusterError.Invalid($"network {network.Name}: links are supported on user-defined networks only");
+            bool isInternal = Complete(controller.Container).Spec.Networks.All(own => IsInternal(own.Id));
+            lock (_naming) return Change(controller, container => DefaultBridgeRules.Connect(container, network, address, isInternal));
+        }
+
         if (controller.Container is { Status.State: LocalState.Running } running)
         {
-            Result<StandaloneContainer> next = LocalNetworkRules.Connect(running, network, address, _made, [], IsInCluster);
+            Result<StandaloneContainer> next = LocalNetworkRules.Connect(LocalLinks.With(running, links), network, address, _made, [], IsInCluster);
             if (next.IsOk) await _networks.AskAsync(next.Value, ct);
         }
 
         lock (_naming)
         {
             StandaloneContainer[] others = [.. All.Where(other => other != controller).Select(static other => other.Container)];
-            return Tell("connect", network.Name, Change(
-                controller, container => LocalNetworkRules.Connect(container, network, address, _made, others, IsInCluster)));
+            return Tell("connect", network.Name, Change(controller, container =>
+            {
+                StandaloneContainer linked = LocalLinks.With(container, links);
+                Result<StandaloneContainer> next = LocalNetworkRules.Connect(linked, network, address, _made, others, IsInCluster);
+                bool hasNewLinks = next.IsOk && linked.Spec.Links != container.Spec.Links;
+                return hasNewLinks && LocalLinks.Check(next.Value, others) is { } wrong ? wrong : next;
+            }));
         }
     }
+
+    /// <summary>A cluster network that the node is not on yet counts as internal, since it may be.</summary>
+    private bool IsInternal(NetworkId id) =>
+        _made.FirstOrDefault(local => local.Id == id)?.Spec.IsInternal ?? _cluster.Networks.FirstOrDefault(one => one.Id == id)?.IsInternal ?? true;
 
     internal Result<StandaloneContainer> Disconnect(ContainerController controller, string network)
     {
@@ -125,6 +145,7 @@ public sealed partial class StandaloneContainers
                     $"container {user.Container.Name} shares the network of {controller.Container.Name}: stop it first");
             }
 
+            if (network == DefaultBridgeRules.Name) return Change(controller, DefaultBridgeRules.Disconnect);
             NetworkAttachment? ofCluster = Complete(controller.Container).Spec.Networks.Zip(controller.Container.Spec.Networks)
                 .FirstOrDefault(pair => pair.Second.Id.IsNone && (pair.First.Name == network || pair.First.Id.ToString() == network)).Second;
             if (ofCluster is not null) return Change(controller, container => LocalNetworkRules.Without(container, ofCluster));

@@ -91,6 +91,8 @@ public static class SpecCodec
         VolumeCopies = model.VolumeCopies.Copies,
         VolumeCopyIntervalTicks = model.VolumeCopies.Every.Ticks,
         VolumeFailoverTimeoutTicks = model.VolumeFailoverTimeout.Ticks,
+        SnapshotInterval = model.SnapshotInterval,
+        TrailingLogEntries = model.TrailingLogEntries,
         Restore = model.Restore?.ToProto(),
     };
 
@@ -109,6 +111,8 @@ public static class SpecCodec
             AutoRebalance = proto.AutoRebalance,
             VolumeCopies = new(proto.VolumeCopies, new TimeSpan(proto.VolumeCopyIntervalTicks)),
             VolumeFailoverTimeout = new TimeSpan(proto.VolumeFailoverTimeoutTicks),
+            SnapshotInterval = proto.SnapshotInterval,
+            TrailingLogEntries = proto.TrailingLogEntries,
             Restore = proto.Restore?.ToModel(),
         };
     }

@@ -21,6 +21,8 @@ public static class StandaloneSpecCodec
         NetworkOf = model.NetworkOf,
         ProcessesOf = model.ProcessesOf,
         DomainName = model.DomainName,
+        Bridge = (V1.BridgeConnection)model.Bridge,
+        AllowsMissingLinks = model.AllowsMissingLinks,
         VolumesFrom = { model.VolumesFrom },
         Cgroup = model.Cgroup == CgroupLimits.None ? null : model.Cgroup.ToProto(),
         Addresses = { model.Addresses.Select(static own => new V1.WantedAddress { Network = own.Network, Address = own.Address.ToString() }) },
@@ -33,6 +35,7 @@ public static class StandaloneSpecCodec
         SentTmpfs = { model.SentTmpfs },
         SentBinds = { model.SentBinds },
         SentPorts = { model.SentPorts },
+        SentNotes = { model.SentNotes.Items },
         SentMountTargets = { model.SentMountTargets },
     };
 
@@ -54,6 +57,8 @@ public static class StandaloneSpecCodec
         NetworkOf = proto.NetworkOf,
         ProcessesOf = proto.ProcessesOf,
         DomainName = proto.DomainName,
+        Bridge = Enum.IsDefined(proto.Bridge) ? (BridgeConnection)proto.Bridge : BridgeConnection.Unchanged,
+        AllowsMissingLinks = proto.AllowsMissingLinks,
         VolumesFrom = FieldReader.Texts(proto.VolumesFrom),
         Cgroup = FieldReader.OrDefault(proto.Cgroup, "cgroup", CgroupCodec.ToModel, CgroupLimits.None),
         Addresses = FieldReader.List(
@@ -67,6 +72,7 @@ public static class StandaloneSpecCodec
         SentTmpfs = FieldReader.Texts(proto.SentTmpfs),
         SentBinds = FieldReader.Texts(proto.SentBinds),
         SentPorts = FieldReader.Texts(proto.SentPorts),
+        SentNotes = FieldReader.Map(proto.SentNotes),
         SentMountTargets = FieldReader.Texts(proto.SentMountTargets),
     };
 

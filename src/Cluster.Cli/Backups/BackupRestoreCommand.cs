@@ -23,7 +23,8 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         CleansUp = true;
         _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
         _advertise = Text(
-            "--advertise-addr", "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, port 2377)");
+            "--advertise-addr",
+            "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, with the listen port)");
         _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)");
         _dataPath = Text("--data-path-addr", NodeInitCommand.DataPathHelp);
         foreach (Option option in _repository.Options) Add(option);

@@ -113,7 +113,13 @@ internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<V
     private static OciMount Bind(Mount mount, string target, Func<string, bool> exists)
     {
         if (!mount.Source.StartsWith('/')) throw Wrong($"invalid mount config for type \"bind\": the source path '{mount.Source}' is not absolute");
-        if (!exists(mount.Source)) throw Wrong($"invalid mount config for type \"bind\": bind source path does not exist: {mount.Source}");
+        if (!exists(mount.Source))
+        {
+            // The install command of Portainer's agent has this mount. An empty directory would mislead a backup tool.
+            string advice = mount.Source.TrimEnd('/') == "/var/lib/docker/volumes" ? "; volumes are not kept there: leave this mount out" : "";
+            throw Wrong($"invalid mount config for type \"bind\": bind source path does not exist: {mount.Source}{advice}");
+        }
+
         string propagation = mount.Propagation is { Length: > 0 } given ? given : "rprivate";
         if (!Propagations.Contains(propagation, StringComparer.Ordinal))
             throw Wrong($"the bind propagation '{propagation}' is not one of {string.Join(", ", Propagations)}");

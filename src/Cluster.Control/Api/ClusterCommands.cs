@@ -71,6 +71,8 @@ public static class ClusterCommands
         if (spec == cluster.Spec) return cluster;
         if (spec.AutoRebalance > 0 && cluster.FeatureLevel < FeatureLevels.Second) return RebalanceCommands.TooOld;
         if (spec.VolumeCopies != default && cluster.FeatureLevel < FeatureLevels.Second) return VolumeCommands.TooOld;
+        if ((spec.SnapshotInterval != 0 || spec.TrailingLogEntries != 0) && cluster.FeatureLevel < FeatureLevels.Third)
+            return FeatureLevels.TooLow("the settings of Raft snapshots cannot be changed");
         if (spec.VolumeFailoverTimeout != TimeSpan.Zero && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the volume failover timeout cannot change");
         if (spec.Restore is not null && cluster.Spec.Restore is null)

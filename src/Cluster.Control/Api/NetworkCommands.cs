@@ -19,6 +19,8 @@ public static class NetworkCommands
     public static Result<NetworkRecord> Create(WorkingTransaction transaction, NetworkSpec spec, IIdSource ids)
     {
         if (NetworkSpecValidator.Validate(spec) is { } error) return error;
+        if ((!spec.Ipv6Gateway.IsNone || !spec.Ipv6Range.IsNone) && transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
+            return FeatureLevels.TooLow("a network cannot have an IPv6 gateway or range");
         if (transaction.FindNetworkByName(spec.Name) is not null)
             return ClusterError.AlreadyExists($"name conflicts with an existing object: network {spec.Name} already exists");
         Result<Subnet> subnet = SubnetPool.Choose(transaction, spec.Subnet);

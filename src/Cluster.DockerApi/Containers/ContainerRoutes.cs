@@ -51,6 +51,8 @@ internal sealed class ContainerRoutes(NodeConnection node)
         JsonObject shown = await new ContainerImages(node).ShowAsync(container, call.Ct);
         if (call.Flag("size") && (await _own.MeasureAsync(container.Id, call.Ct)).GetValueOrDefault(container.Id) is { } size)
             LocalContainerJson.AddSize(shown, size);
+        SentHostConfig.Apply(shown["HostConfig"]!, Model.Specs.Labels.From(container.Spec.SentNotes));
+        if (container.Task) await new TaskContainerCalls(node).AddTaskFieldsAsync(shown, container.Id, call.Ct);
         await call.ReplyAsync(shown);
     }
 
@@ -58,8 +60,11 @@ internal sealed class ContainerRoutes(NodeConnection node)
     {
         if (call.Query("platform") is { Length: > 0 } platform) Machine.MachineFacts.Check(platform);
         JsonObject body = await call.BodyAsync();
+        IReadOnlyList<string> discarded = await new Networks.CopiedMacAddresses(node).DiscardAsync(body, call.Ct);
         Model.Specs.StandaloneSpec spec = LocalContainerReader.Read(call.Query("name").TrimStart('/'), body);
         JsonArray warnings = UnsupportedContainerFields.WarningsOfHost(new JsonFields(body).Object("HostConfig"));
+        spec = spec with { SentNotes = SentHostConfig.NotesOf(new JsonFields(body).Object("HostConfig")) };
+        foreach (string warning in discarded) warnings.Add((JsonNode)warning);
         CreateContainerRequest request = new() { Spec = spec.ToProto() };
         LocalContainer container = (await node.Containers.CreateContainerAsync(request, node.Soon(call.Ct))).Container;
         await call.ReplyAsync(new JsonObject { ["Id"] = container.Id, ["Warnings"] = warnings }, 201);
@@ -83,8 +88,16 @@ internal sealed class ContainerRoutes(NodeConnection node)
     {
         StartContainerRequest request = new() { Container = call["id"], Restart = true, Signal = call.Query("signal") };
         if (Grace(call) is { } ticks) request.GraceTicks = ticks;
-        await node.Containers.StartContainerAsync(request, cancellationToken: call.Ct);
+        if (!await TryRestartTaskAsync(call)) await node.Containers.StartContainerAsync(request, cancellationToken: call.Ct);
         await call.DoneAsync(204);
+    }
+
+    private async Task<bool> TryRestartTaskAsync(ApiCall call)
+    {
+        if (await _own.FindAsync(call["id"], call.Ct) is not { Task: true } task) return false;
+        StopContainerRequest stop = new() { Container = task.Id, Signal = call.Query("signal") };
+        if (Grace(call) is { } ticks) stop.GraceTicks = ticks;
+        return await new TaskContainerCalls(node).TryRestartAsync(stop, call.Ct);
     }
 
     private async Task KillAsync(ApiCall call)

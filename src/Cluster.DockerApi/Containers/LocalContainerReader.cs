@@ -51,6 +51,9 @@ internal static class LocalContainerReader
             Networks = networks,
             Addresses = [.. addresses],
             Links = [.. links.Select(ReadLink).Distinct()],
+
+            // As in Docker, for the links that only an endpoint has.
+            AllowsMissingLinks = links.Select(ReadLink).Except(host.Texts("Links").Select(ReadLink)).Any(),
         }, host);
         spec = WithVolumes(spec, json.Object("Volumes").Names) with { ExposedPorts = ReadExposed(json, spec.Ports) };
         json.RefuseRest();

@@ -5,6 +5,9 @@ namespace Cluster.DockerApi.Http;
 /// <summary>A client's Docker API version, which prefixes the path, as in <c>/v1.41/services</c>.</summary>
 internal readonly record struct ApiVersion(int Minor)
 {
+    /// <summary>The version of Docker that introduced <see cref="Newest"/>.</summary>
+    public const string NewestEngine = "29.3.0";
+
     public static readonly ApiVersion Oldest = new(24);
     public static readonly ApiVersion Newest = new(54);
 

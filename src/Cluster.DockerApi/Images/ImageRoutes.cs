@@ -129,6 +129,10 @@ internal sealed class ImageRoutes(NodeConnection node)
             JsonText.Of(references.Select(name => $"{name.FamiliarName}@{digest}").Distinct()));
     }
 
+    private async Task<bool> IsInNoRegistryAsync(string digest, CancellationToken ct) => await Containers.StandaloneContainerClient.IsServedAsync(
+        async () => (await node.Images.ListImagesAsync(new ListImagesRequest(), node.Soon(ct))).Images.Any(
+            image => image.Local && image.Digest == digest));
+
     /// <summary>Clients write the response into the service's spec.</summary>
     private async Task ResolveAsync(ApiCall call)
     {
@@ -136,6 +140,10 @@ internal sealed class ImageRoutes(NodeConnection node)
         request.Logins.Add(RegistryLogins.Of(call.Header(RegistryLogins.Header), call["name"]));
         ResolvedImage image = (await node.Control.ResolveImagesAsync(request, node.Soon(call.Ct))).Images[0];
         if (ImageReference.Parse(image.Reference).OrRefuse().Digest is not { } digest) throw ApiException.NotFound($"image {image.Warning}");
+
+        // Docker knows only the images of registries here. Terraform would add the digest, and then report it as a change.
+        if (call.IsGoLibrary() && await IsInNoRegistryAsync(digest, call.Ct))
+            throw ApiException.NotFound($"image {call["name"]} was built or loaded on this node, and is in no registry");
         await call.ReplyAsync(new JsonObject
         {
             ["Descriptor"] = new JsonObject { ["mediaType"] = "application/vnd.oci.image.index.v1+json", ["digest"] = digest, ["size"] = 0 },

@@ -51,7 +51,7 @@ internal sealed class SystemRoutes(NodeConnection node)
         {
             ["Platform"] = new JsonObject { ["Name"] = "Cluster" },
             ["Components"] = new JsonArray(new JsonObject { ["Name"] = "clusterd", ["Version"] = version, ["Details"] = details.DeepClone() }),
-            ["Version"] = version,
+            ["Version"] = EngineVersionOf(version),
         };
         foreach ((string name, JsonNode? value) in details) json[name] = value!.DeepClone();
         await call.ReplyAsync(json);
@@ -95,7 +95,7 @@ internal sealed class SystemRoutes(NodeConnection node)
             ["BridgeNfIptables"] = true,
             ["BridgeNfIp6tables"] = true,
             ["Name"] = Environment.MachineName,
-            ["ServerVersion"] = status.DaemonVersion,
+            ["ServerVersion"] = EngineVersionOf(status.DaemonVersion),
             ["Debug"] = false,
             ["ExperimentalBuild"] = false,
             ["DefaultRuntime"] = "runc",
@@ -165,6 +165,12 @@ internal sealed class SystemRoutes(NodeConnection node)
 
         return json;
     }
+
+    /// <summary>
+    /// Tools compare the version with Docker's to learn what they may use, so it starts with the first version of Docker
+    /// that has <see cref="ApiVersion.Newest"/>.
+    /// </summary>
+    private static string EngineVersionOf(string daemon) => $"{ApiVersion.NewestEngine}+cluster.{daemon.Replace('+', '.')}";
 
     private static JsonNode Manager(string id, string address) => new JsonObject { ["NodeID"] = id, ["Addr"] = address };
 

@@ -34,7 +34,10 @@ internal sealed class EndpointRoutes(NodeConnection node)
     /// <summary>Clients send back what was told of another container, and want none of it. A wish is refused.</summary>
     public static void PassFacts(JsonFields json)
     {
-        if (json.Text("MacAddress") != NetworkJson.MacAddressOf(json.Text("IPAddress")))
+        string mac = json.Text("MacAddress");
+        bool isDerived = mac == NetworkJson.MacAddressOf(json.Text("IPAddress"))
+            || mac == NetworkJson.MacAddressOf(json.Object("IPAMConfig").Text("IPv4Address"));
+        if (!isDerived)
             json.Refuse("MacAddress", "it is derived from the container's address, which --ip sets");
         json.Refuse("DriverOpts", "networks have no options for single containers");
         json.Refuse("GwPriority", "the default route always goes through the node's bridge");
@@ -45,20 +48,11 @@ internal sealed class EndpointRoutes(NodeConnection node)
         JsonFields json = new(await call.BodyAsync()), endpoint = json.Object("EndpointConfig");
         ConnectContainerRequest request = new() { Container = json.Text("Container"), Network = Read(call["id"], endpoint).ToProto() };
         request.Address = ReadAddress(endpoint).ToString();
-        string[] links = [.. endpoint.Texts("Links")];
+        request.Links.Add(endpoint.Texts("Links").Select(LocalContainerReader.ReadLink)
+            .Select(static link => new LocalLink { Container = link.Container, Alias = link.Alias }));
         json.RefuseRest();
-        if (links.Length > 0) await CheckLinksAsync(request.Container, links, call.Ct);
         await node.LocalNetworks.ConnectContainerAsync(request, node.Soon(call.Ct));
         await call.DoneAsync();
-    }
-
-    /// <summary>docker-compose repeats the links for each network, but they apply to all networks.</summary>
-    private async Task CheckLinksAsync(string container, string[] links, CancellationToken ct)
-    {
-        ListContainersRequest request = new() { Container = container };
-        LocalContainerSpec spec = (await node.Containers.ListContainersAsync(request, node.Soon(ct))).Containers[0].Spec;
-        if (links.FirstOrDefault(link => !spec.ToModel().Links.Contains(LocalContainerReader.ReadLink(link))) is { } unknown)
-            throw ApiException.Invalid($"EndpointConfig.Links: {spec.Name} was created without the link {unknown}: create it with that");
     }
 
     /// <summary>The force option would make no difference.</summary>

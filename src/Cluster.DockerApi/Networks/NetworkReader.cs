@@ -1,3 +1,4 @@
+using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 
 namespace Cluster.DockerApi.Networks;
@@ -42,9 +43,17 @@ internal static class NetworkReader
     {
         spec = SubnetSyntax.Add(spec, range.Text("Subnet")).OrRefuse(range.PathOf("Subnet"));
         if (range.Text("Gateway") is { Length: > 0 } gateway)
-            spec = spec with { Gateway = AddressSyntax.Address(gateway).OrRefuse(range.PathOf("Gateway")) };
+        {
+            NetworkAddress address = AddressSyntax.Address(gateway).OrRefuse(range.PathOf("Gateway"));
+            spec = address.IsV4 ? spec with { Gateway = address } : spec with { Ipv6Gateway = address };
+        }
+
         if (range.Text("IPRange") is { Length: > 0 } part)
-            spec = spec with { IpRange = AddressSyntax.Range(part).OrRefuse(range.PathOf("IPRange")) };
+        {
+            Subnet addresses = AddressSyntax.Range(part).OrRefuse(range.PathOf("IPRange"));
+            spec = addresses.First.IsV4 ? spec with { IpRange = addresses } : spec with { Ipv6Range = addresses };
+        }
+
         return spec with
         {
             AuxiliaryAddresses =

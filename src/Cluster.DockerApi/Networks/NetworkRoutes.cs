@@ -27,13 +27,16 @@ internal sealed class NetworkRoutes(NodeConnection node)
     {
         ListFilters filters = call.Filters("dangling", "driver", "id", "label", "name", "scope", "type");
         TextPatterns ids = new(filters, "id"), names = new(filters, "name");
-        IReadOnlyList<NetworkRecord> networks = await _source.ListAsync(call.Ct);
+        // The cluster's networks that a worker knows are in use, and it cannot ask by whom.
+        IReadOnlyList<NetworkRecord> networks = filters.Of("dangling") is null
+            ? await _source.ListWithAttachedAsync(call.Ct)
+            : await _source.ListAsync(call.Ct);
         IReadOnlySet<string> used = filters.Of("dangling") is null ? new HashSet<string>() : await _source.UsedAsync(networks, call.Ct);
         JsonArray list = [];
         foreach (NetworkRecord network in networks)
         {
             if (filters.AllowsLabels("label", network.Spec.Labels) && filters.AllowsFlag("dangling", !used.Contains(network.Id.ToString())))
-                Add(Show(network), isCustom: !network.IsIngress);
+                Add(Show(network, call), isCustom: !network.IsIngress);
         }
 
         Subnet bridge = await _source.BridgeSubnetAsync(call.Ct);
@@ -64,8 +67,9 @@ internal sealed class NetworkRoutes(NodeConnection node)
         NetworkRecord network = await _source.FindAsync(call["id"], call.Ct);
         if (call.Query("scope") is { Length: > 0 } scope && scope != NetworkJson.ScopeOf(network))
             throw ApiException.NotFound($"network {call["id"]} not found: its scope is {NetworkJson.ScopeOf(network)}");
-        JsonObject json = Show(network);
-        if (network.IsLocal) json["Containers"] = NetworkJson.ContainersOn(network, await _source.ContainersAsync(call.Ct));
+        JsonObject json = Show(network, call);
+        if (network.IsLocal || NetworkSource.IsFromAgent(network))
+            json["Containers"] = NetworkJson.ContainersOn(network, await _source.ContainersAsync(call.Ct));
         else if (call.Flag("verbose"))
         {
             json["Services"] = await ServicesAsync(network, call.Ct);
@@ -81,14 +85,18 @@ internal sealed class NetworkRoutes(NodeConnection node)
         await call.ReplyAsync(json);
     }
 
-    /// <summary>Clients expect a gateway in each subnet: it is the address that no container gets.</summary>
-    private static JsonObject Show(NetworkRecord network)
+    /// <summary>
+    /// Clients expect a gateway in each subnet: it is the address that no container gets. Terraform would replace a
+    /// network whose chosen subnet has a gateway that it did not ask for.
+    /// </summary>
+    private static JsonObject Show(NetworkRecord network, ApiCall call)
     {
         JsonObject json = NetworkJson.Of(network);
         JsonNode subnets = json["IPAM"]!["Config"]!;
         NetworkAddress gateway = network.Spec.Gateway.IsNone ? network.Subnet.At(1) : network.Spec.Gateway;
-        subnets[0]!["Gateway"] = gateway.ToString();
-        if (!network.Ipv6Subnet.IsNone) subnets[1]!["Gateway"] = network.Ipv6Subnet.AddressOf(gateway).ToString();
+        bool isAsSent = call.IsGoLibrary() && !network.Spec.Subnet.IsNone;
+        if (!isAsSent) subnets[0]!["Gateway"] = gateway.ToString();
+        if (!isAsSent && !network.Ipv6Subnet.IsNone) subnets[1]!["Gateway"] ??= network.Ipv6Subnet.AddressOf(gateway).ToString();
         json["EnableIPv4"] = true;
         return json;
     }

@@ -7,7 +7,7 @@ namespace Cluster.DockerApi.Networks;
 
 /// <summary>
 /// Provides this machine's networks and the cluster's. TLS users see only the cluster's, and a machine that is not a
-/// manager has only its own.
+/// manager has its own and those of the cluster that its containers use.
 /// </summary>
 internal sealed class NetworkSource(NodeConnection node)
 {
@@ -25,6 +25,17 @@ internal sealed class NetworkSource(NodeConnection node)
         }
     }
 
+    /// <summary>Like <see cref="ListAsync"/>, and without a manager also the cluster's networks that this node is on.</summary>
+    public async Task<IReadOnlyList<NetworkRecord>> ListWithAttachedAsync(CancellationToken ct)
+    {
+        IReadOnlyList<NetworkRecord> known = await ListAsync(ct);
+        bool isWorker = known.All(static network => network.IsLocal) && await RpcErrors.WhyNoManagerAsync(node, ct) is not null;
+        return isWorker ? [.. known, .. await AttachedAsync(ct)] : known;
+    }
+
+    /// <summary>Whether the record has only what the node's agent knows: no labels, times or other nodes.</summary>
+    public static bool IsFromAgent(NetworkRecord network) => !network.IsLocal && network.Meta.CreatedAt.IsNone;
+
     /// <summary>A local network takes precedence over a cluster network with the same name.</summary>
     public async Task<NetworkRecord> FindAsync(string name, CancellationToken ct)
     {
@@ -33,9 +44,31 @@ internal sealed class NetworkSource(NodeConnection node)
         {
             return (await node.Control.GetNetworkAsync(new GetNetworkRequest { Network = name }, node.Soon(ct))).Network.ToModel();
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.NotFound)
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
             throw ApiException.NotFound($"network {name} not found");
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.FailedPrecondition)
+        {
+            NetworkRecord[] attached = await AttachedAsync(ct);
+            if (attached.FirstOrDefault(network => network.Spec.Name == name) is { } named) return named;
+            return attached.Where(network => network.Id.ToString().StartsWith(name, StringComparison.Ordinal)).ToArray() is [var only]
+                ? only
+                : throw ApiException.NotFound($"network {name} not found");
+        }
+    }
+
+    /// <summary>Returns the cluster's networks that this node is on, as its agent knows them.</summary>
+    private async Task<NetworkRecord[]> AttachedAsync(CancellationToken ct)
+    {
+        try
+        {
+            ListLocalNetworksResponse own = await node.LocalNetworks.ListLocalNetworksAsync(new ListLocalNetworksRequest(), node.Soon(ct));
+            return [.. own.ClusterNetworks.Select(static network => network.ToModel())];
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            return [];
         }
     }
 

@@ -15,16 +15,16 @@ internal static class UnsupportedFields
 
         // Services.
         "TaskTemplate.PluginSpec", "TaskTemplate.NetworkAttachmentSpec", "Privileges.CredentialSpec",
-        "Privileges.SELinuxContext", "Resources.MemorySwappiness", "GenericResources.NamedResourceSpec",
-        "Limits.GenericResources", "LogDriver.Options", "Networks.DriverOpts", "Configs.Runtime", "Ports.Name",
+        "Resources.MemorySwappiness", "GenericResources.NamedResourceSpec",
+        "Limits.GenericResources", "LogDriver.Options", "Networks.DriverOpts", "Configs.Runtime",
 
         // Networks, volumes, secrets and logins.
         "ConfigOnly", "ConfigFrom", "Ingress", "IPAM.Options", "Driver", "Templating.Options",
         "identitytoken", "registrytoken",
 
         // The cluster: its spec is the body of an update, and a part of the body of init.
-        "Labels", "Spec.Labels", "TaskDefaults", "Spec.TaskDefaults", "Raft.SnapshotInterval", "Raft.KeepOldSnapshots",
-        "Raft.LogEntriesForSlowFollowers", "Raft.ElectionTick", "Raft.HeartbeatTick", "ExternalCAs.Options",
+        "Labels", "Spec.Labels", "TaskDefaults", "Spec.TaskDefaults", "Raft.KeepOldSnapshots",
+        "Raft.ElectionTick", "Raft.HeartbeatTick", "ExternalCAs.Options",
         "CAConfig.SigningCACert", "CAConfig.SigningCAKey", "CAConfig.ForceRotate",
     };
 

@@ -74,52 +74,81 @@ internal static class FieldHistory
         }
     }
 
-    /// <summary>Copies into the client's spec the service's current fields that the client does not know.</summary>
+    /// <summary>
+    /// Copies into the client's spec the service's current fields that the client does not know, also where it has left
+    /// out the object that holds them. A client removes such a field by giving it as null.
+    /// </summary>
     public static void Keep(JsonObject sent, JsonObject present, ApiVersion version)
     {
         foreach ((string path, int since) in Fields)
-            if (since > version.Minor && HolderOf(sent, path) is { } holder) Copy(NameOf(path), HolderOf(present, path), holder);
+            if (since > version.Minor) Copy(path, present, sent);
         KeepInMounts(sent, present, version);
         KeepStrategy(sent, present);
-        if (HolderOf(sent, Ports)?["Ports"] is not JsonArray ports || HolderOf(present, Ports)?["Ports"] is not JsonArray before) return;
-        foreach (JsonObject port in ports.OfType<JsonObject>())
+        JsonObject[] before = [.. HolderOf(present, Ports).Objects("Ports")];
+        foreach (JsonObject port in HolderOf(sent, Ports).Objects("Ports"))
         {
-            JsonObject? same = before.OfType<JsonObject>().OrderBy(
-                other => $"{other["PublishedPort"]}" != $"{port["PublishedPort"]}").FirstOrDefault(
-                other => $"{other["TargetPort"]}/{other["Protocol"]}" == $"{port["TargetPort"]}/{port["Protocol"] ?? "tcp"}");
+            JsonObject? same = before.Where(other => TargetOf(other) == TargetOf(port))
+                .OrderBy(other => $"{other["PublishedPort"]}" != $"{port.Field("PublishedPort")}").FirstOrDefault();
             foreach (string name in PortFields) Copy(name, same, port);
         }
     }
 
-    /// <summary>
-    /// Steps and pause belong to the strategy, so a client that names a strategy replaces all three. They also stay if
-    /// the client sends no update policy at all, which means the default one.
-    /// </summary>
+    private static string TargetOf(JsonObject port)
+    {
+        string protocol = $"{port.Field("Protocol")}".ToLowerInvariant();
+        return $"{port.Field("TargetPort")}/{(protocol.Length > 0 ? protocol : "tcp")}";
+    }
+
+    /// <summary>Steps and pause belong to the strategy, so a client that names a strategy replaces all three.</summary>
     private static void KeepStrategy(JsonObject sent, JsonObject present)
     {
-        if (present["UpdateConfig"] is not JsonObject before || !before.ContainsKey("Strategy")) return;
-        sent["UpdateConfig"] ??= JsonNode.Parse("""{"Parallelism":1}""");
-        if (sent["UpdateConfig"] is not JsonObject policy || policy.ContainsKey("Strategy")) return;
-        foreach (string name in (string[])["Strategy", "Steps", "Pause"]) Copy(name, before, policy);
+        if (present["UpdateConfig"].Field("Strategy") is null) return;
+        if (sent.Field("UpdateConfig") is JsonObject policy && policy.SpellingOf("Strategy") is not null) return;
+        foreach (string name in (string[])["Strategy", "Steps", "Pause"]) Copy($"UpdateConfig.{name}", present, sent);
     }
 
     /// <summary>Without its subpath, a container would get the whole volume.</summary>
     private static void KeepInMounts(JsonObject sent, JsonObject present, ApiVersion version)
     {
         const string Mounts = Container + "Mounts";
-        if (HolderOf(sent, Mounts)?["Mounts"] is not JsonArray mounts || HolderOf(present, Mounts)?["Mounts"] is not JsonArray before) return;
-        foreach (JsonObject mount in mounts.OfType<JsonObject>())
+        foreach (JsonObject mount in HolderOf(sent, Mounts).Objects("Mounts"))
         {
-            if (before.OfType<JsonObject>().FirstOrDefault(other => $"{other["Target"]}" == $"{mount["Target"]}") is not { } same) continue;
+            JsonObject? same = HolderOf(present, Mounts).Objects("Mounts").FirstOrDefault(
+                other => $"{other["Target"]}" == $"{mount.Field("Target")}" && $"{other["Type"]}" == $"{mount.Field("Type")}".ToLowerInvariant());
             foreach ((string path, int since) in MountFields)
-                if (since > version.Minor && HolderOf(mount, path) is { } holder) Copy(NameOf(path), HolderOf(same, path), holder);
+                if (since > version.Minor) Copy(path, same, mount);
         }
     }
 
-    private static void Copy(string name, JsonObject? from, JsonObject to)
+    private static void Copy(string path, JsonObject? from, JsonObject to)
     {
-        if (from?[name] is { } value && !to.ContainsKey(name)) to[name] = JsonNode.Parse(JsonText.Compact(value));
+        string name = NameOf(path);
+        if (from is null || HolderOf(from, path)?[name] is not { } value) return;
+        if (MakeHolderOf(to, path) is { } holder && holder.SpellingOf(name) is null) holder[name] = JsonNode.Parse(JsonText.Compact(value));
     }
+
+    /// <summary>Like <see cref="HolderOf"/>, but adds missing objects where that changes nothing else.</summary>
+    private static JsonObject? MakeHolderOf(JsonObject json, string path)
+    {
+        JsonObject holder = json;
+        foreach (string name in path.Split('.').SkipLast(1))
+        {
+            if (holder.Field(name) is null && InPlaceOfMissing(holder, name) is { } empty) holder[holder.SpellingOf(name) ?? name] = empty;
+            if (holder.Field(name) is not JsonObject next) return null;
+            holder = next;
+        }
+
+        return holder;
+    }
+
+    /// <summary>Returns an object that means the same as a missing one, or null if there is none.</summary>
+    private static JsonNode? InPlaceOfMissing(JsonObject holder, string name) => name switch
+    {
+        "UpdateConfig" or "RollbackConfig" => JsonNode.Parse("""{"Parallelism":1}"""),
+        "Healthcheck" or "ReplicatedJob" or "GlobalJob" => null,
+        "Replicated" when holder.Any(static mode => mode.Value is not null) => null,
+        _ => new JsonObject(),
+    };
 
     private static string NameOf(string path) => path[(path.LastIndexOf('.') + 1)..];
 
@@ -129,7 +158,7 @@ internal static class FieldHistory
     private static JsonObject? HolderOf(JsonObject json, string path)
     {
         JsonObject? holder = json;
-        foreach (string name in path.Split('.').SkipLast(1)) holder = holder?[name] as JsonObject;
+        foreach (string name in path.Split('.').SkipLast(1)) holder = holder.Field(name) as JsonObject;
         return holder;
     }
 }

@@ -16,6 +16,8 @@ internal static class PrivilegeReader
         appArmor.Only("Mode", Default, Disabled);
         json.Only("PidMode", "host");
         json.Only("IpcMode", "host");
+        foreach (string part in (string[])["User", "Role", "Type", "Level"]) // Disable holds anyway
+            json.Object("SELinuxContext").Refuse(part, "containers have no SELinux labels");
         string profile = json.Text("AppArmorProfile");
         return new Privileges
         {

@@ -42,10 +42,22 @@ internal static class ServiceReader
         };
         if (spec.Scaling is not null && details.CountOrNull("Replicas") is null)
             spec = ScalingPolicy.WithNearest(spec, present);
-        spec = WithNetworks(spec, [.. template.Objects("Networks"), .. json.Objects("Networks")]);
+
+        // As in Docker, the older field counts only without the newer one. Portainer sends both.
+        spec = WithNetworks(spec, template.Objects("Networks") is { Count: > 0 } networks ? networks : json.Objects("Networks"));
         spec = EndpointReader.Apply(spec, json.Object("EndpointSpec"));
         json.RefuseRest();
         return spec;
+    }
+
+    /// <summary>Returns a warning if <see cref="Read"/> leaves out a network that the body names, otherwise null.</summary>
+    public static string? WarningOf(JsonObject body)
+    {
+        string[] used = [.. body.Field("TaskTemplate").Objects("Networks").Select(static network => $"{network.Field("Target")}")];
+        string[] unused = [.. body.Objects("Networks").Select(static network => $"{network.Field("Target")}").Except(used)];
+        return used.Length > 0 && unused.Length > 0
+            ? $"Networks is discarded, because TaskTemplate.Networks is given: add {string.Join(", ", unused)} there"
+            : null;
     }
 
     private static ScalingPolicy? ReadScaling(JsonFields? json) => json is null ? null : new()

@@ -3,7 +3,6 @@ using Cluster.Api.V1;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Grpc.Core;
-using ServiceMode = Cluster.Model.States.ServiceMode;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 
@@ -34,7 +33,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         {
             ServiceRecord service = row.ToModel();
             if (service.Removing || !IsWanted(service, filters)) continue;
-            JsonObject json = Json(service, networks, call.Version);
+            JsonObject json = ServiceView.Of(service, networks, call);
             if (withStatus)
             {
                 json["ServiceStatus"] = new JsonObject
@@ -56,20 +55,18 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         && filters.Allows("mode", mode => mode == PolicyNames.Of(service.Spec.Mode))
         && filters.Allows("runtime", runtime => runtime == "container");
 
-    /// <summary>
-    /// Always includes the defaults, regardless of <c>insertDefaults</c>, because they are stored in the spec.
-    /// </summary>
     private async Task InspectAsync(ApiCall call) =>
-        await call.ReplyAsync(Json((await FindAsync(call)).ToModel(), await NetworksAsync(call.Ct), call.Version));
+        await call.ReplyAsync(ServiceView.Of((await FindAsync(call)).ToModel(), await NetworksAsync(call.Ct), call));
 
     private async Task CreateAsync(ApiCall call)
     {
-        ServiceSpec spec = ServiceReader.Read(await call.BodyAsync());
+        JsonObject body = await call.BodyAsync();
+        ServiceSpec spec = ServiceReader.Read(body);
         if (spec.Name.Length == 0) spec = spec with { Name = node.NewServiceName(spec.Container.Image) };
         IReadOnlyList<string> ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
         (spec, string? warning) = await PinAsync(spec, before: null, call.Ct);
         IReadOnlyList<string> splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
-        CreateServiceRequest request = new() { Spec = spec.ToProto() };
+        CreateServiceRequest request = new() { Spec = spec.ToProto(), ClientNotes = NotesOf(body, call) };
         Service service = await Users.WaitUntilGoneAsync(
             node,
             async () => (await node.ChangeAsync(
@@ -77,7 +74,8 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
             StatusCode.AlreadyExists,
             other => other.Spec.Name == spec.Name,
             call.Ct);
-        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = Warnings(warning, [.. ofLogin, .. splits]) }, 201);
+        JsonArray? warnings = Warnings([warning, ServiceReader.WarningOf(body), .. ofLogin, .. splits]);
+        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = warnings }, 201);
     }
 
     private async Task UpdateAsync(ApiCall call)
@@ -86,30 +84,33 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         JsonObject body = await call.BodyAsync();
         Service service = await FindAsync(call);
         string? warning = null;
+        string? ofNetworks = null;
         IReadOnlyList<string> splits = [], ofLogin = [];
         switch (call.Query("rollback"))
         {
             case "" or "none":
                 FieldHistory.Keep(body, ServiceJson.Of(service.Spec.ToModel()), call.Version);
-                ServiceSpec spec = ServiceReader.Read(body, service.Spec.Replicas);
+                ServiceSpec spec = SentForm.Restore(ServiceReader.Read(body, service.Spec.Replicas), service.ToModel(), call.IsGoLibrary());
+                ofNetworks = ServiceReader.WarningOf(body);
                 ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
                 if (Model.Volumes.VolumeSplit.Grows(service.Spec.ToModel(), spec))
                     splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
-                UpdateServiceRequest update = new() { ServiceId = service.Id, Version = version, Spec = spec.ToProto() };
-                await node.ChangeAsync(
-                    id => node.Control.UpdateServiceAsync(new UpdateServiceRequest(update) { RequestId = id }, node.Soon(call.Ct)), call.Ct);
+                UpdateServiceRequest update = new() { ServiceId = service.Id, Spec = spec.ToProto(), ClientNotes = NotesOf(body, call) };
+                await ServiceVersions.ChangeAsync(node, service, version, present => node.ChangeAsync(
+                    id => node.Control.UpdateServiceAsync(new(update) { RequestId = id, Version = present }, node.Soon(call.Ct)), call.Ct), call.Ct);
                 break;
             case "previous":
-                RollbackServiceRequest rollback = new() { ServiceId = service.Id, Version = version };
-                await node.ChangeAsync(
-                    id => node.Control.RollbackServiceAsync(new RollbackServiceRequest(rollback) { RequestId = id }, node.Soon(call.Ct)), call.Ct);
+                RollbackServiceRequest rollback = new() { ServiceId = service.Id };
+                await ServiceVersions.ChangeAsync(node, service, version, present => node.ChangeAsync(
+                    id => node.Control.RollbackServiceAsync(new(rollback) { RequestId = id, Version = present }, node.Soon(call.Ct)), call.Ct),
+                    call.Ct);
                 break;
             default:
                 throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");
         }
 
-        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings(warning, [.. ofLogin, .. splits]) });
+        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings([warning, ofNetworks, .. ofLogin, .. splits]) });
     }
 
     private async Task RemoveAsync(ApiCall call)
@@ -150,18 +151,8 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         return (pinned, warnings.Length > 0 ? warnings : null);
     }
 
-    private static JsonArray? Warnings(string? ofImages, IReadOnlyList<string> ofVolumes)
-    {
-        IReadOnlyList<string> all = ofImages is null ? ofVolumes : [ofImages, .. ofVolumes];
-        return all.Count == 0 ? null : JsonText.Of(all);
-    }
+    private static JsonArray? Warnings(string?[] warnings) =>
+        warnings.Any(static warning => warning is not null) ? JsonText.Of(warnings.OfType<string>()) : null;
 
-    private static JsonObject Json(ServiceRecord service, Dictionary<NetworkId, NetworkRecord> networks, ApiVersion version)
-    {
-        JsonObject json = ServiceJson.Of(service, networks);
-        FieldHistory.Hide(json["Spec"] as JsonObject, version);
-        FieldHistory.Hide(json["PreviousSpec"] as JsonObject, version);
-        if (version.Minor < 41 && service.Spec.Mode is ServiceMode.ReplicatedJob or ServiceMode.GlobalJob) json.Remove("JobStatus");
-        return json;
-    }
+    private static ClientNotes NotesOf(JsonObject body, ApiCall call) => new() { Notes = { SentForm.NotesOf(body, call.IsGoLibrary()).Items } };
 }

@@ -37,7 +37,7 @@ internal static class ClusterJson
         ["Name"] = Name,
         ["Labels"] = new JsonObject(),
         ["Orchestration"] = new JsonObject { ["TaskHistoryRetentionLimit"] = spec.TaskHistoryLimit },
-        ["Raft"] = new JsonObject(),
+        ["Raft"] = RaftOf(spec),
         ["Dispatcher"] = new JsonObject { ["HeartbeatPeriod"] = JsonText.Of(spec.HeartbeatPeriod) },
         ["CAConfig"] = new JsonObject
         {
@@ -52,6 +52,14 @@ internal static class ClusterJson
         ["TaskDefaults"] = new JsonObject(),
         ["EncryptionConfig"] = new JsonObject { ["AutoLockManagers"] = spec.Autolock },
     };
+
+    private static JsonObject RaftOf(ClusterSpec spec)
+    {
+        JsonObject json = [];
+        if (spec.SnapshotInterval > 0) json["SnapshotInterval"] = spec.SnapshotInterval;
+        if (spec.TrailingLogEntries > 0) json["LogEntriesForSlowFollowers"] = spec.TrailingLogEntries;
+        return json;
+    }
 
     /// <summary>Clients compare a node's trust info with the cluster's to follow a root rotation.</summary>
     public static JsonObject TrustOf(ClusterInfo cluster, Node node)

@@ -36,9 +36,11 @@ internal static class ClusterSpecReader
     private static ClusterSpec Read(JsonFields json, JsonFields authority, ClusterSpec before)
     {
         json.Only("Name", ClusterJson.Name);
-        json.Object("Raft"); // managers decide by themselves when they take snapshots: what is wanted there is refused by its name
+        JsonFields raft = json.Object("Raft");
         return before with
         {
+            SnapshotInterval = raft.Count("SnapshotInterval") is not 0 and var interval ? interval : before.SnapshotInterval,
+            TrailingLogEntries = raft.Count("LogEntriesForSlowFollowers") is not 0 and var entries ? entries : before.TrailingLogEntries,
             TaskHistoryLimit = json.Object("Orchestration").CountOrNull("TaskHistoryRetentionLimit") ?? before.TaskHistoryLimit,
             HeartbeatPeriod = json.Object("Dispatcher").Span("HeartbeatPeriod") is { Ticks: > 0 } period ? period : before.HeartbeatPeriod,
             CertificateExpiry = authority.Span("NodeCertExpiry") is { Ticks: > 0 } expiry ? expiry : before.CertificateExpiry,

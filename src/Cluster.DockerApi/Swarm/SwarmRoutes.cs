@@ -84,7 +84,15 @@ internal sealed class SwarmRoutes(NodeConnection node)
     private async Task LeaveAsync(ApiCall call)
     {
         if ((await node.StatusAsync(call.Ct)).State == LocalNodeState.Inactive) throw new ApiException(503, "This node is not part of a swarm");
-        await node.Node.LeaveAsync(new LeaveRequest { Force = call.Flag("force") }, cancellationToken: call.Ct);
+        try
+        {
+            await node.Node.LeaveAsync(new LeaveRequest { Force = call.Flag("force") }, cancellationToken: call.Ct);
+        }
+        catch (Grpc.Core.RpcException e) when (e.StatusCode == Grpc.Core.StatusCode.FailedPrecondition)
+        {
+            throw new ApiException(503, e.Status.Detail);
+        }
+
         await call.DoneAsync();
     }
 

@@ -75,6 +75,7 @@ internal sealed class TaskView
     {
         if (_specs.TryGetValue(id, out JsonElement known)) return known;
         JsonObject spec = TaskJson.SpecOf(template);
+        ServiceView.CompleteTemplate(spec);
         FieldHistory.HideInTemplate(spec, version);
         return _specs[id] = JsonElement.Parse(JsonText.Compact(spec));
     }

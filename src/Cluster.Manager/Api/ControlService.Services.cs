@@ -43,7 +43,8 @@ internal sealed partial class ControlService
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
         ServiceRecord service = (await control.SubmitAsync(
-            ActorOf(context), requestId, ServiceCommands.CreateRequest, tx => ServiceCommands.Create(tx, spec, ids), context.CancellationToken))
+            ActorOf(context), requestId, ServiceCommands.CreateRequest,
+            tx => ServiceNotes.With(tx, NotesOf(request.ClientNotes), () => ServiceCommands.Create(tx, spec, ids)), context.CancellationToken))
             .OrThrow();
         return new CreateServiceResponse { Service = service.ToProto() };
     });
@@ -54,10 +55,13 @@ internal sealed partial class ControlService
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
-        ServiceRecord service = (await control.SubmitAsync(ActorOf(context), requestId, ServiceCommands.UpdateRequest, tx => ServiceCommands.Update(
-            tx, id, request.Version, spec, request.ReleaseVolumes), context.CancellationToken)).OrThrow();
+        ServiceRecord service = (await control.SubmitAsync(ActorOf(context), requestId, ServiceCommands.UpdateRequest, tx => ServiceNotes.With(
+            tx, NotesOf(request.ClientNotes), () => ServiceCommands.Update(tx, id, request.Version, spec, request.ReleaseVolumes)),
+            context.CancellationToken)).OrThrow();
         return new UpdateServiceResponse { Service = service.ToProto() };
     });
+
+    private static Model.Specs.Labels? NotesOf(ClientNotes? notes) => notes is null ? null : Model.Specs.Labels.From(notes.Notes);
 
     public override Task<RebalanceResponse> Rebalance(RebalanceRequest request, ServerCallContext context) =>
         request.DryRun

@@ -171,9 +171,11 @@ internal sealed class RaftHost
     /// <param name="write">Writes the state.</param>
     /// <param name="keepTrailing">False discards the whole log before it, including entries that slightly lagging
     /// members would need.</param>
+    /// <param name="trailingEntries">The number of such entries to keep; 0 means the default.</param>
     /// <param name="ct">Cancels the operation.</param>
     /// <returns>False if there was nothing to save, as when a newer snapshot exists.</returns>
-    public async Task<bool> SaveSnapshotAsync(ulong appliedIndex, Action<Stream> write, bool keepTrailing, CancellationToken ct)
+    public async Task<bool> SaveSnapshotAsync(
+        ulong appliedIndex, Action<Stream> write, bool keepTrailing, CancellationToken ct, int trailingEntries = 0)
     {
         SnapshotMetadata? metadata = appliedIndex == 0 ? null : await AskAsync(core => core.DescribeSnapshot(appliedIndex), ct);
         if (metadata is null) return false;
@@ -187,7 +189,7 @@ internal sealed class RaftHost
         await PostAsync(
             core =>
             {
-                core.SnapshotSaved(metadata, keepTrailing);
+                core.SnapshotSaved(metadata, keepTrailing, trailingEntries);
                 _awaited.Add((core.NewestBatch, synced));
             },
             ct);

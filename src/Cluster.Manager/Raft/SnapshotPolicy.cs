@@ -30,9 +30,10 @@ internal static class SnapshotPolicy
     public static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether this much log since the last snapshot calls for the next one.</summary>
-    public static bool IsDue(ulong entries, long bytes, int tasks)
+    /// <remarks>The cluster's <paramref name="interval"/> replaces <see cref="EntriesBetween"/> unless it is 0.</remarks>
+    public static bool IsDue(ulong entries, long bytes, int tasks, int interval = 0)
     {
-        bool isLogLong = entries >= EntriesBetween || bytes >= BytesBetween;
+        bool isLogLong = entries >= (interval > 0 ? (ulong)interval : EntriesBetween) || bytes >= BytesBetween;
         return isLogLong && bytes >= tasks * BytesPerTask * LogPerSnapshot;
     }
 

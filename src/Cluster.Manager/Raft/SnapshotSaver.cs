@@ -32,7 +32,8 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
             _latest = applied;
             if (_compacting.IsCompleted && SnapshotPolicy.IsWorthCompacting(applied.LogBytes - _compactedBytes, tasks))
                 _compacting = TryAsync(CompactAtRestAsync);
-            if (!_saving.IsCompleted || !SnapshotPolicy.IsDue(applied.Index - _saved.Index, applied.LogBytes - _saved.Bytes, tasks)) return;
+            int interval = applied.State.Cluster?.Spec.SnapshotInterval ?? 0;
+            if (!_saving.IsCompleted || !SnapshotPolicy.IsDue(applied.Index - _saved.Index, applied.LogBytes - _saved.Bytes, tasks, interval)) return;
             _saved = (applied.Index, applied.LogBytes);
         }
 
@@ -81,7 +82,8 @@ internal sealed partial class SnapshotSaver(RaftHost raft, ulong lastSavedIndex,
 
     private async Task SaveAsync(AppliedState applied, bool keepTrailing, CancellationToken ct)
     {
-        if (await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing, ct))
+        int trailing = applied.State.Cluster?.Spec.TrailingLogEntries ?? 0;
+        if (await raft.SaveSnapshotAsync(applied.Index, stream => StateWriter.Write(applied.State, stream, ct), keepTrailing, ct, trailing))
             LogSaved(logger, applied.Index);
     }
 

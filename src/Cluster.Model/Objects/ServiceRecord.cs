@@ -44,6 +44,14 @@ public sealed record ServiceRecord
     /// <summary>Null before the first update.</summary>
     public UpdateStatus? Update { get; init; }
 
+    /// <summary>
+    /// How a client of Docker's API last wrote the spec, for that API alone. Stored from <see cref="FeatureLevels.Third"/> on.
+    /// </summary>
+    public Labels ClientNotes { get; init; } = Labels.Empty;
+
+    /// <summary>The store version at which such a client last sent the spec without a change; 0 if none did.</summary>
+    public ulong RepeatedAt { get; init; }
+
     /// <summary>Returns the allocated ports where the managers have assigned numbers, and otherwise the requested ones.</summary>
     public ValueList<PortSpec> AllPorts() =>
         PublishedPorts.IsEmpty ? Spec.Ports : [.. PublishedPorts, .. Spec.Ports.Where(static port => port.Mode == States.PublishMode.Host)];

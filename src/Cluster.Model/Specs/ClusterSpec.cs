@@ -40,6 +40,15 @@ public sealed record ClusterSpec
     /// </summary>
     public TimeSpan VolumeFailoverTimeout { get; init; }
 
+    /// <summary>
+    /// The number of log entries between two Raft snapshots. 0 means the default. Stored from
+    /// <see cref="FeatureLevels.Third"/> on, as is <see cref="TrailingLogEntries"/>.
+    /// </summary>
+    public int SnapshotInterval { get; init; }
+
+    /// <summary>The number of entries before a snapshot that stay for slow managers. 0 means the default.</summary>
+    public int TrailingLogEntries { get; init; }
+
     /// <summary>Null unless a restore from a backup repository is under way.</summary>
     public Backups.PendingRestore? Restore { get; init; }
 }

@@ -33,6 +33,15 @@ public sealed record NetworkSpec
     /// </summary>
     public Subnet IpRange { get; init; }
 
+    /// <summary>
+    /// An IPv6 address that is never used. None means the one that matches <see cref="Gateway"/>. Stored from
+    /// <see cref="FeatureLevels.Third"/> on, as is <see cref="Ipv6Range"/>.
+    /// </summary>
+    public NetworkAddress Ipv6Gateway { get; init; }
+
+    /// <summary>A part of the IPv6 subnet that contains all derived addresses. None means the whole subnet.</summary>
+    public Subnet Ipv6Range { get; init; }
+
     /// <summary>Further addresses that are never allocated.</summary>
     public ValueList<AuxiliaryAddress> AuxiliaryAddresses { get; init; } = [];
 

@@ -26,6 +26,14 @@ public sealed record StandaloneSpec
     /// <summary>The networks to attach to, which a user created on the machine.</summary>
     public ValueList<NetworkAttachment> Networks { get; init; } = [];
 
+    public BridgeConnection Bridge { get; init; }
+
+    /// <summary>Whether a link may name a container that does not exist yet. It resolves once that exists.</summary>
+    public bool AllowsMissingLinks { get; init; }
+
+    /// <summary>Whether the container has left the bridge and joined no other network.</summary>
+    public bool HasNoNetwork() => Bridge == BridgeConnection.Disconnected && Networks.IsEmpty;
+
     /// <summary>Static addresses to use instead of the next free ones.</summary>
     public ValueList<WantedAddress> Addresses { get; init; } = [];
 
@@ -95,10 +103,22 @@ public sealed record StandaloneSpec
     /// <summary>Docker's <c>PortBindings</c> as sent, such as <c>80/tcp 127.0.0.1 0</c>.</summary>
     public ValueList<string> SentPorts { get; init; } = [];
 
+    /// <summary>How a client of Docker's API spelled other settings, for that API alone.</summary>
+    public Labels SentNotes { get; init; } = Labels.Empty;
+
     /// <summary>
     /// Whether the container's streams go through pipes for attached clients instead of straight to its log.
     /// </summary>
     public bool HasPipes => IsInteractive || IsAttached || Container.Tty;
+}
+
+/// <summary>What has happened to a container that was created for the node's bridge.</summary>
+public enum BridgeConnection
+{
+    /// <summary>Nothing, or it was created for another network.</summary>
+    Unchanged,
+    Disconnected,
+    Reconnected,
 }
 
 /// <summary>A host port that is forwarded to a container.</summary>

@@ -18,6 +18,9 @@ public static class ClusterSpecValidator
     /// <summary>The maximum of <see cref="ClusterSpec.AutoRebalance"/>.</summary>
     public const int MaxMoves = 100;
 
+    /// <summary>Each snapshot writes the whole state.</summary>
+    private const int MinSnapshotInterval = 100;
+
     private const int MaxExternalAuthorities = 5;
     private const int MaxUrlLength = 2048;
     private static readonly TimeSpan MaxCertificateExpiry = TimeSpan.FromDays(3650);
@@ -32,12 +35,18 @@ public static class ClusterSpecValidator
         ?? Between("time until the tasks of a lost node are orphaned", spec.OrphanAfter, MinOrphanAfter, MaxOrphanAfter)
         ?? (spec.AutoRebalance is < 0 or > MaxMoves
         ? ClusterError.Invalid($"auto-rebalance {spec.AutoRebalance} is not allowed: 0 to {MaxMoves}") : null)
+        ?? Entries("snapshot interval", spec.SnapshotInterval, MinSnapshotInterval)
+        ?? Entries("log entries for slow followers", spec.TrailingLogEntries, min: 1)
         ?? spec.VolumeCopies.Validate()
         ?? Between(
             "volume failover timeout", new LeaseTerms(spec.VolumeFailoverTimeout).FailOverAfter, LeaseTerms.MinFailoverTimeout,
             VolumeLease.FailOverAfter)
         ?? CheckExternal(spec.ExternalAuthorities)
         ?? OverlaySettingsValidator.Validate(spec.Overlays);
+
+    /// <summary>0 means the default.</summary>
+    private static ClusterError? Entries(string what, int count, int min) =>
+        count == 0 || count >= min ? null : ClusterError.Invalid($"{what} {count} is not allowed: at least {min}");
 
     private static ClusterError? CheckExternal(ValueList<ExternalAuthority> authorities)
     {

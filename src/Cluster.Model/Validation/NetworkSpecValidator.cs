@@ -31,7 +31,8 @@ public static class NetworkSpecValidator
 
     public static ClusterError? Validate(NetworkSpec spec) =>
         Name(spec.Name) ?? TextRules.Labels($"labels of network {spec.Name}", spec.Labels) ?? SubnetOf(spec.Subnet)
-        ?? Ipv6SubnetOf(spec) ?? AddressPlanValidator.Validate(spec) ?? MtuOf(spec.Mtu, spec.IsDualStack ? SmallestIpv6Mtu : SmallestMtu);
+        ?? Ipv6SubnetOf(spec) ?? AddressPlanValidator.Validate(spec) ?? Ipv6PlanValidator.Validate(spec)
+        ?? MtuOf(spec.Mtu, spec.IsDualStack ? SmallestIpv6Mtu : SmallestMtu);
 
     private static ClusterError? Name(string name)
     {

@@ -14,10 +14,10 @@ internal static class NodeAddresses
     private const string DefaultListen = "0.0.0.0:2377";
 
     /// <summary>Normalizes host, host:port, or IPv6 with or without brackets, to host:port.</summary>
-    public static Result<string> WithPort(string text, string field)
+    /// <remarks><paramref name="port"/> is used if the text has none.</remarks>
+    public static Result<string> WithPort(string text, string field, int port = ClusterPorts.Managers)
     {
         string host = text.Trim();
-        int port = ClusterPorts.Managers;
         if (IPAddress.TryParse(host.Trim('[', ']'), out IPAddress? bare)) return Format(bare.ToString(), port);
 
         int colon = host.LastIndexOf(':');
@@ -39,10 +39,10 @@ internal static class NodeAddresses
     /// <summary>Returns the address that a manager listens on, or the default if none is given.</summary>
     public static Result<string> Listen(string given) => OwnWithPort(given.Length > 0 ? given : DefaultListen, "listen-addr");
 
-    /// <summary>Returns the address at which other nodes reach this one.</summary>
+    /// <summary>Returns the address at which other nodes reach this one. Its port is the listen port unless it is given.</summary>
     public static Result<string> Advertise(string given, string listenAddress)
     {
-        if (given.Length > 0) return OwnWithPort(given, "advertise-addr");
+        if (given.Length > 0) return OwnWithPort(given, "advertise-addr", PortOf(listenAddress));
         string port = listenAddress[(listenAddress.LastIndexOf(':') + 1)..];
         string listenHost = listenAddress[..listenAddress.LastIndexOf(':')].Trim('[', ']');
         if (IPAddress.TryParse(listenHost, out IPAddress? listen) && !listen.Equals(IPAddress.Any) && !listen.Equals(IPAddress.IPv6Any))
@@ -60,6 +60,18 @@ internal static class NodeAddresses
             0 => ClusterError.FailedPrecondition("this machine has no IPv4 address besides loopback: give --advertise-addr"),
             _ => ClusterError.Invalid($"this machine has several addresses ({string.Join(", ", candidates)}): choose one with --advertise-addr"),
         };
+    }
+
+    /// <summary>
+    /// Like <see cref="Advertise"/>, for a node that has both addresses already. The advertised port follows the listen
+    /// port, unless the two differed before: then it is a forwarded port, and stays.
+    /// </summary>
+    public static Result<string> AdvertiseAgain(string given, string listenAddress, string advertisedBefore, string listenedBefore)
+    {
+        if (advertisedBefore.Length == 0) return Advertise(given, listenAddress);
+        bool isForwarded = PortOf(advertisedBefore) != PortOf(listenedBefore);
+        string host = given.Length > 0 ? given : advertisedBefore[..advertisedBefore.LastIndexOf(':')];
+        return OwnWithPort(host, "advertise-addr", PortOf(isForwarded ? advertisedBefore : listenAddress));
     }
 
     /// <summary>
@@ -91,14 +103,19 @@ internal static class NodeAddresses
     /// <summary>
     /// A local address may also be given as a device name, which takes precedence over a host of that name.
     /// </summary>
-    private static Result<string> OwnWithPort(string text, string field)
+    private static Result<string> OwnWithPort(string text, string field, int port = ClusterPorts.Managers)
     {
-        Result<string> address = WithPort(text, field);
+        Result<string> address = WithPort(text, field, port);
         if (!address.IsOk) return address;
         int colon = address.Value.LastIndexOf(':');
         if (OwnDevices.FindAddress(address.Value[..colon], field) is not { } device) return address;
         return device.Error is { } without ? without : $"{device.Value}{address.Value[colon..]}";
     }
+
+    private static int PortOf(string address) =>
+        int.TryParse(address.AsSpan(address.LastIndexOf(':') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port)
+            ? port
+            : ClusterPorts.Managers;
 
     private static string Format(string host, int port) =>
         host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");

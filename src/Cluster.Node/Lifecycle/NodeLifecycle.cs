@@ -187,7 +187,7 @@ internal sealed class NodeLifecycle : IAsyncDisposable
         string listen = Given(
             NodeAddresses.Listen(_options.ListenAddress.Length > 0 ? _options.ListenAddress : keys.ListenAddress), keys.ListenAddress);
         string advertise = Given(
-            NodeAddresses.Advertise(_options.AdvertiseAddress.Length > 0 ? _options.AdvertiseAddress : keys.AdvertiseAddress, listen),
+            NodeAddresses.AdvertiseAgain(_options.AdvertiseAddress, listen, keys.AdvertiseAddress, keys.ListenAddress),
             keys.AdvertiseAddress);
         if (listen == keys.ListenAddress && advertise == keys.AdvertiseAddress) return keys;
         _logger.LogMoved(keys.AdvertiseAddress, advertise);

@@ -45,7 +45,8 @@ public sealed class DockerApiTests : IAsyncLifetime
     [InlineData("/v1.24/version")]
     [InlineData("/v1.44/version")]
     [InlineData("/version")]
-    public async Task Answers_with_and_without_a_version(string path) => Assert.Equal("9.9", (string?)(await _docker.GetAsync(path))["Version"]);
+    public async Task Answers_with_and_without_a_version(string path) =>
+        Assert.Equal("29.3.0+cluster.9.9", (string?)(await _docker.GetAsync(path))["Version"]);
 
     [Fact]
     public async Task Says_what_is_missing_where_nothing_is_served()

@@ -47,8 +47,8 @@ public sealed class LocalNetworkRoutesTests : IAsyncLifetime
         await _docker.PostAsync("/containers/create?name=db", """{"Image":"lab/web:1","HostConfig":{"NetworkMode":"b"}}""");
         await _docker.PostAsync("/containers/create?name=web", """{"Image":"lab/web:1","HostConfig":{"NetworkMode":"a","Links":["db:data_1"]}}""");
         (int status, string message) = await _docker.RefusedAsync(
-            HttpMethod.Post, "/networks/b/connect", """{"Container":"web","EndpointConfig":{"Links":["db:other"]}}""");
-        Assert.Equal((400, true), (status, message.Contains("db:other", StringComparison.Ordinal)));
+            HttpMethod.Post, "/networks/b/connect", """{"Container":"web","EndpointConfig":{"Links":["other:db"]}}""");
+        Assert.Equal((400, true), (status, message.Contains("db already has the alias db", StringComparison.Ordinal)));
         await _docker.PostAsync("/networks/b/connect", """{"Container":"web","EndpointConfig":{"Links":["db:data_1"]}}""");
         Assert.Equal("/db:/web/data_1", (string?)(await _docker.GetAsync("/containers/web/json"))["HostConfig"]!["Links"]![0]);
     }

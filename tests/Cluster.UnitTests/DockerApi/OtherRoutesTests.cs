@@ -160,8 +160,10 @@ public sealed class OtherRoutesTests : IAsyncLifetime
         JsonNode swarm = await _docker.GetAsync("/swarm");
         Assert.Equal("WORKER-TOKEN", (string?)swarm["JoinTokens"]!["Worker"]);
         swarm["Spec"]!["Orchestration"]!["TaskHistoryRetentionLimit"] = 9;
+        swarm["Spec"]!["Raft"] = JsonNode.Parse("""{"SnapshotInterval":5000,"LogEntriesForSlowFollowers":1200}""");
         await _docker.PostAsync("/swarm/update?version=3&rotateWorkerToken=true", swarm["Spec"]!.ToJsonString());
-        Assert.Equal(9, Assert.IsType<UpdateClusterRequest>(Control.Changes[0]).Spec.TaskHistoryLimit);
+        ClusterSpec sent = Assert.IsType<UpdateClusterRequest>(Control.Changes[0]).Spec;
+        Assert.Equal((9, 5000, 1200), (sent.TaskHistoryLimit, sent.SnapshotInterval, sent.TrailingLogEntries));
         Assert.Equal(NodeRole.Worker, Assert.IsType<RotateJoinTokenRequest>(Control.Changes[1]).Role);
     }
 

@@ -93,7 +93,7 @@ public sealed class ServiceReaderTests
     [InlineData(
         """{"Name":"a","TaskTemplate":{"ContainerSpec":{"Privileges":{"Seccomp":{"Mode":"custom","Profile":"eyJkZWZhdWx0QWN0aW9uIjoiTk8ifQ=="}}}}}""",
         "TaskTemplate.ContainerSpec.Privileges.Seccomp.Profile: seccomp profile: defaultAction: 'NO' is not allowed")]
-    [InlineData("""{"Name":"a","EndpointSpec":{"Ports":[{"TargetPort":80,"Name":"x"}]}}""", "EndpointSpec.Ports[0].Name ")]
+    [InlineData("""{"Name":"a","Networks":[{"Target":"b","DriverOpts":{"c":"d"}}]}""", "Networks[0].DriverOpts ")]
     [InlineData("""{"Name":"a","Mode":{"Global":{},"Replicated":{}}}""", "Mode: ")]
     public void Names_the_field_that_it_cannot_take(string json, string message) =>
         Assert.StartsWith(

@@ -137,7 +137,7 @@ internal sealed class RaftGroup
     }
 
     /// <summary>Saves a snapshot of what a member has applied.</summary>
-    public void SaveSnapshot(ulong id, bool keepTrailing = true)
+    public void SaveSnapshot(ulong id, bool keepTrailing = true, int trailingEntries = 0)
     {
         var member = _members[id];
         var metadata = member.Core!.DescribeSnapshot(member.AppliedIndex)!;
@@ -147,7 +147,7 @@ internal sealed class RaftGroup
             writer.Commit();
         }
 
-        member.Core.SnapshotSaved(metadata, keepTrailing);
+        member.Core.SnapshotSaved(metadata, keepTrailing, trailingEntries);
         Pump(id);
     }
 

@@ -122,15 +122,17 @@ public sealed class RaftSnapshotTests
         Assert.Equal(["a", "b"], group.DataAppliedBy(3));
     }
 
-    [Fact]
-    public void Some_entries_stay_for_members_that_lag_a_little()
+    [Theory]
+    [InlineData(5, 0)]
+    [InlineData(0, 5)]
+    public void Some_entries_stay_for_members_that_lag_a_little(int ofOptions, int ofCluster)
     {
-        var group = new RaftGroup(3, new RaftOptions { TrailingEntries = 5 });
+        var group = new RaftGroup(3, new RaftOptions { TrailingEntries = ofOptions });
         group.Elect(1);
         group.Isolate(3);
         group.Propose(1, "a", "b", "c");
         group.Deliver();
-        group.SaveSnapshot(1);
+        group.SaveSnapshot(1, trailingEntries: ofCluster);
         Assert.True(group[1].DescribeStatus().FirstIndex <= 3);
         group.Heal();
         group.TickAll(4);

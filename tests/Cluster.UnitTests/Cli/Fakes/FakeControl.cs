@@ -163,6 +163,7 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
     public override Task<CreateServiceResponse> CreateService(CreateServiceRequest request, ServerCallContext context)
     {
         Service service = Records.Service(request.Spec);
+        service.ClientNotes.Add((request.ClientNotes ?? new()).Notes);
         Task<CreateServiceResponse> answer = Change(request, new CreateServiceResponse { Service = service });
         Services.Add(service);
         OnService?.Invoke(service);

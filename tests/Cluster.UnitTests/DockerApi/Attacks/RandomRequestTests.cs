@@ -36,7 +36,7 @@ public sealed class RandomRequestTests
         await docker.PostAsync("/containers/web/start", "");
         await SendAllAsync(seed, docker.SendAsync);
         Assert.Empty(docker.Logged.Where(IsUnforeseen));
-        Assert.Equal("9.9", (string?)(await docker.GetAsync("/version"))["Version"]);
+        Assert.Equal("29.3.0+cluster.9.9", (string?)(await docker.GetAsync("/version"))["Version"]);
     }
 
     [Theory, MemberData(nameof(Seeds))]

@@ -27,7 +27,7 @@ public sealed class SilentClientTests
 
         // The last one has asked for something.
         await NodeDaemon.UntilAsync(() => (docker.Connections.Open, docker.Connections.Silent) == (0, beginnings.Length - 1));
-        Assert.Equal("9.9", (string?)(await docker.GetAsync("/version"))["Version"]);
+        Assert.Equal("29.3.0+cluster.9.9", (string?)(await docker.GetAsync("/version"))["Version"]);
     }
 
     [Theory]

@@ -18,6 +18,12 @@ public sealed class SnapshotPolicyTests
         Assert.Equal(isDue, SnapshotPolicy.IsDue(entries, megabytes << 20, tasks));
 
     [Theory]
+    [InlineData(500, 500, true)]
+    [InlineData(10_000, 20_000, false)]
+    public void The_cluster_may_set_the_interval(ulong entries, int interval, bool isDue) =>
+        Assert.Equal(isDue, SnapshotPolicy.IsDue(entries, 1 << 20, 100, interval));
+
+    [Theory]
     [InlineData(9, MemberState.Replicate, true, true)]
     [InlineData(9, MemberState.Snapshot, false, true)]
     [InlineData(9, MemberState.Probe, false, false)]

@@ -16,6 +16,23 @@ public sealed class DeviceAddressTests
         Assert.Equal(address, NodeAddresses.Listen(given).Value);
     }
 
+    [Theory]
+    [InlineData("lo", "127.0.0.1:4567")]
+    [InlineData("m1.example.org", "m1.example.org:4567")]
+    [InlineData("fd00::1", "[fd00::1]:4567")]
+    [InlineData("192.0.2.1:2377", "192.0.2.1:2377")]
+    public void Advertises_the_listen_port_unless_another_is_given(string given, string address) =>
+        Assert.Equal(address, NodeAddresses.Advertise(given, "0.0.0.0:4567").Value);
+
+    [Theory]
+    [InlineData("", "192.0.2.1:2377", "192.0.2.1:4567")]
+    [InlineData("", "[fd00::1]:2377", "[fd00::1]:4567")]
+    [InlineData("192.0.2.9", "192.0.2.1:2377", "192.0.2.9:4567")]
+    [InlineData("192.0.2.9", "192.0.2.1:443", "192.0.2.9:443")]
+    [InlineData("192.0.2.9:5000", "192.0.2.1:443", "192.0.2.9:5000")]
+    public void Follows_a_new_listen_port_unless_the_port_is_forwarded(string given, string before, string address) =>
+        Assert.Equal(address, NodeAddresses.AdvertiseAgain(given, "0.0.0.0:4567", before, "0.0.0.0:2377").Value);
+
     [Fact]
     public void Looks_for_managers_by_their_hosts_names_only() => Assert.Equal("lo:2377", NodeAddresses.WithPort("lo", "manager address").Value);
 }

@@ -123,6 +123,7 @@ public sealed partial class ManagerRole
     {
         ClusterInit init = new()
         {
+            SecretIdentity = Api.ControlService.NewSecretIdentity(),
             ClusterId = cluster.Id,
             Spec = cluster.Spec,
             Root = cluster.Root,

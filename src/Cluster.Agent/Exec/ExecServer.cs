@@ -24,10 +24,14 @@ internal sealed partial class ExecServer(
     private readonly RequestedWork _work = new(ending), _images = new(ending), _forwards = new(ending);
     private readonly RequestedWork _questions = new(ending);
 
+    public OneOffs.OneOffTasks? OneOffs { get; init; }
+
     public void Start(ManagerMessage.ExecRequest request) => Start(
         _work, request.ExecId, $"running a command in the container of task {request.TaskId}",
         async (client, ct) =>
         {
+            if (request.Plan.Attaches && OneOffs is { } oneOffs)
+                return await oneOffs.AttachAsync(request.TaskId, request.Plan.Terminal, client, ct);
             if (request.Plan.Signal.Length == 0)
                 return await runtime.ExecAsync(request.TaskId, request.Plan, client, ct);
             await runtime.SignalAsync(request.TaskId, request.Plan.Signal, ct);

@@ -70,8 +70,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
         options.Insight?.Timelines.KeepOnly(file.Loaded.Statuses.Select(static stored => stored.TaskId));
         LogStarted(options.Logger, options.NodeId, file.Loaded.Statuses.Length, file.Loaded.Version);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        SessionRunner sessions = new(options, PostAsync, HelloAsync, ListAssignedAsync);
-        OperationRunner operations = new(options, PostAsync, stopping.Token) { ReportNodeAsync = sessions.ReportNodeAsync };
+        OneOffs.OneOffTasks oneOffs = new(options.Runtime, options.TimeProvider, stopping.Token);
+        SessionRunner sessions = new(options, PostAsync, HelloAsync, ListAssignedAsync) { OneOffs = oneOffs };
+        OperationRunner operations = new(options, PostAsync, stopping.Token) { ReportNodeAsync = sessions.ReportNodeAsync, OneOffs = oneOffs };
         VolumeRunner volumes = new(options, PostAsync, stopping.Token) { ReportNodeAsync = sessions.ReportNodeAsync };
         _sessions = sessions;
         List<Task> parts =

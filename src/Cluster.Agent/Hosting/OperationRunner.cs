@@ -20,6 +20,8 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
     /// <summary>Queues a changed node description for the manager, ahead of whatever is reported later.</summary>
     public required Func<CancellationToken, Task> ReportNodeAsync { private get; init; }
 
+    public required OneOffs.OneOffTasks OneOffs { private get; init; }
+
     public void Start(AgentEffect.StartOperation start)
     {
         CancellationTokenSource cancelling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -94,6 +96,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
                 ContainerPlan plan = prepare.Plan.In(network);
                 plan = options.Csi?.Prepare(plan, prepare.Plan.CsiMounts) ?? plan;
                 HealthCheckConfig? health = await options.Runtime.PrepareAsync(plan, ct);
+                if (plan.Container.OneOff is not null) OneOffs.Expect(taskId);
 
                 // The managers learn the identity of a new or arrived volume before the task can write to it.
                 if (plan.Container.Mounts.Any(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 }))
@@ -102,10 +105,11 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
             case TaskOperation.FindVolumes wanted:
                 return await Task.Run(() => FindVolumes(wanted.Names), ct).WaitAsync(ct);
             case TaskOperation.Start start:
-                int pid = await options.Runtime.StartAsync(taskId, ct);
+                int pid = await (start.IsOneOff ? OneOffs.StartAsync(taskId, ct) : options.Runtime.StartAsync(taskId, ct));
                 return new OperationOutcome.Started(pid, await options.Networks.IsOpenAsync(taskId, start.Ports, ct));
-            case TaskOperation.Wait:
-                ContainerExit exit = await options.Runtime.WaitAsync(taskId, ct);
+            case TaskOperation.Wait wait:
+                ContainerExit exit =
+                    await (wait.OneOffStop is { } orphaned ? OneOffs.WaitAsync(taskId, orphaned, ct) : options.Runtime.WaitAsync(taskId, ct));
                 await options.Networks.FlushAsync(taskId, ct); // before anybody hears of the end: the ways to the task are closed then
                 return new OperationOutcome.Exited(exit);
             case TaskOperation.Check check:
@@ -122,6 +126,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
                 await options.Runtime.StopAsync(taskId, stop.Options, ct);
                 break;
             case TaskOperation.Remove:
+                OneOffs.Remove(taskId);
                 await options.Runtime.RemoveAsync(taskId, ct);
                 if (options.Csi is { } csi) await csi.RemovedAsync(taskId);
                 await options.Networks.DetachAsync(taskId, ct);

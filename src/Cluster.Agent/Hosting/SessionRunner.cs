@@ -27,6 +27,8 @@ internal sealed partial class SessionRunner(
     private readonly NodeStatusReporter _announcer = new();
     private readonly SemaphoreSlim _describing = new(0);
 
+    public OneOffs.OneOffTasks? OneOffs { private get; init; }
+
     /// <summary>Keeps an older description from overtaking a newer one.</summary>
     private readonly SemaphoreSlim _reporting = new(1, 1);
     private bool _hasLeft;
@@ -115,6 +117,7 @@ internal sealed partial class SessionRunner(
             new(options.Runtime, options.Images, session, options.TimeProvider, options.Logger, ending.Token)
         {
             Proxy = options.Proxy,
+            OneOffs = OneOffs,
             OpenSocketAsync = options.OpenSocketAsync,
         };
         LoadReporter load = new(options, assigned, message => Send(live.Number, message));

@@ -80,6 +80,9 @@ public sealed record ContainerPlan
 public sealed record ContainerSecret(
     SecretKind Kind, string Target, int Uid, int Gid, int Mode, ImmutableArray<byte> Content, HotReload? Refresh = null)
 {
+    /// <summary>The environment variable that gets the content in place of a file. Empty for a file.</summary>
+    public string Variable { get; init; } = "";
+
     public override string ToString() => $"{Kind} {Target} ***";
 }
 

@@ -14,6 +14,9 @@ public sealed record ExecPlan(ValueList<string> Command)
     /// <summary>The processes of the container are printed. The command has the arguments of ps, if any.</summary>
     public bool ListsProcesses { get; init; }
 
+    /// <summary>In place of a command, the client starts a one-off task and gets the streams of its first process.</summary>
+    public bool Attaches { get; init; }
+
     public string User { get; init; } = "";
 
     public string WorkingDirectory { get; init; } = "";

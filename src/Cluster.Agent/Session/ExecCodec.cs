@@ -15,6 +15,7 @@ internal static class ExecCodec
         IsInteractive = start.Interactive,
         ListsProcesses = start.ListProcesses,
         Signal = start.Signal,
+        Attaches = start.Attach,
         Terminal = start.Terminal is { } size ? ToModel(size) : null,
     };
 

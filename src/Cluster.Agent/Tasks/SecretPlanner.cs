@@ -39,7 +39,8 @@ internal sealed class SecretPlanner(AgentCoreOptions node, TaskAssignment task, 
                 file = file with { Content = [.. Encoding.UTF8.GetBytes(filled.Value)], Refresh = _refresh };
             }
 
-            files.Add(file);
+            if (reference.IsVariable && SecretVariable.CheckContent(reference, file.Content.AsSpan()) is { } unfit) return unfit;
+            files.Add(file with { Variable = reference.Variable });
         }
 
         return files.ToValueList();

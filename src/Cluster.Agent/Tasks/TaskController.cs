@@ -120,11 +120,11 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
                 if (!PassGate(_startGate, task, isUrgent: false)) return;
                 if (task.Status.State < TaskState.Starting) store.Enter(task, TaskState.Starting, "starting", now);
                 task.MayRun = true;
-                Begin(task, new TaskOperation.Start(PortsOf(task)));
+                Begin(task, new TaskOperation.Start(PortsOf(task)) { IsOneOff = IsOneOff(task) });
                 break;
             case ContainerPresence.Started:
                 WatchHealth(task, task.Status.Since, now); // where it was found running: one that is not healthy yet is at Starting since then
-                Begin(task, new TaskOperation.Wait());
+                Begin(task, new TaskOperation.Wait { OneOffStop = IsOneOff(task) ? TaskPlanner.Stop(task.Assignment) : null });
                 ReloadSecrets(task);
                 break;
             default:
@@ -255,6 +255,8 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
             if (store.Find(waiting) is { } other) Advance(other, now);
         }
     }
+
+    private static bool IsOneOff(StoredTask task) => task.Assignment?.Template.Container.OneOff is not null;
 
     private static ValueList<HostPort> PortsOf(StoredTask task) => task.Assignment?.HostPorts ?? [];
 

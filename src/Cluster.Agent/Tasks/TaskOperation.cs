@@ -20,10 +20,18 @@ public abstract record TaskOperation
 
     /// <summary>Succeeds with <see cref="OperationOutcome.Started"/>.</summary>
     /// <param name="Ports">The task's host ports.</param>
-    public sealed record Start(ValueList<HostPort> Ports) : TaskOperation;
+    public sealed record Start(ValueList<HostPort> Ports) : TaskOperation
+    {
+        /// <summary>Whether the container starts only for a client.</summary>
+        public bool IsOneOff { get; init; }
+    }
 
     /// <summary>Succeeds with <see cref="OperationOutcome.Exited"/>.</summary>
-    public sealed record Wait : TaskOperation;
+    public sealed record Wait : TaskOperation
+    {
+        /// <summary>For a one-off task: how to stop it when its client has gone. Otherwise null.</summary>
+        public StopOptions? OneOffStop { get; init; }
+    }
 
     /// <summary>Runs one health check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
     public sealed record Check(HealthCheckConfig Plan) : TaskOperation;

@@ -116,6 +116,8 @@ public sealed record TaskPlan(
         LogDriver = LogDriver,
         Network = network,
         Secrets = Secrets,
+        HasPipes = Container.OneOff is not null,
+        IsInteractive = Container.OneOff is not null,
         ExpectedVolumes = ExpectedVolumes,
     };
 }

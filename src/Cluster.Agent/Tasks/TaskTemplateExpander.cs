@@ -53,5 +53,10 @@ internal sealed class TaskTemplateExpander(AgentCoreOptions node, TaskAssignment
         return expanded.Error is { } error ? error with { Message = $"{file}, {error.Message}" } : expanded;
     }
 
-    private TemplateData Data() => _data ??= _values.ToData();
+    private TemplateData Data() => _data ??= ValuesOf(task.Template.Container.OneOff).ToData();
+
+    /// <summary>A one-off task sees the values of the service that it was derived from.</summary>
+    private PlaceholderValues ValuesOf(OneOffOrigin? origin) => origin is null
+        ? _values
+        : _values with { ServiceId = origin.ServiceId, ServiceName = origin.Service, ServiceLabels = origin.Labels, Slot = origin.Slot };
 }

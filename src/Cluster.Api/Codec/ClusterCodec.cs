@@ -19,7 +19,7 @@ public static class ClusterCodec
         RootKeyAbsent = !model.Root.HasKey,
     };
 
-    /// <summary>Includes the root key, the join secrets and the unlock key.</summary>
+    /// <summary>Includes the root key, the join secrets, the unlock key and the keys of encrypted secrets.</summary>
     public static Storage.Cluster ToStorageProto(this ClusterRecord model) => new()
     {
         Id = model.Id.ToString(),
@@ -38,6 +38,7 @@ public static class ClusterCodec
         RootGeneration = model.RootGeneration,
         Registries = { model.Registries.Select(RegistryCodec.ToProto) },
         Sites = model.Routes.ToStorageProto(),
+        SecretIdentities = { model.SecretIdentities.Select(static identity => identity.Key.ToProto()) },
     };
 
     /// <exception cref="FeatureLevelException">The state is newer than this build.</exception>
@@ -59,6 +60,7 @@ public static class ClusterCodec
             RootGeneration = proto.RootGeneration,
             Registries = FieldReader.List(proto.Registries, "registries", RegistryCodec.ToModel),
             Routes = RouteCodec.ToModel(proto.Sites),
+            SecretIdentities = [.. proto.SecretIdentities.Select(static key => new SecretIdentity(key.ToModel()))],
         };
 
     private static Storage.RootRotation ToProto(RootRotation model) => new()

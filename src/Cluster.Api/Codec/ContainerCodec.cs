@@ -24,6 +24,7 @@ public static class ContainerCodec
             ReadOnlyRoot = model.ReadOnlyRoot,
             Tty = model.Tty,
             OpenStdin = model.OpenStdin,
+            OneOff = model.OneOff is { } origin ? OriginToProto(origin) : null,
             StopSignal = model.StopSignal ?? "",
             CapabilityAdd = { model.CapabilityAdd },
             CapabilityDrop = { model.CapabilityDrop },
@@ -60,6 +61,7 @@ public static class ContainerCodec
         Init = proto.HasInit ? proto.Init : null,
         Tty = proto.Tty,
         OpenStdin = proto.OpenStdin,
+        OneOff = proto.OneOff is { } origin ? OriginToModel(origin) : null,
         StopSignal = FieldReader.TextOrNull(proto.StopSignal),
         StopGracePeriod = proto.HasStopGracePeriodTicks ? TimeSpan.FromTicks(proto.StopGracePeriodTicks) : null,
         DrainPeriod = proto.HasDrainPeriodTicks ? TimeSpan.FromTicks(proto.DrainPeriodTicks) : null,
@@ -149,4 +151,10 @@ public static class ContainerCodec
 
     public static VolumeStorage ToModel(this V1.VolumeStorage proto) =>
         new() { FileSystem = proto.FileSystem, Device = proto.Device, Options = proto.Options };
+
+    private static V1.OneOffOrigin OriginToProto(OneOffOrigin model) =>
+        new() { ServiceId = model.ServiceId.ToString(), Service = model.Service, Slot = model.Slot, Labels = { model.Labels.Items } };
+
+    private static OneOffOrigin OriginToModel(V1.OneOffOrigin proto) =>
+        new(FieldReader.RequiredId<ServiceId>(proto.ServiceId, "one_off.service_id"), proto.Service, proto.Slot, FieldReader.Map(proto.Labels));
 }

@@ -62,6 +62,11 @@ public static class SecretCodec
 
     public static ImmutableArray<byte> BytesOf(ByteString content) => ImmutableCollectionsMarshal.AsImmutableArray(content.ToByteArray());
 
+    /// <summary>Returns the one of the two fields that a request has set.</summary>
+    public static ImmutableArray<byte> ContentOf(ByteString content, ByteString encrypted) => content.IsEmpty || encrypted.IsEmpty
+        ? BytesOf(encrypted.IsEmpty ? content : encrypted)
+        : throw new CodecException("encrypted_content", "takes the place of content: give only one of them");
+
     public static V1.FileReference ToProto(this SecretReference model) => new()
     {
         Kind = model.Kind.ToProto(),

@@ -54,7 +54,8 @@ public static class StackSpecCodec
         Kind = model.Kind.ToProto(),
         Name = model.Name,
         Labels = { model.Labels.Items },
-        Content = model.Content.ToProto(),
+        Content = model.IsEncrypted ? Google.Protobuf.ByteString.Empty : model.Content.ToProto(),
+        EncryptedContent = model.IsEncrypted ? model.Content.ToProto() : Google.Protobuf.ByteString.Empty,
         Template = model.IsTemplate,
     };
 
@@ -63,7 +64,8 @@ public static class StackSpecCodec
         Kind = proto.Kind.ToModel("kind"),
         Name = proto.Name,
         Labels = FieldReader.Map(proto.Labels),
-        Content = proto.Content.ToModel(),
+        Content = SecretCodec.ContentOf(proto.Content, proto.EncryptedContent),
+        IsEncrypted = !proto.EncryptedContent.IsEmpty,
         IsTemplate = proto.Template,
     };
 }

@@ -1,5 +1,5 @@
+using Cluster.Age;
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Age;
 using Grpc.Core;
 
 namespace Cluster.Cli.Backups;

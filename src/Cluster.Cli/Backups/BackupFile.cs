@@ -1,5 +1,5 @@
+using Cluster.Age;
 using Cluster.Api.Storage;
-using Cluster.Cli.Backups.Age;
 
 namespace Cluster.Cli.Backups;
 

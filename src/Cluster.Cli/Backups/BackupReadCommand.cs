@@ -1,4 +1,4 @@
-using Cluster.Cli.Backups.Age;
+using Cluster.Age;
 
 namespace Cluster.Cli.Backups;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Cluster.Cli.Backups.Age;
+using Cluster.Age;
 
 namespace Cluster.Cli.Backups;
 

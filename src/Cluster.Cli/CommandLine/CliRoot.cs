@@ -60,7 +60,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new ServiceCreateCommand(context), new ServiceListCommand(context), new ServiceTasksCommand(context), new ServiceInspectCommand(context),
             new ServiceRunsCommand(context), new ServiceUpdateCommand(context), HistoryCommand.OfServices(context),
             DifferenceCommand.OfServices(context), new ServiceRollbackCommand(context), new ServiceScaleCommand(context),
-            new ServiceRestartCommand(context), new ServiceRebalanceCommand(context),
+            new ServiceRestartCommand(context), new ServiceRebalanceCommand(context), new OneOffs.ServiceRunCommand(context),
             new ServiceLogsCommand(context), new ServiceStatsCommand(context), new ServiceRemoveCommand(context),
         ]),
         Noun("stack", "Manage stacks: services deployed together from a Compose file", () =>
@@ -153,6 +153,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
     [
         new SecretCreateCommand(context, kind), new SecretListCommand(context, kind), new SecretInspectCommand(context, kind),
         new SecretUpdateCommand(context, kind), new SecretRemoveCommand(context, kind),
+        .. kind == SecretKind.Secret ? [new SecretEncryptCommand(context), new SecretRecipientCommand(context)] : Array.Empty<Command>(),
     ]);
 
     private Command Noun(string name, string description, Func<Command[]> verbs) =>

@@ -14,6 +14,7 @@ internal sealed class SecretCreateCommand : CliCommand
     private readonly SecretKind _kind;
     private readonly Option<string[]> _labels;
     private readonly Option<string> _template;
+    private readonly Option<bool>? _encrypted;
     private readonly Argument<string> _name;
     private readonly Argument<string> _file;
 
@@ -26,12 +27,14 @@ internal sealed class SecretCreateCommand : CliCommand
         _name = One("NAME", "Name by which services refer to it");
         _file = One("FILE", "File path, or - for standard input");
         _template = Text("--template-driver", "golang: fill in {{.Node.Hostname}}, {{secret \"NAME\"}}, {{env \"NAME\"}} and so on for each task");
+        if (kind == SecretKind.Secret) _encrypted = Switch("--encrypted", "FILE is encrypted to the cluster's recipient; the managers decrypt it");
         if (kind == SecretKind.Secret) NotBuiltSince("the cluster stores secrets itself and does not support external stores", "--driver", "-d");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        byte[] content = await InputFile.ReadAsync(Context, flags.GetRequiredValue(_file), SecretSpecValidator.MaxBytes(_kind), ct);
+        bool isEncrypted = _encrypted is not null && flags.GetValue(_encrypted);
+        byte[] content = await SecretInput.ReadAsync(Context, daemon, _kind, flags.GetRequiredValue(_file), isEncrypted, ct);
         if (flags.GetValue(_template) is { } driver && driver != SecretSpec.TemplateDriver)
             throw new CliException($"unknown --template-driver {driver}: the only allowed value is {SecretSpec.TemplateDriver}");
         SecretSpec spec = new()
@@ -41,6 +44,7 @@ internal sealed class SecretCreateCommand : CliCommand
             Labels = LabelSyntax.Parse(flags.GetValue(_labels) ?? []).OrFail(),
             Content = ImmutableCollectionsMarshal.AsImmutableArray(content),
             IsTemplate = flags.GetValue(_template) is not null,
+            IsEncrypted = isEncrypted,
         };
         if (SecretSpecValidator.Validate(spec) is { } error) throw new CliException(error.Message);
         Api.V1.FileSpec proto = spec.ToProto();

@@ -25,6 +25,7 @@ internal sealed class SecretUpdateCommand : CliCommand
     private readonly Option<bool> _detach;
     private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
+    private readonly Option<bool>? _encrypted;
     private readonly Argument<string> _file;
     private readonly Argument<string?> _content;
 
@@ -39,6 +40,7 @@ internal sealed class SecretUpdateCommand : CliCommand
         _detach = Switch("--detach", "Do not wait for the services to be updated", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        if (kind == SecretKind.Secret) _encrypted = Switch("--encrypted", "FILE is encrypted to the cluster's recipient; the managers decrypt it");
         _file = One(_noun.ToUpperInvariant(), "Name, id or id prefix");
         _content = Added(new Argument<string?>("FILE")
         {
@@ -50,9 +52,11 @@ internal sealed class SecretUpdateCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         HotReload? refresh = ReadRefresh(flags);
+        bool isEncrypted = _encrypted is not null && flags.GetValue(_encrypted);
         byte[]? content = flags.GetValue(_content) is { } path
-            ? await InputFile.ReadAsync(Context, path, SecretSpecValidator.MaxBytes(_kind), ct)
+            ? await SecretInput.ReadAsync(Context, daemon, _kind, path, isEncrypted, ct)
             : null;
+        if (content is null && isEncrypted) throw new CliException("--encrypted needs FILE, or - for standard input");
         if (content is null && flags.GetResult(_addLabels) is null && flags.GetResult(_removeLabels) is null)
             throw new CliException($"nothing to update: give FILE, or - for standard input, with the new content of the {_noun}");
         string name = flags.GetRequiredValue(_file);
@@ -67,7 +71,8 @@ internal sealed class SecretUpdateCommand : CliCommand
                 Labels = { Change(file, flags) },
                 Refresh = refresh?.ToProto(),
             };
-            if (content is not null) request.Content = UnsafeByteOperations.UnsafeWrap(content);
+            if (content is not null) request.Content = isEncrypted ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(content);
+            if (content is not null && isEncrypted) request.EncryptedContent = UnsafeByteOperations.UnsafeWrap(content);
             return (await daemon.ChangeAsync(
                 id => daemon.Control.UpdateFileAsync(new UpdateFileRequest(request) { RequestId = id }, daemon.Soon(ct)), ct)).File;
         });

@@ -119,7 +119,8 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         Line(" ", "AppArmor", privileges.AppArmorProfile);
         foreach (Mount mount in container.Mounts)
             Line(" ", "Mount", $"{mount.Target} {mount.Type.ToString().ToLowerInvariant()} {mount.Source}".TrimEnd());
-        foreach (SecretReference file in container.Secrets) Line(" ", file.Kind.ToString(), $"{file.Name} at {file.Target}");
+        foreach (SecretReference file in container.Secrets)
+            Line(" ", file.Kind.ToString(), file.IsVariable ? $"{file.Name} as the variable {file.Variable}" : $"{file.Name} at {file.Target}");
     }
 
     private void Write(ResourceRequirements resources)

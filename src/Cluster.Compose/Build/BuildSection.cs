@@ -145,8 +145,10 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
         if (source.Text() is not { } key || secrets.Secrets.Use(source, key) is not { } declared) return null;
         SecretSpec? own =
             secrets.Specs.FirstOrDefault(spec => spec.Kind == SecretKind.Secret && spec.Name == declared.Name);
-        if (own is not null) return new ComposeBuildSecret(id ?? key, own.Content);
-        source.Error($"the cluster never reveals the external secret {key}: declare it with file or environment");
+        if (own is { IsEncrypted: false }) return new ComposeBuildSecret(id ?? key, own.Content);
+        source.Error(own is null
+            ? $"the cluster never reveals the external secret {key}: declare it with file or environment"
+            : $"the cluster never reveals the encrypted secret {key}, so a build cannot use it");
         return null;
     }
 

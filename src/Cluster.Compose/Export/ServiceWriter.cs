@@ -41,7 +41,7 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
             .Texts("dns_opt", container.Dns.Options)
             .Pairs("sysctls", container.Sysctls.Items)
             .Number("oom_score_adj", container.OomScoreAdj)
-            .Maps("secrets", container.Secrets.Where(static file => file.Kind == SecretKind.Secret).Select(FileOf))
+            .Maps("secrets", container.Secrets.Where(static file => file.Kind == SecretKind.Secret).Select(SecretOf))
             .Maps("configs", container.Secrets.Where(static file => file.Kind == SecretKind.Config).Select(FileOf))
             .Maps("ports", service.Ports.Select(PortOf))
             .Map("deploy", DeployWriter.Write(service));
@@ -86,6 +86,9 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
             .Text("subpath", mount.Type == MountType.Volume && mount.Subpath.Length > 0 ? mount.Subpath : null))
         .Map("image", new MapWriter().Text("subpath", mount.Type == MountType.Image && mount.Subpath.Length > 0 ? mount.Subpath : null))
         .Map("tmpfs", new MapWriter().Number("size", mount.TmpfsSizeBytes).Plain("mode", mount.TmpfsMode is { } mode ? Octal(mode) : null));
+
+    private MapWriter SecretOf(SecretReference secret) =>
+        secret.IsVariable ? new MapWriter().Text("source", names.KeyOf(secret.Name)).Text("x-cluster-env", secret.Variable) : FileOf(secret);
 
     private MapWriter FileOf(SecretReference file) => new MapWriter()
         .Text("source", names.KeyOf(file.Name))

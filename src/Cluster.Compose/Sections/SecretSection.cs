@@ -9,6 +9,8 @@ namespace Cluster.Compose.Sections;
 /// </summary>
 internal sealed class SecretSection(StackNames names, SourceFiles files)
 {
+    private const string EncryptedKey = "x-cluster-encrypted";
+
     private const string Advice = "the cluster keeps the content itself; give it with file, environment or content";
 
     private static readonly Dictionary<string, string> Refused = new(StringComparer.Ordinal)
@@ -42,7 +44,10 @@ internal sealed class SecretSection(StackNames names, SourceFiles files)
                     Labels = names.Mark(map["labels"].Pairs()),
                     Content = Content(map),
                     IsTemplate = map["template_driver"].Choice((SecretSpec.TemplateDriver, true)) ?? false,
+                    IsEncrypted = map[EncryptedKey].Flag() ?? false,
                 };
+                if (kind == SecretKind.Secret && !map[EncryptedKey].IsPresent && SecretSpec.IsAgeFile(spec.Content.AsSpan()))
+                    field.Warn($"this is an age file, which containers get as it is: set {EncryptedKey}: true to have it decrypted");
                 if (!spec.Content.IsDefault && SecretSpecValidator.Validate(spec) is { } error) field.Error(error.Message);
                 _specs.Add(spec);
             }

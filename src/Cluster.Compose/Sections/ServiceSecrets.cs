@@ -7,6 +7,8 @@ namespace Cluster.Compose.Sections;
 /// </summary>
 internal static class ServiceSecrets
 {
+    private static readonly string[] FileKeys = ["target", "uid", "gid", "mode"];
+
     /// <summary>The result is sorted, so that reordering the file changes nothing.</summary>
     public static ValueList<SecretReference> Read(Field secrets, Field configs, SecretSection declared) =>
         Read(secrets, SecretKind.Secret, declared.Secrets).Concat(Read(configs, SecretKind.Config, declared.Configs))
@@ -28,6 +30,13 @@ internal static class ServiceSecrets
             string? key = source.Text();
             string target = map["target"].Text() ?? key ?? "";
             int uid = map["uid"].Number() ?? 0, gid = map["gid"].Number() ?? 0, mode = map["mode"].FileMode() ?? SecretReference.DefaultMode;
+            if (kind == SecretKind.Secret && map["x-cluster-env"].Text() is { } variable)
+            {
+                target = SecretVariable.Scheme + variable;
+                if (FileKeys.FirstOrDefault(one => map[one].IsPresent) is { } fileKey)
+                    map[fileKey].Error($"{fileKey} is for files, not for x-cluster-env: list the secret twice to get a file too");
+            }
+
             map.Done();
             if (key is null) item.Error("source is missing: name a top-level declaration");
             else if (declared.Use(source, key) is { } found)

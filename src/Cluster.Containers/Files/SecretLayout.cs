@@ -23,6 +23,9 @@ internal sealed record SecretLayout(IReadOnlyList<PlacedSecret> Secrets, IReadOn
     private const string SecretsTarget = "/run/secrets", SecretsDirectory = "secrets";
     private static readonly string[] Options = ["bind", "rprivate", "ro", "nosuid", "nodev"];
 
+    /// <summary>The secrets that are environment variables. They have no file in the container.</summary>
+    public IReadOnlyList<ContainerSecret> Variables { get; private init; } = [];
+
     /// <param name="files">The container's secrets and configs.</param>
     /// <param name="directory">The task's secrets directory on the host.</param>
     /// <param name="others">The container's other mounts.</param>
@@ -30,9 +33,16 @@ internal sealed record SecretLayout(IReadOnlyList<PlacedSecret> Secrets, IReadOn
     {
         List<PlacedSecret> placed = [];
         List<OciMount> mounts = [];
+        List<ContainerSecret> variables = [];
         SortedSet<string> targets = new(others.Select(mount => mount.Destination), StringComparer.Ordinal);
         foreach (ContainerSecret file in files)
         {
+            if (file.Variable.Length > 0)
+            {
+                variables.Add(file);
+                continue;
+            }
+
             string target = TargetOf(file);
             if (!targets.Add(target)) throw Twice(target);
             bool isBelow = target.StartsWith(SecretsTarget + "/", StringComparison.Ordinal);
@@ -44,7 +54,7 @@ internal sealed record SecretLayout(IReadOnlyList<PlacedSecret> Secrets, IReadOn
         }
 
         if (mounts.Exists(mount => mount.Destination == SecretsTarget) && targets.Contains(SecretsTarget)) throw Twice(SecretsTarget);
-        return new SecretLayout(placed, mounts);
+        return new SecretLayout(placed, mounts) { Variables = variables };
     }
 
     private static string TargetOf(ContainerSecret file)

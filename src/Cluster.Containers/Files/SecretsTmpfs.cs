@@ -27,11 +27,14 @@ internal sealed class SecretsTmpfs(string directory)
     public void Write(TaskId taskId, SecretLayout layout)
     {
         Interop.Unmount(PathOf(taskId));
-        if (layout.Secrets.Count == 0) return;
+        if (layout.Secrets.Count == 0 && layout.Variables.Count == 0) return;
         PrivateDirectory.Ensure(directory);
         Directory.CreateDirectory(PathOf(taskId));
         Interop.MountMemory(PathOf(taskId));
         foreach (PlacedSecret placed in layout.Secrets) Write(PathOf(taskId), placed);
+        if (layout.Variables.Count == 0) return;
+        using FileStream variables = Create(Path.Combine(PathOf(taskId), SecretVariables.FileName));
+        SecretVariables.WriteVariables(variables, layout.Variables);
     }
 
     /// <summary>
@@ -108,11 +111,12 @@ internal sealed class SecretsTmpfs(string directory)
         File.Move(next, Path.Combine(root, placed.Path), overwrite: true); // last: until then it is to be done again
     }
 
+    private static FileStream Create(string path) =>
+        new(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly, BufferSize = 0 });
+
     private static void Write(string path, ContainerSecret content)
     {
-        using FileStream file = new(
-            path,
-            new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly, BufferSize = 0 });
+        using FileStream file = Create(path);
         file.Write(content.Content.AsSpan());
         Interop.ChangeOwner(file.SafeFileHandle, content.Uid, content.Gid);
         File.SetUnixFileMode(file.SafeFileHandle, (UnixFileMode)content.Mode);

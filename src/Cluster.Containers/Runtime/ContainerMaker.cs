@@ -69,6 +69,12 @@ internal sealed partial class ContainerMaker(
         mounts.AddRange(own.Where(file => !mounts.Exists(mount => mount.Destination.Equals(file.Destination, StringComparison.Ordinal))));
         uint? neighbour = plan.ProcessesOf.IsNone ? null : await FindProcessAsync(plan.ProcessesOf, ct); // late: another process may get its number
         OciSpec spec = OciSpecBuilder.Build(input with { Mounts = mounts, Neighbour = neighbour });
+        if (layout.Variables.Count > 0)
+        {
+            spec = SecretVariables.Mark(spec, plan.TaskId, layout.Variables);
+            SecretVariables.WriteScript(files.PathOf(plan.TaskId), secrets.PathOf(plan.TaskId), plan.TaskId);
+        }
+
         ReportClamped(plan);
         await CreateContainerAsync(plan, image, logPolicy, health, spec, mountPlan.Volumes, ct);
         if (logPolicy is not null) logs.Describe(plan.TaskId, LogDetails.Of(plan.LogDriver, plan.Container.Labels, spec.Process.Env));
@@ -113,7 +119,7 @@ internal sealed partial class ContainerMaker(
         {
             Id = id,
             Image = ImageReference.Parse(plan.Container.Image).Value.Canonical,
-            Runtime = new Container.Types.Runtime { Name = "io.containerd.runc.v2", Options = RuncOptions() },
+            Runtime = new Container.Types.Runtime { Name = "io.containerd.runc.v2", Options = RuncOptions(plan) },
             Spec = new Any { TypeUrl = SpecType, Value = UnsafeByteOperations.UnsafeWrap(spec.ToJson()) },
             Snapshotter = ContainerdClient.Snapshotter,
             SnapshotKey = id,
@@ -154,7 +160,7 @@ internal sealed partial class ContainerMaker(
     private async Task CreateTaskAsync(
         ContainerPlan plan, LogPolicy? logPolicy, IEnumerable<string> environment, RepeatedField<WireMount> root, CancellationToken ct)
     {
-        CreateTaskRequest request = new() { ContainerId = plan.TaskId.ToString(), Terminal = plan.Container.Tty, Options = RuncOptions() };
+        CreateTaskRequest request = new() { ContainerId = plan.TaskId.ToString(), Terminal = plan.Container.Tty, Options = RuncOptions(plan) };
         request.Rootfs.AddRange(root);
         if (logPolicy is not null)
         {
@@ -185,11 +191,15 @@ internal sealed partial class ContainerMaker(
         }
     }
 
-    private Any RuncOptions() => new()
+    private Any RuncOptions(ContainerPlan plan) => new()
     {
         TypeUrl = "containerd.runc.v1.Options",
-        Value = new Wire.Runc.Options { Root = paths.RuncRoot }.ToByteString(),
+        Value = new Wire.Runc.Options { Root = paths.RuncRoot, BinaryName = RuncOf(plan) }.ToByteString(),
     };
+
+    /// <summary>Empty selects runc itself.</summary>
+    private string RuncOf(ContainerPlan plan) =>
+        plan.Secrets.Any(static secret => secret.Variable.Length > 0) ? SecretVariables.ScriptIn(files.PathOf(plan.TaskId)) : "";
 
     private void ReportClamped(ContainerPlan plan)
     {

@@ -87,7 +87,7 @@ internal static class OciSpecBuilder
     {
         ContainerSpec container = input.Plan.Container;
         IReadOnlyList<string> arguments = Arguments(container, input.Image);
-        if (container.Init == true) arguments = [InitTarget, "--", .. arguments];
+        if (HasInit(input)) arguments = [InitTarget, "--", .. arguments];
         string directory = container.WorkingDirectory is { Length: > 0 } given ? given : input.Image.WorkingDirectory;
         if (directory.Length > 0 && directory[0] != '/')
         {
@@ -109,6 +109,10 @@ internal static class OciSpecBuilder
             OomScoreAdj = Math.Max(container.OomScoreAdj, input.Host.LowestOomScoreAdj),
         };
     }
+
+    /// <summary>Process 1 ignores signals for which it has no handler, so without an init Ctrl-C would not end most one-off commands.</summary>
+    private static bool HasInit(OciSpecInput input) => input.Plan.Container.Init
+        ?? (input.Plan.Container is { OneOff: not null, Privileges.HasHostProcesses: false } && input.Host.InitPath is not null);
 
     private static List<OciNamespace> Namespaces(OciSpecInput input)
     {
@@ -135,7 +139,7 @@ internal static class OciSpecBuilder
     private static List<OciMount> Mounts(OciSpecInput input)
     {
         List<OciMount> given = [.. input.Mounts];
-        if (input.Plan.Container.Init == true)
+        if (HasInit(input))
         {
             string init = input.Host.InitPath
                 ?? throw new RuntimeException(

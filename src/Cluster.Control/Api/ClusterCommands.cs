@@ -41,6 +41,7 @@ public static class ClusterCommands
             Root = init.Root,
             JoinSecrets = init.JoinSecrets,
             Lock = init.Lock,
+            SecretIdentities = init is { SecretIdentity: { } identity, Manager.FeatureLevel: >= FeatureLevels.Third } ? [identity] : [],
             FeatureLevel = init.Manager.FeatureLevel,
         });
         transaction.Put(new NodeRecord
@@ -121,6 +122,9 @@ public sealed record ClusterInit
     public required JoinSecrets JoinSecrets { get; init; }
 
     public ClusterLock Lock { get; init; } = ClusterLock.Open;
+
+    /// <summary>The key of encrypted secrets. If null, it is created on first use.</summary>
+    public SecretIdentity? SecretIdentity { get; init; }
 
     public required NodeId NodeId { get; init; }
 

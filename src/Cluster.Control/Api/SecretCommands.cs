@@ -26,7 +26,9 @@ public static class SecretCommands
 
     public static Result<SecretRecord> Create(WorkingTransaction transaction, SecretSpec spec, IIdSource ids)
     {
-        if (SecretSpecValidator.Validate(spec) is { } error) return error;
+        Result<SecretSpec> opened = SecretEncryption.Open(transaction, spec);
+        if (opened.Error is { } error) return error;
+        spec = opened.Value;
         if (transaction.FindSecretByName(spec.Kind, spec.Name) is not null)
             return ClusterError.AlreadyExists(
                 $"name conflicts with an existing object: {SecretReferenceSyntax.Name(spec.Kind)} {spec.Name} already exists");
@@ -55,17 +57,22 @@ public static class SecretCommands
     /// <param name="content">Null keeps the content.</param>
     /// <param name="refresh">Null selects rolling updates.</param>
     /// <param name="ids">Supplies the id of the next revision.</param>
+    /// <param name="isEncrypted">Whether the content is an age file.</param>
     public static Result<SecretRecord> Update(
         WorkingTransaction transaction, SecretKind kind, SecretId id, ulong version, Labels labels, ImmutableArray<byte>? content, HotReload? refresh,
-        IIdSource ids)
+        IIdSource ids, bool isEncrypted = false)
     {
         string noun = SecretReferenceSyntax.Name(kind);
         if (transaction.GetSecret(id) is not { } file || file.Kind != kind) return Lookup.NotFound(noun, id.ToString());
         if (file.IsReplaced || file.Meta.Version != version)
             return ServiceCommands.OutOfSequence(noun, file.Name, (transaction.FindSecretByName(kind, file.Name) ?? file).Meta.Version, version);
         SecretSpec spec = new() { Kind = kind, Name = file.Name, Labels = labels, Content = content ?? file.Content, IsTemplate = file.IsTemplate };
-        if ((SecretSpecValidator.Validate(spec) ?? HotReloadValidator.Validate(refresh)) is { } error) return error;
-        if (file.Content.AsSpan().SequenceEqual(spec.Content.AsSpan()))
+        Result<SecretSpec> opened = SecretEncryption.Open(transaction, spec with { IsEncrypted = isEncrypted });
+        if ((opened.Error ?? HotReloadValidator.Validate(refresh)) is { } error) return error;
+        spec = opened.Value;
+        bool isUnchanged = file.Content.AsSpan().SequenceEqual(spec.Content.AsSpan());
+        if (!isUnchanged && SecretVariableChecks.CheckUpdate(transaction, spec, isHotReload: refresh is not null) is { } unfit) return unfit;
+        if (isUnchanged)
         {
             transaction.Put(file with { Labels = labels });
         }

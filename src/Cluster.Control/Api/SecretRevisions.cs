@@ -43,7 +43,7 @@ internal static class SecretRevisions
             .. Of(transaction, newest.Kind, newest.Name).Where(static file => file.IsReplaced)
                 .SelectMany(file => transaction.ServicesOfSecret(file.Id)).DistinctBy(static service => service.Id),
         ];
-        foreach (ServiceRecord service in users.Where(static service => !service.Removing))
+        foreach (ServiceRecord service in users.Where(static service => service is { Removing: false, Spec.Container.OneOff: null }))
         {
             ServiceRecord changed = ServiceRevisions.Change(transaction, service, With(service.Spec, newest)) with { Job = service.Job };
             if (transaction.GetTemplate(changed.Template) is null) transaction.Put(TaskTemplates.From(changed.Spec));

@@ -17,6 +17,8 @@ internal static class ServiceChecks
     /// <summary>Returns the spec as it will be stored, with the ids of the objects that it refers to.</summary>
     public static Result<ServiceSpec> Accept(WorkingTransaction view, ServiceSpec spec) =>
         (ServiceSpecValidator.Validate(spec)
+            ?? (spec.Container.OneOff is null ? null : OneOffIsFixed(spec))
+            ?? SecretVariables(view, spec)
             ?? AddedField.CheckLevel(spec.Container.AddedFields(), view.Cluster?.FeatureLevel ?? FeatureLevels.First)
             ?? Templates(spec.Container)
             ?? CronTimes.Validate(view, spec)
@@ -29,6 +31,14 @@ internal static class ServiceChecks
             ?? Ports(view, spec)) is { } error
             ? error
             : ServiceBinding.Bind(view, spec);
+
+    public static ClusterError OneOffIsFixed(ServiceSpec spec) =>
+        ClusterError.Invalid($"{spec.Name} is a one-off task of 'cluster service run': it can only be removed");
+
+    private static ClusterError? SecretVariables(StoreView view, ServiceSpec spec) =>
+        view.Cluster is not { FeatureLevel: >= FeatureLevels.Third } && spec.Container.Secrets.Any(static secret => secret.IsVariable)
+            ? FeatureLevels.TooLow("a secret cannot be an environment variable")
+            : null;
 
     /// <summary>
     /// Refuses values that a manager of the first feature level would refuse, drop or read differently.
@@ -166,6 +176,8 @@ internal static class ServiceBinding
                 return ClusterError.Invalid(
                     $"service {spec.Name}: secret {file.Name} belongs to the cluster's routes and cannot be mounted");
             if (Leaving(view, spec, file.Labels, $"{SecretReferenceSyntax.Name(file.Kind)} {file.Name}") is { } going) return going;
+            if (reference.IsVariable && !file.IsTemplate && SecretVariable.CheckContent(reference, file.Content.AsSpan()) is { } unfit)
+                return unfit with { Message = $"service {spec.Name}: {unfit.Message}" };
             files.Add(reference with { Name = file.Name, Id = file.Id });
         }
 

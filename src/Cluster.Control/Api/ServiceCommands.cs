@@ -20,17 +20,21 @@ public static class ServiceCommands
     public static Result<ServiceRecord> Create(WorkingTransaction transaction, ServiceSpec spec, IIdSource ids)
     {
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, spec);
-        if (accepted.Error is { } error) return error;
+        return accepted.IsOk ? Add(transaction, accepted.Value, () => new ServiceId(ids.Next())) : accepted.Error!;
+    }
+
+    /// <summary>Stores a new service whose spec has been accepted.</summary>
+    internal static Result<ServiceRecord> Add(WorkingTransaction transaction, ServiceSpec spec, Func<ServiceId> newId)
+    {
         if (transaction.FindServiceByName(spec.Name) is not null)
             return ClusterError.AlreadyExists($"name conflicts with an existing object: service {spec.Name} already exists");
-        ServiceId id = new(ids.Next());
         return Put(transaction, JobRuns.Follow(transaction, before: null, new ServiceRecord
         {
-            Id = id,
-            Spec = accepted.Value,
+            Id = newId(),
+            Spec = spec,
             SpecVersion = transaction.NextVersion,
             Revision = RevisionStamps.Of(transaction, 1),
-            Template = TaskTemplates.IdOf(accepted.Value),
+            Template = TaskTemplates.IdOf(spec),
         }));
     }
 
@@ -145,6 +149,7 @@ public static class ServiceCommands
     {
         if (view.GetService(id) is not { } service) return Lookup.NotFound("service", id.ToString());
         if (service.Removing) return ClusterError.FailedPrecondition($"service {service.Spec.Name} is being removed and cannot be changed");
+        if (service.Spec.Container.OneOff is not null) return ServiceChecks.OneOffIsFixed(service.Spec);
         return service.Meta.Version == version ? service : OutOfSequence("service", service.Spec.Name, service.Meta.Version, version);
     }
 

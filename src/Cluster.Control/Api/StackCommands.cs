@@ -131,7 +131,8 @@ public static class StackCommands
                 .SelectMany(file => view.ServicesOfSecret(file.Id).Select(user => ($"{SecretReferenceSyntax.Name(file.Kind)} {file.Name}", user))));
         foreach ((string member, ServiceRecord user) in uses)
         {
-            if (!StackMembers.IsOf(stack, user.Spec.Labels) && !user.Removing)
+            // A one-off task is removed with its service.
+            if (!StackMembers.IsOf(stack, user.Spec.Labels) && user is { Removing: false, Spec.Container.OneOff: null })
                 return ClusterError.FailedPrecondition(
                     $"stack {stack} cannot be removed: its {member} is in use by service {user.Spec.Name}, which is not part of the stack; "
                         + "change or remove that service first");

@@ -33,7 +33,12 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
 
         // Services in the Compose file already refer to the newest revision. This updates services that are in no
         // Compose file, or no longer in this one.
-        foreach (SecretRecord file in _replaced) SecretRevisions.Spread(transaction, file);
+        foreach (SecretRecord file in _replaced)
+        {
+            if (SecretVariableChecks.CheckUpdate(transaction, file.ToSpec(), isHotReload: false) is { } unfit) return unfit;
+            SecretRevisions.Spread(transaction, file);
+        }
+
         return null;
     }
 
@@ -105,6 +110,9 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
 
     private ClusterError? Deploy(SecretSpec file)
     {
+        Result<SecretSpec> opened = SecretEncryption.Open(transaction, file);
+        if (opened.Error is { } error) return error;
+        file = opened.Value;
         StackMember member = MemberOf(file.Kind);
         if (transaction.FindSecretByName(file.Kind, file.Name) is not { } present)
         {
@@ -169,7 +177,8 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         }
     }
 
-    private static bool IsWanted(IEnumerable<ServiceRecord> users) => users.Any(static service => !service.Removing);
+    private static bool IsWanted(IEnumerable<ServiceRecord> users) =>
+        users.Any(static service => service is { Removing: false, Spec.Container.OneOff: null });
 
     private static StackMember MemberOf(SecretKind kind) => kind == SecretKind.Secret ? StackMember.Secret : StackMember.Config;
 

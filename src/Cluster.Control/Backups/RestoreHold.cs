@@ -19,7 +19,8 @@ internal static class RestoreHold
         }
 
         // Temporary jobs are what restores the volumes.
-        bool needsData = !restore.HasData && !BackupLabels.IsTemporary(service.Spec);
+        bool mayRestore = BackupLabels.IsTemporary(service.Spec) && service.Spec.Container.OneOff is null;
+        bool needsData = !restore.HasData && !mayRestore;
         return needsData || BackupLabels.IsBackup(service.Spec)
             ? $"the restore of backup {restore.Backup} is not complete"
             : null;

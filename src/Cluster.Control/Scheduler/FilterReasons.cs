@@ -108,6 +108,9 @@ internal static class FilterReasons
         return new($"host port {name}", detail, "publish another one, or with mode=ingress");
     }
 
+    public static readonly FilterReason Version = new(
+        "version of clusterd", "it is too old for one-off tasks and for secrets as variables", "upgrade clusterd there");
+
     public static readonly FilterReason OneForEach = new("one task for each node", "it already has its task", "no action needed");
 
     public static FilterReason OfReplicas(int most) => new(

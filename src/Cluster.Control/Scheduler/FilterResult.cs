@@ -31,9 +31,11 @@ internal readonly record struct FilterResult(byte Code) : IComparable<FilterResu
 
     public static readonly FilterResult ClusterVolume = new(10);
 
+    public static readonly FilterResult Version = new(11);
+
     public static readonly FilterResult MaxReplicas = new(FirstPort - 1);
 
-    private const byte FirstPort = 12;
+    private const byte FirstPort = 13;
 
     private const byte FirstGeneric = byte.MaxValue - GenericResourceValidator.MaxKinds;
 

@@ -25,6 +25,7 @@ internal sealed class NodeFilters
     private readonly PortSpec[] _ports;
     private readonly int _maxReplicasPerNode;
     private readonly bool _isGlobal;
+    private readonly bool _needsThirdLevel;
 
     /// <param name="view">Contains the location of the service's data.</param>
     /// <param name="service">The service whose tasks are being placed.</param>
@@ -43,7 +44,8 @@ internal sealed class NodeFilters
         _ports = [.. HostPortClaims.HostPorts(template)];
         _maxReplicasPerNode = service.Spec.Placement.MaxReplicasPerNode;
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
-        ServiceName = service.Spec.Name;
+        _needsThirdLevel = template.Container.NeedsThirdLevelAgent();
+        ServiceName = template.Container.OneOff?.Service ?? service.Spec.Name;
         Hold = Backups.RestoreHold.FindReason(view, service);
         Csi = new CsiPlacement(template.Container);
         Volumes = new ServiceVolumes(service, template, slot);
@@ -92,6 +94,7 @@ internal sealed class NodeFilters
         if (!_generic.IsEmpty && node.FindLack(_generic) is >= 0 and var lack) return FilterResult.Lacks(lack);
         if (!node.Meets(_constraints)) return FilterResult.Constraints;
         if (!_platforms.Suit(node.Node!.Description)) return FilterResult.Platform;
+        if (IsTooOld(node.Node!)) return FilterResult.Version;
         if (FindForbiddenPrivilege(node.Node!) is not null) return FilterResult.Privileges;
         if (!HasKeys(view, node.Node!)) return FilterResult.Encryption;
         if (!BringsVolumes && Volumes.FindMissing(node.Node!) is not null) return FilterResult.Volume;
@@ -137,7 +140,7 @@ internal sealed class NodeFilters
     {
         if (!node.IsAvailable || !Data.Allows(node.Id) || !node.Meets(_constraints) || !_platforms.Suit(node.Node!.Description)
             || FindForbiddenPrivilege(node.Node!) is not null || !HasKeys(view, node.Node!) || Volumes.FindMissing(node.Node!) is not null
-            || FindNeighbour(node) is not null || Csi.FindObstacle(view, node.Node!, other.Id) is not null
+            || IsTooOld(node.Node!) || FindNeighbour(node) is not null || Csi.FindObstacle(view, node.Node!, other.Id) is not null
             || (_maxReplicasPerNode > 0 && activeOfService > _maxReplicasPerNode))
             return false;
         return node.Has(_reservation - (view.GetTemplate(other.Template)?.Resources.Reservations ?? default))
@@ -159,6 +162,7 @@ internal sealed class NodeFilters
         foreach (ConstraintExpression expression in _constraints.Unmet(node))
             yield return FilterReasons.OfConstraint(expression, node, ServiceName, !Data.Allows(node.Id));
         if (!_platforms.Suit(node.Description)) yield return FilterReasons.OfPlatform(_platforms, node, ServiceName);
+        if (IsTooOld(node)) yield return FilterReasons.Version;
         if (FindForbiddenPrivilege(node) is { } grant) yield return FilterReasons.OfPrivilege(grant, ExtraSystemCalls.Explain(_container));
         if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
@@ -180,6 +184,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Resources) return $"insufficient resources {on}";
         if (result == FilterResult.Constraints) return $"scheduling constraints not satisfied {on}: {_constraints.Describe()}";
         if (result == FilterResult.Platform) return $"unsupported platform {on}";
+        if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
         if (result == FilterResult.Encryption) return $"no WireGuard for encrypted networks {on}";
         if (result == FilterResult.Volume) return $"no volume {Volumes.DescribeExternal()} {on}";
         if (result == FilterResult.ClusterVolume) return Csi.Explain(on);
@@ -222,6 +227,8 @@ internal sealed class NodeFilters
         service.Spec.Container.Image == image ? service.Spec.Placement.Platforms
         : service.PreviousSpec is { } previous && previous.Container.Image == image ? previous.Placement.Platforms
         : [];
+
+    private bool IsTooOld(NodeRecord node) => _needsThirdLevel && !node.Description.RunsThirdLevelTasks;
 
     /// <summary>
     /// Returns a privilege that the task needs and the node does not allow, or null if there is none.

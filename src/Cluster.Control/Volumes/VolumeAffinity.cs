@@ -34,6 +34,9 @@ internal sealed class VolumeAffinity
 
     private bool IsNodeGone { get; init; }
 
+    /// <summary>The user of a one-off task must not be advised to release the data of its service.</summary>
+    private bool IsOfOneOffTask { get; init; }
+
     /// <summary>Why the claimed data cannot be used, or empty. It depends on the reports of all nodes.</summary>
     public string Problem { get; private init; } = "";
 
@@ -44,6 +47,15 @@ internal sealed class VolumeAffinity
     public static VolumeAffinity Of(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot)
     {
         if (slot == 0 || volumes.All.Count == 0 || !VolumeClaims.AreKept(view)) return None;
+        if (service.Spec.Container.OneOff is { } origin && view.GetService(origin.ServiceId) is { } owner)
+        {
+            VolumeAffinity data = OfOneOff(view, owner, volumes, origin.Slot);
+            return new(data._places, [.. data.Nodes], data.IsOfClaims)
+            {
+                Move = data.Move, IsNodeGone = data.IsNodeGone, Problem = data.Problem, IsOfOneOffTask = true,
+            };
+        }
+
         VolumeClaim[] own =
             [.. volumes.All.Select(volume => view.GetVolumeClaim(new(service.Spec.Name, slot, volume))).OfType<VolumeClaim>()];
         if (own.Length > 0)
@@ -70,6 +82,20 @@ internal sealed class VolumeAffinity
         }
 
         return HasUsed(view, service, volumes) ? None : OfNodes(view, PlacementConstraints.Of(service.Spec.Placement), volumes.All);
+    }
+
+    /// <summary>A one-off task follows its service's claims, or else a task of it that has yet to claim, or else the nodes' volumes.</summary>
+    private static VolumeAffinity OfOneOff(StoreView view, ServiceRecord owner, ServiceVolumes volumes, int slot)
+    {
+        if (Of(view, owner, volumes, slot) is { IsOfClaims: true } claimed) return claimed;
+        NodeRecord[] busy =
+        [
+            .. view.TasksOfService(owner.Id).Where(task => task.HoldsNode() && (slot == 0 || task.Slot == slot))
+                .Select(static task => task.NodeId).Distinct().Select(view.GetNode).OfType<NodeRecord>(),
+        ];
+        if (busy.Length == 0) return OfNodes(view, PlacementConstraints.Of(owner.Spec.Placement), volumes.All);
+        Place[] places = [.. busy.SelectMany(node => volumes.All.Select(volume => new Place(volume, node.Id, node.Spec.Name)))];
+        return new(places, [.. busy.Select(static node => node.Id)], isOfClaims: false);
     }
 
     /// <summary>Whether a task of the service was placed with one of the volumes. Its former mounts do not count.</summary>
@@ -125,7 +151,9 @@ internal sealed class VolumeAffinity
     private string ExplainPlace(NodeSet load, string service, string others, Func<NodeRecord,
         IEnumerable<string>> unmetOn)
     {
-        string release = $"'cluster service update --release-volumes {service}' starts it elsewhere without that data";
+        string release = IsOfOneOffTask
+            ? "--no-volumes runs the command elsewhere without that data"
+            : $"'cluster service update --release-volumes {service}' starts it elsewhere without that data";
         if (Nodes.Count != 1)
         {
             string places = string.Join(", ", _places.Select(place => $"{place.Volume} on {place.NodeName}").Distinct());

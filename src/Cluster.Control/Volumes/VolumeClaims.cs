@@ -15,6 +15,10 @@ internal static class VolumeClaims
     public static bool HaveAny(StoreView view, ServiceRecord service) =>
         view.VolumeClaimsOfService(service.Spec.Name).Any(static claim => !claim.NodeId.IsNone);
 
+    /// <summary>Returns the key of the claim that a task in the slot follows. A one-off task follows those of its service.</summary>
+    public static VolumeClaimKey KeyOf(ServiceRecord service, int slot, string volume) =>
+        service.Spec.Container.OneOff is { } origin ? new(origin.Service, origin.Slot, volume) : new(service.Spec.Name, slot, volume);
+
     /// <summary>Whether the task's program was started, and so may have written data.</summary>
     public static bool HasRun(TaskStatus status) => status.State is TaskState.Starting or TaskState.Running || status.ExitCode is not null;
 
@@ -34,8 +38,11 @@ internal static class VolumeClaims
         foreach (string volume in new ServiceVolumes(service, template, task.Slot).All)
         {
             if (node.Description.SharedVolumes.Contains(volume)) continue;
-            VolumeClaimKey key = new(service.Spec.Name, task.Slot, volume);
+            VolumeClaimKey key = KeyOf(service, task.Slot, volume);
             VolumeClaim? known = view.GetVolumeClaim(key);
+
+            // A one-off task may create the data of its service, but never moves it. A global service has no claims.
+            if (template.Container.OneOff is { } origin && (origin.Slot == 0 || known is not null)) continue;
             if (known is not null && (known.NodeId == node.Id || !task.IsCurrent())) continue;
 
             // A task that has run since before the volume was released does not undo the release.

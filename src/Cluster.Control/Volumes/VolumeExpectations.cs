@@ -35,7 +35,7 @@ internal static class VolumeExpectations
 
         foreach (string name in VolumeGroup.NamesOf(view, service, task.Template, task.Slot))
         {
-            VolumeClaim? claim = view.GetVolumeClaim(new(service.Spec.Name, task.Slot, name));
+            VolumeClaim? claim = view.GetVolumeClaim(VolumeClaims.KeyOf(service, task.Slot, name));
             if (task.SlotNode.IsNone && claim is { NodeId.IsNone: false } && claim.NodeId != task.NodeId)
             {
                 return true;

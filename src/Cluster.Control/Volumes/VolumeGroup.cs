@@ -41,7 +41,7 @@ internal sealed class VolumeGroup(NodeId home)
             {
                 // A restored state can have a task on a node that its data has left since.
                 bool isClaimedElsewhere =
-                    view.GetVolumeClaim(new(service.Spec.Name, task.Slot, name)) is { NodeId.IsNone: false } claim && claim.NodeId != id;
+                    view.GetVolumeClaim(VolumeClaims.KeyOf(service, task.Slot, name)) is { NodeId.IsNone: false } claim && claim.NodeId != id;
 
                 // A volume that the task has yet to create counts only if it must be created for copies.
                 if (groups.ContainsKey(name) || (task.IsCurrent() && !isClaimedElsewhere && !IsPassing(view, id, name)
@@ -102,7 +102,7 @@ internal sealed class VolumeGroup(NodeId home)
             ? []
             : NamesOf(view, service, task.Template, task.Slot)
                 .Select(name => view.FindVolume(
-                    view.GetVolumeClaim(new(service.Spec.Name, task.Slot, name))?.NodeId ?? task.NodeId, name))
+                    view.GetVolumeClaim(VolumeClaims.KeyOf(service, task.Slot, name))?.NodeId ?? task.NodeId, name))
                 .OfType<VolumeRecord>();
 
     /// <summary>The services of the slots, each once.</summary>

@@ -40,7 +40,7 @@ internal sealed partial class ControlService
         {
             Secret = await UpdateAsync(
                 SecretKind.Secret, ReadId(request.SecretId, "secret_id"), request.RequestId, request.Version,
-                request.Labels, request.HasContent ? request.Content : null, request.Refresh, context),
+                request.Labels, request.HasContent ? request.Content : null, request.Refresh, context, request.EncryptedContent),
         });
 
     public override Task<RemoveSecretResponse> RemoveSecret(RemoveSecretRequest request, ServerCallContext context) =>
@@ -108,7 +108,7 @@ internal sealed partial class ControlService
         {
             File = await UpdateAsync(
                 request.Kind.ToModel("kind"), ReadId(request.FileId, "file_id"), request.RequestId, request.Version,
-                request.Labels, request.HasContent ? request.Content : null, request.Refresh, context),
+                request.Labels, request.HasContent ? request.Content : null, request.Refresh, context, request.EncryptedContent),
         });
 
     public override Task<RemoveFileResponse> RemoveFile(RemoveFileRequest request, ServerCallContext context) =>
@@ -155,14 +155,16 @@ internal sealed partial class ControlService
 
     private async Task<StoredFile> UpdateAsync(
         SecretKind kind, UInt128 id, string request, ulong version, MapField<string, string> newLabels,
-        ByteString? newContent, LiveRefresh? refresh, ServerCallContext context)
+        ByteString? newContent, LiveRefresh? refresh, ServerCallContext context, ByteString? encrypted = null)
     {
         RequestId requestId = ReadRequestId(request);
         Model.Specs.Labels labels = Model.Specs.Labels.From(newLabels);
         ImmutableArray<byte>? content = newContent is null ? null : SecretCodec.BytesOf(newContent);
+        bool isEncrypted = encrypted is { IsEmpty: false };
+        if (isEncrypted) content = SecretCodec.ContentOf(newContent ?? ByteString.Empty, encrypted!);
         return (await control.SubmitAsync(
             ActorOf(context), requestId, SecretCommands.UpdateRequest(kind),
-            tx => SecretCommands.Update(tx, kind, new SecretId(id), version, labels, content, refresh?.ToModel(), ids),
+            tx => SecretCommands.Update(tx, kind, new SecretId(id), version, labels, content, refresh?.ToModel(), ids, isEncrypted),
             context.CancellationToken)).OrThrow().ToPublicProto();
     }
 

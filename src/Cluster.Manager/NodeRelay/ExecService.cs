@@ -26,6 +26,12 @@ internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot
         ExecStart start = await requestStream.MoveNext(context.CancellationToken) && requestStream.Current.Start is { } first
             ? first
             : throw Replies.Refused(ErrorKind.Invalid, "start: the first message says what to run");
+        if (start.Attach)
+        {
+            await AttachAsync(start, requestStream, responseStream, context);
+            return;
+        }
+
         bool isSignal = start.Signal.Length > 0;
         if (isSignal && SignalName.NumberOf(start.Signal) is null)
             throw Replies.Refused(ErrorKind.Invalid, $"signal: unknown signal '{start.Signal}': write TERM, SIGHUP or 9");
@@ -44,6 +50,19 @@ internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot
         else if (isSignal) LogRun(authorizer.CallerOf(context).Actor, $"kill -s {start.Signal}", task.Id);
         else if (!start.ListProcesses) LogRun(authorizer.CallerOf(context).Actor, start.Command[0], task.Id);
         await nodes.RunAsync(start, requestStream, responseStream, context.CancellationToken);
+    }
+
+    private async Task AttachAsync(
+        ExecStart given, IAsyncStreamReader<ExecInput> input, IServerStreamWriter<ExecOutput> output, ServerCallContext context)
+    {
+        StoreSnapshot view = committed.Current;
+        TaskRecord task = Lookup.Task(view, given.TaskId).OrThrow();
+        if (view.GetTemplate(task.Template)?.Container is not { OneOff: { } origin } container || task.NodeId.IsNone)
+            throw Replies.Refused(ErrorKind.FailedPrecondition, $"attach: {given.TaskId} is not a one-off task on a node");
+        string program = container.Command.Concat(container.Args).FirstOrDefault() ?? "the image's command";
+        LogRun(authorizer.CallerOf(context).Actor, $"{program}, as a one-off task of service {origin.Service},", task.Id);
+        ExecStart start = new() { TaskId = task.Id.ToString(), NodeId = task.NodeId.ToString(), Attach = true, Terminal = given.Terminal };
+        await nodes.RunAsync(start, input, output, context.CancellationToken);
     }
 
     /// <summary>The other fields ask a node for images, volumes or calls to drivers. Only managers set them.</summary>

@@ -33,5 +33,6 @@ public static class BackupLabels
     public static bool IsBackup(ServiceSpec service) => BackupJob.Of(service.Labels) is not null;
 
     /// <summary>Whether the service is a job that a command runs once and then removes.</summary>
-    public static bool IsTemporary(ServiceSpec service) => service.Labels.Get(BackupJobs.TemporaryLabel) is not null;
+    public static bool IsTemporary(ServiceSpec service) =>
+        service.Labels.Get(BackupJobs.TemporaryLabel) is not null || service.Container.OneOff is not null;
 }

@@ -50,6 +50,7 @@ public static class TemplateHash
         foreach (Mount mount in container.Mounts)
             if (!mount.TmpfsOptions.IsEmpty) AddTmpfsOptions(hash, mount);
 
+        if (container.OneOff is { } origin) AddOrigin(hash, origin);
         foreach (AddedField added in container.AddedFields())
         {
             hash.Add(added.Name);
@@ -58,6 +59,14 @@ public static class TemplateHash
 
         UInt128 id = BinaryPrimitives.ReadUInt128BigEndian(hash.Finish());
         return new TemplateId(id == UInt128.Zero ? UInt128.One : id);
+    }
+
+    private static void AddOrigin(CanonicalHash hash, OneOffOrigin origin)
+    {
+        hash.Add("one-off");
+        hash.Add(origin.ServiceId.Value);
+        hash.Add((long)origin.Slot);
+        hash.Add(origin.Labels);
     }
 
     private static void AddContainer(CanonicalHash hash, ContainerSpec container)

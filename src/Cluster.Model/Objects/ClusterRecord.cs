@@ -36,6 +36,9 @@ public sealed record ClusterRecord
 
     public RouteSettings Routes { get; init; } = RouteSettings.Default;
 
+    /// <summary>The keys that decrypt secrets, newest last. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public ValueList<SecretIdentity> SecretIdentities { get; init; } = [];
+
     /// <summary>The level that all managers can read; see <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.First;
 }

@@ -89,6 +89,11 @@ public sealed record NodeDescription
     /// </summary>
     public bool IdentifiesVolumes { get; init; }
 
+    /// <summary>
+    /// Whether the agent can run one-off tasks and pass secrets as variables. These came with the same version as volume identities.
+    /// </summary>
+    public bool RunsThirdLevelTasks => IdentifiesVolumes;
+
     /// <summary>The node's local volumes, replicas and recent removals, sorted by name and id.</summary>
     public ValueList<Model.Volumes.HeldVolume> HeldVolumes { get; init; } = [];
 

@@ -5,11 +5,11 @@ namespace Cluster.Model.Parsing;
 /// <summary>
 /// Parses the values of <c>--secret</c> and <c>--config</c>: a name, or the long form
 /// <c>source=db-password,target=password,uid=1000,gid=1000,mode=0400</c>. The target defaults to the source name. The
-/// mode is octal, with or without a leading zero.
+/// mode is octal, with or without a leading zero. With <c>source=db-password,env=NAME</c>, a secret is an environment variable.
 /// </summary>
 public static class SecretReferenceSyntax
 {
-    private const string Known = "source (src), target, uid, gid, mode";
+    private const string Known = "source (src), target, uid, gid, mode, env";
 
     public static Result<SecretReference> Parse(SecretKind kind, string text)
     {
@@ -18,6 +18,9 @@ public static class SecretReferenceSyntax
             return Named(new SecretReference(kind, text.Trim(), default, "", 0, 0, SecretReference.DefaultMode), noun, text);
         Result<IReadOnlyList<(string Key, string? Value)>> fields = KeyValueFields.Parse(text);
         if (fields.Error is { } badFields) return badFields;
+        bool isVariable = fields.Value.Any(static field => field.Key == "env");
+        if (isVariable && fields.Value.Any(static field => field.Key is "target" or "uid" or "gid" or "mode"))
+            return ClusterError.Invalid($"{noun} '{text}': target, uid, gid and mode are for files; give the {noun} twice to get a file too");
         SecretReference file = new(kind, "", default, "", 0, 0, SecretReference.DefaultMode);
         foreach ((string key, string? value) in fields.Value)
         {
@@ -49,6 +52,8 @@ public static class SecretReferenceSyntax
                 return file with { Name = value };
             case "target":
                 return file with { Target = value };
+            case "env":
+                return file with { Target = SecretVariable.Scheme + value };
             case "uid" or "gid":
                 if (!int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out int id))
                     return ClusterError.Invalid($"{key} '{value}' is not a number: user and group names are not supported here");

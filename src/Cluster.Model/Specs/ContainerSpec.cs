@@ -82,6 +82,12 @@ public sealed record ContainerSpec
     /// <summary>Null means the image's health check.</summary>
     public HealthCheck? HealthCheck { get; init; }
 
+    /// <summary>Null unless this is the container of a one-off task.</summary>
+    public OneOffOrigin? OneOff { get; init; }
+
+    /// <summary>Whether an older agent would run the container wrongly: without its client, or without its variables.</summary>
+    public bool NeedsThirdLevelAgent() => OneOff is not null || Secrets.Any(static secret => secret.IsVariable);
+
     /// <summary>
     /// The single values that were added after the first release, where they differ from their defaults. An entry here
     /// puts a field into the template hash, the validation, the check of the feature level and <c>inspect</c>; see
@@ -89,7 +95,7 @@ public sealed record ContainerSpec
     /// </summary>
     public IEnumerable<AddedField> AddedFields()
     {
-        yield break;
+        if (OneOff is not null) yield return new("OneOffOf", JsonValue.Create(OneOff.Service), FeatureLevels.Third);
     }
 
     /// <summary>Returns all images that the container needs: its own first, then those it mounts.</summary>

@@ -25,9 +25,16 @@ public sealed record SecretSpec
     /// <summary>Whether placeholders in the content are expanded for each task.</summary>
     public bool IsTemplate { get; init; }
 
+    /// <summary>Whether the content is an age file for the cluster's recipient. The managers store its plaintext.</summary>
+    public bool IsEncrypted { get; init; }
+
+    /// <summary>Whether the content begins like an age file, binary or armored.</summary>
+    public static bool IsAgeFile(ReadOnlySpan<byte> content) =>
+        content.StartsWith("age-encryption.org/"u8) || content.StartsWith("-----BEGIN AGE ENCRYPTED FILE"u8);
+
     public bool Equals(SecretSpec? other) =>
         other is not null && Kind == other.Kind && Name == other.Name && Labels.Equals(other.Labels) && IsTemplate == other.IsTemplate
-            && Content.AsSpan().SequenceEqual(other.Content.AsSpan());
+            && IsEncrypted == other.IsEncrypted && Content.AsSpan().SequenceEqual(other.Content.AsSpan());
 
     public override int GetHashCode() => HashCode.Combine(Kind, Name, Content.Length);
 

@@ -41,7 +41,7 @@ internal static class ContainerSpecValidator
         ?? Ulimits(container.Ulimits)
         ?? OomScore(container.OomScoreAdj)
         ?? AddedField.Validate(container.AddedFields())
-        ?? SecretReferenceValidator.Validate(container.Secrets, container.Mounts)
+        ?? SecretReferenceValidator.Validate(container.Secrets, container.Mounts, container.Env)
         ?? HealthCheckValidator.Validate(container.HealthCheck);
 
     private static ClusterError? Image(string image)

@@ -14,6 +14,9 @@ public static class SecretSpecValidator
     public const int MaxSecretBytes = 500 << 10;
     public const int MaxConfigBytes = 1000 << 10;
 
+    /// <summary>The largest secret fits, even armored.</summary>
+    public const int MaxEncryptedBytes = 768 << 10;
+
     private const int MaxName = 64;
 
     public static ClusterError? Validate(SecretSpec spec) =>
@@ -31,10 +34,21 @@ public static class SecretSpecValidator
                 + "the first and the last a letter or digit");
     }
 
+    /// <summary>The managers validate the plaintext when they have it.</summary>
+    private static ClusterError? Encrypted(SecretSpec spec, int bytes)
+    {
+        if (spec.Kind != SecretKind.Secret)
+            return ClusterError.Invalid($"config {spec.Name} cannot be encrypted, because everyone can read a config: make it a secret");
+        return bytes > MaxEncryptedBytes
+            ? ClusterError.Invalid($"the encrypted secret {spec.Name} has {bytes} bytes: at most {MaxEncryptedBytes} are allowed")
+            : null;
+    }
+
     private static ClusterError? Content(SecretSpec spec)
     {
         int bytes = spec.Content.IsDefault ? 0 : spec.Content.Length;
         if (bytes == 0 && spec.Kind == SecretKind.Secret) return ClusterError.Invalid($"secret {spec.Name} is empty");
+        if (spec.IsEncrypted) return Encrypted(spec, bytes);
         if (spec.IsTemplate && !Utf8.IsValid(spec.Content.AsSpan()))
             return ClusterError.Invalid($"{SecretReferenceSyntax.Name(spec.Kind)} {spec.Name} is a template, but not UTF-8 text");
         if (bytes > MaxBytes(spec.Kind))

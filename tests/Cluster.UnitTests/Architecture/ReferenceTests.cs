@@ -12,11 +12,12 @@ public sealed class ReferenceTests
         ["Model"] = [],
         ["Rpc"] = [],
         ["Metrics"] = [],
+        ["Age"] = [],
         ["Raft"] = ["Model"],
         ["Rpc.Server"] = ["Rpc"],
         ["Api"] = ["Model", "Rpc"],
         ["Store"] = ["Model", "Api", "Raft"],
-        ["Control"] = ["Model", "Raft", "Store"],
+        ["Control"] = ["Age", "Model", "Raft", "Store"],
         ["Compose"] = ["Model"],
         ["Agent"] = ["Model", "Api", "Rpc", "Metrics"],
         ["Containers"] = ["Agent", "Model", "Rpc"],
@@ -35,7 +36,7 @@ public sealed class ReferenceTests
             "Node", "Manager", "Agent", "Containers", "Network", "DockerApi", "Dashboard.Server", "Model", "Api", "Rpc",
             "Rpc.Server", "Metrics", "Proxy", "Volumes", "Build",
         ],
-        ["Cli"] = ["Model", "Rpc", "Api", "Compose", "DockerFormat", "Dashboard"],
+        ["Cli"] = ["Age", "Model", "Rpc", "Api", "Compose", "DockerFormat", "Dashboard"],
     };
 
     /// <summary>What the simulator must run without: everything that does I/O.</summary>

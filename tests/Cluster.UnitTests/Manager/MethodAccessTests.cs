@@ -53,7 +53,7 @@ public sealed partial class MethodAccessTests
         "Control/ListNodes", "Control/ListRegistries", "Control/ListManagedVolumes",
         "Control/ListRevisions", "Control/ListServices", "Control/ListStacks", "Control/ListTasks", "Control/ListVolumeClaims",
         "Logs/SubscribeLogs", "Managers/DescribeManager", "Usage/ReadUsage", "VolumeData/ListNodeVolumes",
-        "RouteControl/ListRoutes", "Usage/ExplainScaling", "Images/ListImages",
+        "RouteControl/ListRoutes", "Control/GetSecretRecipients", "Usage/ExplainScaling", "Images/ListImages",
         "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
@@ -63,7 +63,7 @@ public sealed partial class MethodAccessTests
     private static readonly string[] ForChanging =
     [
         "Control/CreateFile", "Control/CreateNetwork", "Control/CreateService", "Control/DeployStack", "Control/Rebalance", "Control/RemoveFile",
-        "Control/RemoveNetwork", "Control/SteerUpdate", "VolumeData/RunOnVolume",
+        "Control/RemoveNetwork", "Control/SteerUpdate", "Control/CreateOneOffTask", "VolumeData/RunOnVolume",
         "Control/RemoveNode", "Control/RemoveRegistry", "Control/RemoveService", "Control/RemoveStack", "Control/ResolveImages",
         "Control/RollbackService", "Control/RollbackStack", "Control/SetRegistry", "Control/UpdateFile", "Control/UpdateNode",
         "Control/UpdateService", "Exec/Run", "Control/CreateConfig", "Control/CreateSecret", "Control/RemoveConfig",
@@ -79,6 +79,7 @@ public sealed partial class MethodAccessTests
     private static readonly string[] ForAdministering =
     [
         "Control/CreateBackup", "Control/GetJoinTokens", "Control/GetUnlockKey", "Control/IssueUserCertificate", "Control/RotateJoinToken",
+        "Control/RetireSecretRecipients", "Control/RotateSecretRecipient",
         "Control/RotateRoot", "Control/RotateUnlockKey", "Control/UpdateCluster", "RouteControl/UpdateRouteSettings",
     ];
 

@@ -128,6 +128,11 @@ def main():
     rotated = c.call(control + "RotateUnlockKey", request_id=request_id(11)).unlock_key
     assert unlock.startswith("SWMKEY-1-") and rotated.startswith("SWMKEY-1-") and unlock != rotated
 
+    first = c.call(control + "GetSecretRecipients").recipients[0]
+    second, previous = c.call(control + "RotateSecretRecipient", request_id=request_id(281)).recipients
+    assert first == previous and second.startswith("age1") and second != first
+    assert list(c.call(control + "RetireSecretRecipients", request_id=request_id(282)).recipients) == [second]
+
     before = c.call(control + "GetJoinTokens")
     after = c.call(control + "RotateJoinToken", request_id=request_id(9), role=1)
     assert after.worker != before.worker and after.manager == before.manager
@@ -181,6 +186,8 @@ def main():
         assert False, "scaling is no update that could be aborted"
     except grpc.RpcError as error:
         assert error.code() == grpc.StatusCode.FAILED_PRECONDITION, error
+    job = c.call(control + "CreateOneOffTask", request_id=request_id(280), service=service.id, args=["true"]).job
+    assert job.spec.container.one_off.service_id == service.id, job
     c.call(control + "RemoveService", request_id=request_id(4), service_id=service.id)
     networks_files_and_stacks(c, control)
     volumes(c, control, node)

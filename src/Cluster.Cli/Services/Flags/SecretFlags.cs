@@ -15,7 +15,10 @@ internal sealed class SecretFlags : SpecFlags
         : base(isUpdate)
     {
         _mounts = List("--mount", "type=bind|volume|tmpfs|image,source=...,target=/path[,readonly]", "mount", "its target");
-        _secrets = List("--secret", "Secret as a file in /run/secrets: NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0444", "secret", "its name");
+        _secrets = List(
+            "--secret",
+            "Secret as a file in /run/secrets: NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0444; as a variable: source=NAME,env=VARIABLE",
+            "secret", "its name");
         _configs = List("--config", "Config as a file: NAME, or source=NAME,target=/path,uid=0,gid=0,mode=0444", "config", "its name");
         _readOnly = Switch("--read-only", "Mount the container's root file system as read-only");
     }

@@ -16,12 +16,15 @@ internal static class ServiceLabelReferences
     /// <param name="labels">The service's labels.</param>
     /// <param name="task">A task of the service.</param>
     /// <param name="template">The task's template.</param>
-    public static Labels Of(StoreView view, Labels labels, TaskRecord task, TaskTemplate template)
+    public static Labels Of(StoreView view, Labels labels, TaskRecord task, TaskTemplate template) =>
+        Of(view, labels, template.Container, withSecrets: task.IsLive());
+
+    public static Labels Of(StoreView view, Labels labels, ContainerSpec container, bool withSecrets)
     {
         if (labels.Items.IsEmpty) return labels;
         SortedSet<string> names = new(StringComparer.Ordinal);
-        foreach (string text in template.Container.Templates()) Collect(text, names);
-        foreach (SecretReference reference in task.IsLive() ? template.Container.Secrets : [])
+        foreach (string text in container.Templates()) Collect(text, names);
+        foreach (SecretReference reference in withSecrets ? container.Secrets : [])
         {
             if (view.GetSecret(reference.Id) is { IsTemplate: true } file) Collect(Encoding.UTF8.GetString(file.Content.AsSpan()), names);
         }

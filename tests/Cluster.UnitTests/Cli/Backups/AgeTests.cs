@@ -1,5 +1,5 @@
 using System.Text;
-using Cluster.Cli.Backups.Age;
+using Cluster.Age;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli.Backups;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Cluster.Age;
 using Cluster.Api.Storage;
-using Cluster.Cli.Backups.Age;
 using Cluster.UnitTests.Cli.Fakes;
 using Google.Protobuf;
 using Xunit;

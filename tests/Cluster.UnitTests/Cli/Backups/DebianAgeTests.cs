@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Cluster.Cli.Backups.Age;
+using Cluster.Age;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 

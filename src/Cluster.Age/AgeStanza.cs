@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>One entry of an age header: the file key, sealed for one recipient.</summary>
 /// <param name="Arguments">The recipient type, followed by type-specific arguments.</param>
 /// <param name="Body">The sealed key.</param>
-internal sealed record AgeStanza(string[] Arguments, byte[] Body)
+public sealed record AgeStanza(string[] Arguments, byte[] Body)
 {
     private const int TagBytes = 16;
 

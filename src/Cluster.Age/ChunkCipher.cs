@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>
 /// Encrypts the payload after the header: a nonce, then the content in fixed-size chunks. Each chunk is sealed with its

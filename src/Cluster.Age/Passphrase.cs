@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Org.BouncyCastle.Crypto.Generators;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>
 /// An age passphrase, which is both recipient and identity. Each attempt costs a second and 256 MB, which makes
@@ -11,7 +11,7 @@ namespace Cluster.Cli.Backups.Age;
 /// </summary>
 /// <param name="text">The passphrase.</param>
 /// <param name="workFactor">The cost as a power of two. The default is age's.</param>
-internal sealed class Passphrase(string text, int workFactor = 18) : IAgeRecipient, IAgeIdentity
+public sealed class Passphrase(string text, int workFactor = 18) : IAgeRecipient, IAgeIdentity
 {
     public const string Kind = "scrypt";
 

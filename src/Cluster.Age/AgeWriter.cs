@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>
 /// Writes an age file, which only its recipients can read. Without <see cref="Finish"/> they detect it as truncated.
 /// </summary>
-internal sealed class AgeWriter : IDisposable
+public sealed class AgeWriter : IDisposable
 {
     private readonly Stream _file;
     private readonly ChunkCipher _cipher;

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>
 /// Decrypts the payload after an age header. It never returns modified data, and throws if the file is truncated.
 /// </summary>
-internal sealed class AgeReader : Stream
+public sealed class AgeReader : Stream
 {
     private const int ChunkBytes = ChunkCipher.ClearBytes + ChunkCipher.TagBytes;
 

@@ -1,18 +1,22 @@
 using Org.BouncyCastle.Math.EC.Rfc7748;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>The secret key of a recipient, <c>AGE-SECRET-KEY-1…</c>, as age-keygen writes it.</summary>
-internal sealed class X25519Identity : IAgeIdentity
+public sealed class X25519Identity : IAgeIdentity
 {
     private readonly byte[] _secret;
     private readonly byte[] _recipient = new byte[X25519.PointSize];
 
-    private X25519Identity(byte[] secret)
+    /// <param name="secret">32 random bytes.</param>
+    public X25519Identity(byte[] secret)
     {
         _secret = secret;
         X25519.ScalarMultBase(secret, 0, _recipient, 0);
     }
+
+    /// <summary>The public key, <c>age1…</c>.</summary>
+    public string Recipient => Bech32.Encode(_recipient, "age");
 
     /// <returns>Null if the text is not such a key.</returns>
     public static X25519Identity? Parse(string text) =>

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>Base64 as the age header uses it: unpadded and canonical.</summary>
 internal static class RawBase64

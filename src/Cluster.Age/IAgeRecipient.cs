@@ -1,13 +1,13 @@
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>A recipient for which a file is encrypted.</summary>
-internal interface IAgeRecipient
+public interface IAgeRecipient
 {
     AgeStanza Wrap(byte[] fileKey);
 }
 
 /// <summary>An identity that can decrypt a file.</summary>
-internal interface IAgeIdentity
+public interface IAgeIdentity
 {
     /// <returns>The file key, or null if the stanza is for another identity.</returns>
     byte[]? Unwrap(AgeStanza stanza);

@@ -1,12 +1,12 @@
 using System.Text;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>
 /// Reads the text form that <c>age --armor</c> writes: lines of Base64 between two markers. Mail programs and password
 /// stores add white space, which is skipped. The encryption detects every other change.
 /// </summary>
-internal sealed class AgeArmor(Stream file) : Stream
+public sealed class AgeArmor(Stream file) : Stream
 {
     private const string Begin = "-----BEGIN AGE ENCRYPTED FILE-----";
     private const int GroupCharacters = 4096;

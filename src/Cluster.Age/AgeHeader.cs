@@ -1,13 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>
 /// The text header of an age file: its recipients, and a MAC over them under the file key. The format is described at
 /// https://age-encryption.org/v1.
 /// </summary>
-internal sealed class AgeHeader
+public sealed class AgeHeader
 {
     public const int FileKeyBytes = 16;
 
@@ -28,6 +28,8 @@ internal sealed class AgeHeader
     public static AgeException Damaged => new("its header is damaged");
 
     public bool HasPassphrase => _stanzas[0].Kind == Passphrase.Kind;
+
+    public int Recipients => _stanzas.Count;
 
     /// <summary>Whether these bytes begin an age file of any version.</summary>
     public static bool IsBeginning(ReadOnlySpan<byte> bytes) => bytes.StartsWith("age-encryption.org/"u8);

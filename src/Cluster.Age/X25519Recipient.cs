@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Org.BouncyCastle.Math.EC.Rfc7748;
 
-namespace Cluster.Cli.Backups.Age;
+namespace Cluster.Age;
 
 /// <summary>A public key, <c>age1…</c>.</summary>
-internal sealed class X25519Recipient : IAgeRecipient
+public sealed class X25519Recipient : IAgeRecipient
 {
     public const string Kind = "X25519";
 
@@ -21,7 +21,7 @@ internal sealed class X25519Recipient : IAgeRecipient
         // An ephemeral key pair, of which only the public share is kept.
         byte[] secret = RandomNumberGenerator.GetBytes(X25519.ScalarSize), share = new byte[X25519.PointSize];
         X25519.ScalarMultBase(secret, 0, share, 0);
-        byte[] wrapKey = WrapKey(secret, _key, share, _key) ?? throw new AgeException("a recipient's key is weak: anyone could decrypt the backup");
+        byte[] wrapKey = WrapKey(secret, _key, share, _key) ?? throw new AgeException("a recipient's key is weak: anyone could decrypt the file");
         return AgeStanza.Seal(wrapKey, fileKey, Kind, RawBase64.Encode(share));
     }
 

@@ -46,6 +46,7 @@ public sealed class ControlLoops
             new(new NodeNameLoop(), 0.2),
             new(new BackupJobLoop(), 0.22),
             new(new OneOffs.OneOffLoop(), 0.23),
+            new(new DependencyGateLoop(), 0.24),
             new(new JobScheduleLoop(_caches), 0.25),
             new(_scaling, 0.28),
             new(new VolumeClaimLoop(), 0.3),

@@ -75,6 +75,7 @@ internal static class ObjectJson
         json["template"] = service.Template.ToString();
         json["canGoBack"] = service.PreviousSpec is not null;
         json["isRemoving"] = service.Removing;
+        json["isRunSkipped"] = service.IsRunSkipped;
         json["update"] = service.Update is { } update ? Of(update, service.Spec.Update) : null;
         json["scaling"] = service.Spec.Scaling is not { } scaling ? null : new JsonObject
         {

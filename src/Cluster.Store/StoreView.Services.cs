@@ -29,7 +29,8 @@ public abstract partial class StoreView
     /// <summary>
     /// Whether a service, a task or a task's future replacement needs the objects that the template refers to.
     /// </summary>
-    public bool IsTemplateActive(TemplateId id) => Index(TaskRows.Uses).Of(new(id, false)) > 0 || ServicesOfTemplate(id).Any();
+    public bool IsTemplateActive(TemplateId id) => Index(TaskRows.Uses).Of(new(id, false)) > 0 || ServicesOfTemplate(id).Any()
+        || Index(ServiceRows.ByGateTemplate).Range(new(id, default), new(id, new(UInt128.MaxValue))).Any();
 
     public int TaskCount => Rows(TaskRows.Kind).Count;
 

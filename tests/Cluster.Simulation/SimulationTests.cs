@@ -77,6 +77,20 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.All(expected, what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
     }
 
+    [Fact]
+    public void Holds_for_stacks_with_migrations()
+    {
+        SeedBatch batch = SeedBatch.Run(Enumerable.Range(0, 12).Select(i => World.SimulationWorld.FirstMigrationSeed + (ulong)i));
+        output.WriteLine($"{batch.Counts}");
+        Assert.True(!batch.Failures.Any(), string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
+        string[] expected =
+        [
+            "failure stops a service", "runs again", "skipped by a rollback", "old version for a task of mode Replicated",
+            "old version for a task of mode Global", "old version for a task of mode ReplicatedJob",
+        ];
+        Assert.All(expected, what => Assert.True(batch.Counts[$"migration: {what}"] > 0, $"'{what}' never happened"));
+    }
+
     [Theory]
     [MemberData(nameof(Kept))]
     public void Holds_for_kept_seeds(ulong seed, string found)

@@ -22,6 +22,9 @@ public interface IRouteProxy
     /// </summary>
     event Action? RequestWaits;
 
+    /// <summary>Has the proxy send test requests to these tasks when it is next asked. Later counters have the results.</summary>
+    void Probe(IReadOnlyList<string> taskIds);
+
     /// <summary>Asks the proxy for its counters. Returns null without routes, or if it does not answer soon.</summary>
     Task<Api.V1.ProxyStatus?> ReadCountersAsync(CancellationToken ct);
 }

@@ -12,6 +12,9 @@ internal sealed class LoadMeter
     /// <summary>Processor time over a shorter interval says little.</summary>
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The index of 4xx among the classes of responses.</summary>
+    private const int ClientErrors = 3;
+
     private Dictionary<ServiceId, (TimeSpan At, Dictionary<TaskId, RequestCounts> Tasks)> _counted = [];
     private Dictionary<TaskId, (TimeSpan At, TimeSpan Cpu)> _used = [];
 
@@ -39,7 +42,8 @@ internal sealed class LoadMeter
                 if (!TaskId.TryParse(one.TaskId, out TaskId id) || id.IsNone) continue;
                 RequestCounts total = _counted[service.Id].Tasks[id] = CountsOf(one);
                 RequestCounts added = hasBase ? Since(before.Tasks.GetValueOrDefault(id), total) : default;
-                if (added.Total > 0 || one.InProgress > 0) tasks[id] = new(id, null, added, one.InProgress);
+                if (added.Total > 0 || one.InProgress > 0 || one.ProbeStatus != ProbeStatus.Unknown)
+                    tasks[id] = new(id, null, added, one.InProgress) { Probe = one.ProbeStatus };
             }
 
             foreach (TaskUsage usage in usages[service.Id])
@@ -67,11 +71,11 @@ internal sealed class LoadMeter
 
     /// <summary>The errors include the responses with 5xx, which are the last class.</summary>
     private static RequestCounts CountsOf(Api.V1.ProxyCounters one) => new(
-        one.Responses.SkipLast(1).Sum() + one.Errors + one.Connections, one.Errors, [.. one.Buckets]);
+        one.Responses.SkipLast(1).Sum() + one.Errors + one.Connections, one.Errors, [.. one.Buckets]) { Refused = one.Responses.ElementAtOrDefault(ClientErrors) };
 
     /// <summary>Counters begin anew with the proxy's process, and when a task is healthy again.</summary>
     private static RequestCounts Since(RequestCounts before, RequestCounts now) =>
-        now - before is { Total: >= 0, Failed: >= 0 } added && added.Buckets.All(static count => count >= 0)
+        now - before is { Total: >= 0, Failed: >= 0, Refused: >= 0 } added && added.Buckets.All(static count => count >= 0)
             ? added
             : now;
 }

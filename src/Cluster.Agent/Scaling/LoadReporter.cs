@@ -18,6 +18,8 @@ internal sealed class LoadReporter(
     /// <summary>A runtime that hangs must not hold up the proxy's figures.</summary>
     private static readonly TimeSpan UsageTimeout = TimeSpan.FromSeconds(2);
 
+    private const int MaxEarlyReports = 3;
+
     private readonly Channel<bool> _news =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private volatile IReadOnlyList<WatchedService> _watched = [];
@@ -48,16 +50,32 @@ internal sealed class LoadReporter(
     {
         TimeProvider time = options.TimeProvider;
         LoadMeter meter = new();
+        int earlyReports = 0;
         long began = time.GetTimestamp();
         await using ITimer timer = time.CreateTimer(_ => ReportNow(), null, LoadReport.Period, LoadReport.Period);
         while (await _news.Reader.ReadAsync(ct) && _watched is { Count: > 0 } watched)
         {
             Task<ILookup<ServiceId, TaskUsage>> usages = ReadUsageAsync(watched, ct);
+            IReadOnlyList<string> probed = await FindProbedAsync(watched, ct);
+            if (probed.Count > 0) options.Proxy?.Probe(probed);
             Api.V1.ProxyStatus? status = options.Proxy is { } proxy ? await proxy.ReadCountersAsync(ct) : null;
             TimeSpan now = time.GetElapsedTime(began);
             send(new AgentMessage.Load(meter.Next(watched, await usages, status?.Counters ?? [], now)));
+
+            // An update waits for the first result of a test request, which is usually there a moment later.
+            bool isAwaited = status?.Counters.Any(one => one.ProbeStatus == ProbeStatus.Unknown && probed.Contains(one.TaskId)) == true;
+            earlyReports = isAwaited ? earlyReports + 1 : 0;
+            if (earlyReports is > 0 and <= MaxEarlyReports) ReportNow();
             await Task.Delay(LoadReport.LeastGap, time, ct);
         }
+    }
+
+    /// <summary>Each node tests only its own tasks, so the number of test requests does not grow with the cluster.</summary>
+    private async Task<IReadOnlyList<string>> FindProbedAsync(IReadOnlyList<WatchedService> watched, CancellationToken ct)
+    {
+        HashSet<ServiceId> wanted = [.. watched.Where(static one => one.WantsProbes).Select(static one => one.Id)];
+        if (wanted.Count == 0) return [];
+        return [.. (await assigned(ct)).Where(task => wanted.Contains(task.ServiceId)).Select(static task => task.TaskId.ToString())];
     }
 
     private async Task<ILookup<ServiceId, TaskUsage>> ReadUsageAsync(

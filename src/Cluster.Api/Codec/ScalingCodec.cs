@@ -55,10 +55,10 @@ public static class ScalingCodec
     };
 
     public static V1.LoadWatchEntry ToProto(this WatchedService model) =>
-        new() { ServiceId = model.Id.ToString(), Name = model.Name, Usage = model.WantsUsage };
+        new() { ServiceId = model.Id.ToString(), Name = model.Name, Usage = model.WantsUsage, Probes = model.WantsProbes };
 
     public static WatchedService ToModel(this V1.LoadWatchEntry proto) =>
-        new(FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"), proto.Name, proto.Usage);
+        new(FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"), proto.Name, proto.Usage) { WantsProbes = proto.Probes };
 
     public static V1.LoadOfNode ToProto(this LoadReport model) => new()
     {
@@ -93,6 +93,8 @@ public static class ScalingCodec
             Failed = model.Requests.Failed,
             Buckets = { model.Requests.Buckets },
             InProgress = model.InProgress,
+            Refused = model.Requests.Refused,
+            ProbeStatus = model.Probe,
         };
         if (model.Usage is { } usage) (proto.NanoCpus, proto.MemoryBytes) = usage;
         return proto;
@@ -105,8 +107,8 @@ public static class ScalingCodec
             : null,
         new RequestCounts(
             Count(proto.Requests), Math.Min(Count(proto.Failed), Count(proto.Requests)),
-            [.. proto.Buckets.Take(RequestCounts.Bounds.Count + 1).Select(Count)]),
-        Math.Max(proto.InProgress, 0));
+            [.. proto.Buckets.Take(RequestCounts.Bounds.Count + 1).Select(Count)]) { Refused = Math.Min(Count(proto.Refused), Count(proto.Requests)) },
+        Math.Max(proto.InProgress, 0)) { Probe = ProbeStatus.Sanitize(proto.ProbeStatus) };
 
     private static long Count(long reported) => Math.Clamp(reported, 0, MaxCount);
 }

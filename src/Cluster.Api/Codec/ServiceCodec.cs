@@ -19,6 +19,8 @@ public static class ServiceCodec
         ClientNotes = { model.ClientNotes.Items },
         RepeatedAt = model.RepeatedAt,
         Update = model.Update?.ToProto(),
+        Gate = model.Gate?.ToProto(),
+        RunSkipped = model.IsRunSkipped,
         Job = model.Job?.ToProto(),
         Scaling = model.Scaling == ScalingStatus.None ? null : model.Scaling.ToProto(),
         Revision = model.Revision == RevisionStamp.None ? null : model.Revision.ToProto(),
@@ -38,6 +40,8 @@ public static class ServiceCodec
         ClientNotes = FieldReader.Map(proto.ClientNotes),
         RepeatedAt = proto.RepeatedAt,
         Update = FieldReader.OrDefault<V1.UpdateStatus, UpdateStatus?>(proto.Update, "update", UpdateCodec.ToModel, null),
+        Gate = FieldReader.OrDefault<V1.DependencyGate, DependencyGate?>(proto.Gate, "gate", UpdateCodec.ToModel, null),
+        IsRunSkipped = proto.RunSkipped,
         Job = FieldReader.OrDefault<V1.JobStatus, JobStatus?>(proto.Job, "job", JobCodec.ToModel, null),
         Scaling = FieldReader.OrDefault(proto.Scaling, "scaling", ScalingCodec.ToModel, ScalingStatus.None),
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
@@ -54,6 +58,8 @@ public static class ServiceCodec
         MaxReplicasPerNode = model.MaxReplicasPerNode,
         Image = model.Image,
         LastRun = model.LastRun,
+        UpdateNote = model.UpdateNote,
+        RunningImage = model.RunningImage,
         Ports = { model.Ports.Select(PolicyCodec.ToProto) },
     };
 
@@ -62,6 +68,8 @@ public static class ServiceCodec
         proto.Scaling?.ToModel(), proto.MaxReplicasPerNode, proto.Image, FieldReader.List(proto.Ports, "ports", PolicyCodec.ToModel))
     {
         LastRun = proto.LastRun,
+        UpdateNote = proto.UpdateNote,
+        RunningImage = proto.RunningImage,
     };
 
     public static V1.TaskTemplate ToProto(this TaskTemplate model) => new()

@@ -51,6 +51,8 @@ public static class UpdateCodec
         Moves = { model.Moves.Select(static task => task.ToString()) },
         Trial = model.Trial is { } trial ? ToProto(trial) : null,
         WithdrawnTemplateId = model.Withdrawn.ToString(),
+        BaselineStatus = model.BaselineStatus,
+        Warning = model.Warning,
     };
 
     public static UpdateStatus ToModel(this V1.UpdateStatus proto) => new()
@@ -64,6 +66,24 @@ public static class UpdateCodec
         Moves = FieldReader.List(proto.Moves, "moves", static task => FieldReader.RequiredId<TaskId>(task, "id")),
         Trial = FieldReader.OrDefault<V1.UpdateTrial, UpdateTrial?>(proto.Trial, "trial", ToModel, null),
         Withdrawn = FieldReader.OptionalId<TemplateId>(proto.WithdrawnTemplateId, "withdrawn_template_id"),
+        BaselineStatus = proto.BaselineStatus,
+        Warning = proto.Warning,
+    };
+
+    public static V1.DependencyGate ToProto(this DependencyGate model) => new()
+    {
+        SinceTicks = model.Since.Ticks,
+        PreviousTemplateId = model.Previous.ToString(),
+        Dependency = model.Dependency,
+        Failure = model.Failure,
+    };
+
+    public static DependencyGate ToModel(this V1.DependencyGate proto) => new()
+    {
+        Since = FieldReader.Time(proto.SinceTicks, "since_ticks"),
+        Previous = FieldReader.OptionalId<TemplateId>(proto.PreviousTemplateId, "previous_template_id"),
+        Dependency = proto.Dependency,
+        Failure = proto.Failure,
     };
 
     private static V1.UpdateTrial ToProto(UpdateTrial model) => new()

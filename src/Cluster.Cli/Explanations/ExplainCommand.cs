@@ -49,6 +49,8 @@ internal sealed class ExplainCommand : CliCommand
         await Output.WriteLineAsync(Summary(service, tasks));
         foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
+        foreach (string line in await GateText.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
+        foreach (string line in await RequestHealthText.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         IReadOnlyList<TaskDiagnosis> troubles = TaskDiagnosis.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));

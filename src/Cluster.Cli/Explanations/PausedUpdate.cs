@@ -13,10 +13,11 @@ internal static class PausedUpdate
     {
         if (service.Update is not { IsPaused: true } update) return [];
         string name = service.Spec.Name;
-        List<string> lines = [$"its update has {update.Message}"];
+        bool isGated = service.Gate is { HasFailed: true };
+        List<string> lines = [isGated ? "its update has paused" : $"its update has {update.Message}"];
         if (update.State == UpdateState.Paused) lines.Add($"  'cluster service rollback {name}' rolls it back");
         if (await FindStackAsync(daemon, service, ct) is { } stack) lines.Add($"  'cluster stack rollback {stack}' rolls back the whole deployment");
-        lines.Add($"  'cluster service update {(update.IsPausedOnRequest ? "--continue " : "")}{name}' resumes it");
+        if (!isGated) lines.Add($"  'cluster service update {(update.IsPausedOnRequest ? "--continue " : "")}{name}' resumes it");
         return lines;
     }
 

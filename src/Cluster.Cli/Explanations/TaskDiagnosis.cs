@@ -30,6 +30,10 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     /// <summary>Whether the task has terminated and has no replacement.</summary>
     public bool IsOver => Task == Ended && Task.DesiredState > TaskState.Running;
 
+    /// <summary>Whether the task has just terminated, and the managers have yet to decide whether it gets a replacement.</summary>
+    public bool IsUndecided => Task == Ended && Task.DesiredState == TaskState.Running
+        && Service.Spec.Restart is { Condition: RestartCondition.None } or { MaxAttempts: > 0 };
+
     /// <summary>Whether the task waits for a node. Only then is placement information relevant.</summary>
     public bool WaitsForNode => Task.Status is { State: TaskState.Pending, Error.Length: > 0 };
 
@@ -64,6 +68,7 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     public string? Advice()
     {
         string service = Service.Spec.Name;
+        if (Task.WaitsForOthers && Service.Gate is { Dependency.Length: > 0 } gate) return $"'cluster explain {gate.Dependency}' shows details";
         if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' shows details";
         if (HasStartedSince) return null;
         if (Ended is null) return AdviceForStart();
@@ -159,7 +164,8 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
 
     private string DescribeNext(ClusterTime now) => Task switch
     {
-        _ when IsOver => "and is not restarted",
+        _ when IsOver || (Task == Ended && Service.Spec.Restart.Condition == RestartCondition.None) => "and is not restarted",
+        _ when IsUndecided => "and is restarted if it has attempts left",
         { DesiredState: TaskState.Ready } when Task.StartAfter > now => $"next attempt in {Duration(Task.StartAfter - now)}",
         { Status.State: TaskState.Running } => $"and has been running again for {Duration(now - Task.Status.Since)}",
         { Status.Error.Length: > 0 } when Task != Ended => $"now {DescribeStart(now)}",

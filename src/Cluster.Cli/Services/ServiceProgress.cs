@@ -65,8 +65,19 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     public int Done => Slots().Count(IsDone);
 
-    /// <summary>The step of a canary or blue-green update, as an addition to a line; otherwise empty.</summary>
-    public string Step => Service.Update?.Trial is { } trial ? $"; {trial.Describe(Service.Spec.Update)}" : "";
+    /// <summary>The awaited dependency, or the step of a canary or blue-green update, as an addition to a line; otherwise empty.</summary>
+    public string Step => Service switch
+    {
+        { Gate: { Dependency.Length: > 0 } gate } => $"; the new version waits for {gate.Dependency}",
+        { Update.Trial: { } trial } => $"; {trial.Describe(Service.Spec.Update)}",
+        _ => "",
+    };
+
+    /// <summary>Whether only the number of tasks was changed, so that those of the previous version will do.</summary>
+    public bool IsOfScaling { get; init; }
+
+    /// <summary>Whether the service is being scaled while its new version is held back.</summary>
+    public bool ScalesPreviousVersion => IsOfScaling && Service.Gate is { Dependency.Length: > 0, Previous.IsNone: false };
 
     /// <summary>
     /// Whether every slot matches the spec and no unwanted task still runs. An update is monitored for a while longer.
@@ -75,7 +86,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     {
         get
         {
-            if (Service.Update is { IsGoingOn: true }) return false;
+            if (Service.Update is { IsGoingOn: true } && !ScalesPreviousVersion) return false;
             IReadOnlyList<TaskRecord> slots = Slots();
             bool isClean = _tasks.Values.All(task => task.Status.State.IsTerminal() || task.DesiredState <= TaskState.Running
                 || task.Status.State < TaskState.Assigned || IsDown(task.NodeId));
@@ -115,7 +126,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     private bool IsDone(TaskRecord task)
     {
         if (IsJob) return task.Status.State == TaskState.Complete;
-        if (task.Template != Service.Template) return false;
+        if (task.Template != Service.Template && !ScalesPreviousVersion) return false;
         if (task.DesiredState == TaskState.Running && task.Status.State == TaskState.Running) return !IsDown(task.NodeId);
         return task.Status.State == TaskState.Complete && Service.Spec.Restart.Condition != RestartCondition.Any;
     }

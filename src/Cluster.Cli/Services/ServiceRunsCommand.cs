@@ -4,6 +4,8 @@ using Cluster.Model.Time;
 using JobRun = Cluster.Model.Objects.JobRun;
 using JobRunState = Cluster.Model.States.JobRunState;
 using JobStatus = Cluster.Model.Objects.JobStatus;
+using TaskRecord = Cluster.Model.Objects.TaskRecord;
+using TaskState = Cluster.Model.States.TaskState;
 
 namespace Cluster.Cli.Services;
 
@@ -36,7 +38,25 @@ internal sealed class ServiceRunsCommand : CliCommand
             throw new CliException($"service {name} is not a job: 'cluster service ps {name}' lists its tasks");
         }
 
-        await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, job.Runs.Reverse().Select(run => Row(run, answer.Counts)));
+        JobRun? present = job.Present;
+        if (present is { State: JobRunState.Running })
+            present = WithAttempts(present, (await daemon.ListTasksAsync(answer.Service.Id, "", ct)).Where(job.Includes));
+        IEnumerable<JobRun> runs = job.Runs.Reverse().Select(run => present is not null && run.Run == present.Run ? present : run);
+        await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, runs.Select(run => Row(run, answer.Counts)));
+    }
+
+    /// <summary>The history counts failures when a run ends, but a run whose tasks are retried may never end.</summary>
+    private static JobRun WithAttempts(JobRun run, IEnumerable<TaskRecord> tasks)
+    {
+        TaskRecord[] oldestFirst = [.. tasks.OrderBy(static task => task.Meta.CreatedVersion)];
+
+        // Only the last few tasks of a slot are kept, and the newest knows how many ended before it.
+        int failed = oldestFirst.GroupBy(static task => task.Slot)
+            .Sum(static slot => Math.Max(slot.Count(HasFailed), slot.Last().EndedBefore + (HasFailed(slot.Last()) ? 1 : 0)));
+        string message = oldestFirst.LastOrDefault(HasFailed) is { } last ? $"last failed attempt: {last.Status.Error}" : run.Message;
+        return run with { Failed = failed, Message = message };
+
+        static bool HasFailed(TaskRecord task) => task.Status.State is TaskState.Failed or TaskState.Rejected;
     }
 
     private JsonObject Row(JobRun run, ServiceCounts counts)

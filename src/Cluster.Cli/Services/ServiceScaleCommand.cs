@@ -32,7 +32,7 @@ internal sealed class ServiceScaleCommand : CliCommand
         }
 
         await Output.FlushAsync(ct);
-        if (!flags.GetValue(_detach)) await ServiceWaiter.WaitAsync(daemon, Context, isQuiet: false, changed, flags.GetValue(_timeout), ct);
+        if (!flags.GetValue(_detach)) await ServiceWaiter.WaitForScalingAsync(daemon, Context, changed, flags.GetValue(_timeout), ct);
     }
 
     private static (string Service, int Replicas) Parse(string target)

@@ -55,13 +55,15 @@ internal static class ServiceTable
     {
         string perNode = service.MaxReplicasPerNode > 0 ? $" (max {service.MaxReplicasPerNode} per node)" : "";
         string note = withNote ? NoteOf(service) : "";
+        if (withNote && service.UpdateNote.Length > 0) note += $" ({service.UpdateNote})";
+        string image = withNote && service.RunningImage.Length > 0 ? service.RunningImage : service.Image;
         return new JsonObject
         {
             ["ID"] = HumanText.ShortId(service.Id.ToString()),
             ["Name"] = service.Name,
             ["Mode"] = PolicyNames.Of(service.Mode).Replace('-', ' '),
             ["Replicas"] = $"{counts.Running}/{counts.Desired}{Completed(service, counts)}{perNode}{note}",
-            ["Image"] = HumanText.ImageName(service.Image),
+            ["Image"] = HumanText.ImageName(image),
             ["Ports"] = string.Join(", ", service.Ports.Select(PortSyntax.Format)),
             ["LastRun"] = service.LastRun,
         };

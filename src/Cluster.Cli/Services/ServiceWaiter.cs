@@ -27,6 +27,10 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
 
     /// <summary>Set for a new service, whose port all nodes open a moment after its first task runs.</summary>
     private bool _opensPort;
+    private bool _isScaling;
+
+    /// <summary>The warning of an update that had completed before the wait is no news.</summary>
+    private bool _hasSeenUpdate;
     private long? _settledSince;
     private UpdateOutcome _outcome = new(isForward: false, []);
 
@@ -48,7 +52,17 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     /// <param name="timeout">The timeout for all services together, or null for none.</param>
     /// <param name="ct">Cancels the wait, but not the change.</param>
     public static Task WaitAsync(
-        DaemonConnection daemon, CliContext context, bool isQuiet, IReadOnlyList<Service> changed, TimeSpan? timeout, CancellationToken ct)
+        DaemonConnection daemon, CliContext context, bool isQuiet, IReadOnlyList<Service> changed, TimeSpan? timeout, CancellationToken ct) =>
+        WaitAsync(daemon, context, isQuiet, isScaling: false, changed, timeout, ct);
+
+    /// <summary>Waits for services whose replica count was changed, but not for an update that a dependency holds back.</summary>
+    public static Task WaitForScalingAsync(
+        DaemonConnection daemon, CliContext context, IReadOnlyList<Service> changed, TimeSpan? timeout, CancellationToken ct) =>
+        WaitAsync(daemon, context, isQuiet: false, isScaling: true, changed, timeout, ct);
+
+    private static Task WaitAsync(
+        DaemonConnection daemon, CliContext context, bool isQuiet, bool isScaling, IReadOnlyList<Service> changed, TimeSpan? timeout,
+        CancellationToken ct)
     {
         string names = string.Join(' ', changed.Select(service => service.Spec.Name));
         return WaitTimeout.WaitAsync(context, timeout, $"the operation: 'cluster service ps {names}' shows the progress", WaitForEachAsync, ct);
@@ -65,7 +79,11 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
                     continue;
                 }
 
-                ServiceWaiter waiter = new(daemon, context, new ProgressDisplay(context, isQuiet));
+                ServiceWaiter waiter = new(daemon, context, new ProgressDisplay(context, isQuiet))
+                {
+                    _isScaling = isScaling,
+                    _hasSeenUpdate = service.Update?.State == UpdateState.Updating,
+                };
                 if (service.Update is { State: UpdateState.Updating or UpdateState.RollbackStarted } update)
                     waiter._outcome = new(update.State == UpdateState.Updating, (await daemon.ListRevisionsAsync(service.Id, ending)).Revisions);
                 waiter._opensPort =
@@ -129,7 +147,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     {
         GetServiceResponse service = await daemon.GetServiceAsync(serviceId, ct);
         IEnumerable<NodeRecord> nodes = (await daemon.ListNodesAsync(ct)).Select(node => node.ToModel());
-        return new ServiceProgress(service.Service.ToModel(), await daemon.ListTasksAsync(serviceId, "", ct), nodes);
+        return new ServiceProgress(service.Service.ToModel(), await daemon.ListTasksAsync(serviceId, "", ct), nodes) { IsOfScaling = _isScaling };
     }
 
     private static void Apply(ServiceProgress progress, WatchBatch batch)
@@ -182,7 +200,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         // The first failure of an update usually ends the wait, and is reported then.
         int first = progress.Service.Update is { IsGoingOn: true } ? OftenEnough : 1;
         TaskDiagnosis? worst = TaskDiagnosis.Of(progress.Service, progress.Tasks, ClusterTime.FromUtc(context.Time.GetUtcNow()))
-            .Where(trouble => trouble is { IsOver: false, Task.Status.State: not TaskState.Running }
+            .Where(trouble => trouble is { IsOver: false, IsUndecided: false, Task.Status.State: not TaskState.Running }
                 && trouble.Ended?.Template == progress.Service.Template)
             .MaxBy(static trouble => trouble.Ends);
         if (worst is null || worst.Ends < Math.Max(first, _tellAt)) return;
@@ -197,6 +215,13 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     /// <summary>Prints the output of the task that ended the wait.</summary>
     private async Task TellEndAsync(ServiceProgress progress, CancellationToken ct)
     {
+        bool isRecent = _hasSeenUpdate || progress.Service.Gate is not null;
+        if (isRecent && Model.Objects.DependencyGate.FindFailed(progress.Service) is not null)
+        {
+            display.Say(await GateText.TellFailedAsync(daemon, progress.Service, ct));
+            return;
+        }
+
         ClusterTime since = progress.Service.Update?.StartedAt ?? default;
         TaskRecord? last = progress.Tasks.Where(task => task.Status.State is TaskState.Failed or TaskState.Complete && task.Status.Since >= since)
             .MaxBy(static task => task.Status.Since);
@@ -208,9 +233,20 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     {
         if (progress.IsRemoved || progress.Service.Removing)
             throw new CliException($"service {progress.Service.Spec.Name} was removed in the meantime");
+        if (progress.Service.IsRunSkipped)
+        {
+            display.Finish($"{progress.Service.Spec.Name} {GateText.Skipped}");
+            return true;
+        }
+
         display.Show(progress);
-        _outcome.Look(progress.Service);
-        if (_outcome.Notice is { } notice) display.Finish(notice);
+        _hasSeenUpdate |= progress.Service.Update is { IsGoingOn: true };
+        if (!progress.ScalesPreviousVersion)
+        {
+            _outcome.Look(progress.Service);
+            if (_outcome.Notice is { } notice) display.Finish(notice);
+        }
+
         TaskRecord? givenUp = progress.GivenUp;
         if (!progress.IsConverged && givenUp is null)
         {
@@ -223,8 +259,16 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         if (!isProven && context.Time.GetElapsedTime(_settledSince.Value) < StableFor) return false;
         if (givenUp is not null) throw new CliException(Describe(progress.Service.Spec.Name, givenUp, progress.IsJob));
         display.Finish(progress.IsJob ? $"job {progress.Service.Spec.Name} complete" : $"verify: service {progress.Service.Spec.Name} converged");
+        if (FindWarning(progress) is { } warning) display.Say([$"warning: service {progress.Service.Spec.Name} {warning}"]);
         return true;
     }
+
+    private string? FindWarning(ServiceProgress progress) => progress.Service switch
+    {
+        { Gate: { } gate } when progress.ScalesPreviousVersion => $"runs its previous version until {gate.Dependency} is ready",
+        { Update: { Warning.Length: > 0 } update } when _hasSeenUpdate => $"was updated with {update.Warning}",
+        _ => null,
+    };
 
     private static string Describe(string service, TaskRecord ended, bool isOfJob)
     {

@@ -14,10 +14,14 @@ internal sealed class UpdateOutcome(bool isForward, IReadOnlyList<Revision> revi
     /// <summary>The message to show, or null if there is nothing new.</summary>
     public string? Notice { get; private set; }
 
-    /// <exception cref="CliException">The update has paused, or has ended where it began.</exception>
+    /// <exception cref="CliException">A dependency has failed, or the update has paused or has ended where it began.</exception>
     public void Look(ServiceRecord service)
     {
         (string name, Notice) = (service.Spec.Name, null);
+
+        // With a rollback as its failure action, the update still has to get there.
+        if (service is { Gate: { HasFailed: true } gate, Update: null or { State: not UpdateState.Updating } })
+            throw new CliException(Explanations.GateText.DescribeFailure(service, gate));
         switch (service.Update)
         {
             case { State: UpdateState.Paused or UpdateState.RollbackPaused } update:

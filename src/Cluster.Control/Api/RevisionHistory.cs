@@ -35,7 +35,7 @@ public static class RevisionHistory
             && before.Update is { State: UpdateState.Updating or UpdateState.Paused, CompletedAt.IsNone: true }
             && after.Update is { State: UpdateState.RollbackStarted, Message: var message }
             && message.StartsWith($"rolled back: {Orchestrator.RequestComparison.Subject}", StringComparison.Ordinal);
-        Keep(view, Present(before) with { Outcome = isJudged ? after.Update!.Message : "" }, writer);
+        Keep(view, isJudged ? Present(before) with { Outcome = after.Update!.Message } : Present(before), writer);
     }
 
     internal static void Keep(StoreView view, Revision revision, IRowWriter writer)
@@ -61,5 +61,16 @@ public static class RevisionHistory
         By = service.Revision.By,
         NodeName = service.Revision.NodeName,
         Services = [service.Spec],
+        Outcome = OutcomeOf(service),
+    };
+
+    /// <summary>Returns what a dependency or the requests have to say against the service's current revision.</summary>
+    private static string OutcomeOf(ServiceRecord service) => service switch
+    {
+        { Gate: { HasFailed: true } gate } => gate.DescribeFailure(),
+        { Update: { } update } when update.StartedAt < service.Revision.At => "",
+        { Update: { State: UpdateState.Paused, Message: var message } }
+            when message.StartsWith($"paused: {Orchestrator.RequestComparison.Subject}", StringComparison.Ordinal) => message,
+        _ => service.Update?.Warning ?? "",
     };
 }

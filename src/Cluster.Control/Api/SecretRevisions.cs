@@ -46,6 +46,7 @@ internal static class SecretRevisions
         foreach (ServiceRecord service in users.Where(static service => service is { Removing: false, Spec.Container.OneOff: null }))
         {
             ServiceRecord changed = ServiceRevisions.Change(transaction, service, With(service.Spec, newest)) with { Job = service.Job };
+            if (service is { Job: not null, IsRunSkipped: true }) changed = changed with { IsRunSkipped = true, Gate = null };
             if (transaction.GetTemplate(changed.Template) is null) transaction.Put(TaskTemplates.From(changed.Spec));
             RevisionHistory.Keep(transaction, service, changed, new TransactionWriter(transaction));
             transaction.Put(changed);

@@ -28,14 +28,16 @@ public static class ServiceCommands
     {
         if (transaction.FindServiceByName(spec.Name) is not null)
             return ClusterError.AlreadyExists($"name conflicts with an existing object: service {spec.Name} already exists");
-        return Put(transaction, JobRuns.Follow(transaction, before: null, new ServiceRecord
+        ServiceRecord created = new()
         {
             Id = newId(),
             Spec = spec,
             SpecVersion = transaction.NextVersion,
             Revision = RevisionStamps.Of(transaction, 1),
             Template = TaskTemplates.IdOf(spec),
-        }));
+        };
+        created = created with { Gate = DependencyGates.Close(transaction, created, previous: default) };
+        return Put(transaction, JobRuns.Follow(transaction, before: null, created));
     }
 
     /// <summary>

@@ -68,7 +68,8 @@ public static class StackCommands
                 $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone");
         Revision? former = stack is null or { AwaitsFirstDeployment: true } ? null : StackReleases.Close(transaction, stack, transaction.Now);
         Savepoint before = transaction.Mark();
-        StackDeployer deployer = new(transaction, spec, ids);
+        bool hasWorked = stack is not null && transaction.GetRevision(new(stack.Id.Value, restored)) is { } target && StackReleases.HasWorked(target);
+        StackDeployer deployer = new(transaction, spec, ids) { SkipsMigrations = hasWorked };
         if (deployer.Deploy(prune) is { } refused)
         {
             transaction.RollbackTo(before);

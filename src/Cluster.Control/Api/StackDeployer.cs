@@ -1,4 +1,5 @@
 using Cluster.Control.Allocator;
+using Cluster.Control.Orchestrator;
 using Cluster.Control.Routes;
 using Cluster.Model.Csi;
 using Cluster.Model.Parsing;
@@ -16,6 +17,9 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
     private readonly List<SecretRecord> _replaced = [];
     private readonly List<NetworkId> _leaving = [];
     private readonly List<ServiceRecord> _pruned = [];
+
+    /// <summary>Whether the spec is that of a release that worked. Its migrations ran then, and often fail on a newer schema.</summary>
+    public bool SkipsMigrations { get; init; }
 
     public IReadOnlyList<StackChange> Changes => _changes;
 
@@ -39,7 +43,23 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
             SecretRevisions.Spread(transaction, file);
         }
 
+        if (SkipsMigrations && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Third }) SkipMigrations();
+
+        // Whoever waits for this deployment must not see the failure of a migration that now runs again.
+        foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, spec.Name).Where(static one => one.Gate?.HasFailed == true).ToArray())
+            if (DependencyGates.Follow(transaction, service) is var next && next != service) transaction.Put(next);
         return null;
+    }
+
+    private void SkipMigrations()
+    {
+        foreach (ServiceSpec service in spec.Services.Where(service => Migrations.IsOne(spec, service)))
+        {
+            if (transaction.FindServiceByName(service.Name) is not { } migration || Migrations.HasCompleted(transaction, migration)) continue;
+            transaction.Put(Migrations.Skip(transaction, migration));
+            if (!_changes.Exists(change => change.Member == StackMember.Service && change.Name == service.Name))
+                Note(StackAction.Updated, StackMember.Service, service.Name);
+        }
     }
 
     /// <summary>
@@ -144,9 +164,10 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         service = Model.Scaling.ScalingPolicy.WithNearest(service, present.Spec.Replicas);
 
         // Keep the force-update counter: the Compose file does not have it, and resetting it would replace the
-        // containers again.
+        // containers again. Raising it runs a failed migration again, even if the file has not changed.
+        bool runsAgain = !SkipsMigrations && Migrations.IsOne(spec, service) && Migrations.FindFailure(transaction, present) is not null;
         Result<ServiceRecord> updated = ServiceCommands.Update(
-            transaction, present.Id, present.Meta.Version, service with { ForceUpdate = present.Spec.ForceUpdate });
+            transaction, present.Id, present.Meta.Version, service with { ForceUpdate = present.Spec.ForceUpdate + (runsAgain ? 1 : 0) });
         return !updated.IsOk || updated.Value == present ? updated.Error : Note(StackAction.Updated, StackMember.Service, service.Name);
     }
 

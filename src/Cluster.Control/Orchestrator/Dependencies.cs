@@ -4,8 +4,8 @@ namespace Cluster.Control.Orchestrator;
 
 /// <summary>
 /// Checks whether a service's dependencies meet their conditions. Only a service's first tasks
-/// (<see cref="TaskRecord.WaitsForOthers"/>) and its updates wait for them. Restarted and later tasks do not, so that
-/// one service's failure does not cascade.
+/// (<see cref="TaskRecord.WaitsForOthers"/>) and a new template (<see cref="DependencyGates"/>) wait for them. Restarted and later tasks of a
+/// version that already runs do not, so that one service's failure does not cascade.
 /// </summary>
 internal static class Dependencies
 {
@@ -24,7 +24,7 @@ internal static class Dependencies
     public static bool Needs(this ServiceSpec spec, ServiceRecord other) =>
         spec.DependsOn.Any(dependency => dependency.Service == other.Spec.Name);
 
-    private static bool Holds(StoreView view, ServiceDependency dependency)
+    public static bool Holds(StoreView view, ServiceDependency dependency)
     {
         if (view.FindServiceByName(dependency.Service) is not { Removing: false } service || WantsNothing(view, service)) return true;
         if (service.Update is { IsGoingOn: true }) return false;
@@ -40,7 +40,7 @@ internal static class Dependencies
 
     private static bool WantsNothing(StoreView view, ServiceRecord service)
     {
-        if (service.Job is { Run: 0 }) return true;
+        if (service.IsRunSkipped || service.Job is { Run: 0 }) return true;
         if (!service.Spec.Mode.IsGlobal()) return service.Spec.Replicas == 0;
         PlacementConstraints constraints = PlacementConstraints.Of(service.Spec.Placement);
         return !view.Nodes.Any(node => GlobalOrchestrator.IsWanted(service, constraints, node));

@@ -45,7 +45,7 @@ internal static class GlobalOrchestrator
         }
 
         if (isOver || service.Job is { Run: 0 }) return true;
-        if (!Fill(transaction, service, served, constraints, SlotChanges.MustWait(service, taken), context)) return false;
+        if (!Fill(transaction, service, served, constraints, DependencyGates.StartOf(transaction, service, taken), context)) return false;
 
         // An update does not wait for nodes that are down or paused; it resumes when they are back.
         if (!isOutdated || service.Update is not { IsGoingOn: false, IsPaused: false }) return true;
@@ -69,7 +69,7 @@ internal static class GlobalOrchestrator
         node.IsAvailable() && constraints.Matches(node) && service.Spec.Placement.Platforms.Suit(node.Description);
 
     private static bool Fill(
-        WorkingTransaction transaction, ServiceRecord service, HashSet<NodeId> served, PlacementConstraints constraints, bool waits,
+        WorkingTransaction transaction, ServiceRecord service, HashSet<NodeId> served, PlacementConstraints constraints, SlotStart start,
         ReconcileContext context)
     {
         bool isFurther = served.Count > 0;
@@ -99,7 +99,7 @@ internal static class GlobalOrchestrator
                 own = slot;
             }
 
-            SlotChanges.Take(service, own, node.Id, isFurther, waits, context);
+            SlotChanges.Take(service, own, node.Id, isFurther, start, context);
         }
 
         return true;

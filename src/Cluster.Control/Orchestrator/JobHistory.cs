@@ -35,6 +35,14 @@ internal static class JobHistory
             Message = $"the run of {dueAt} was skipped: {reason}",
         };
 
+    /// <summary>Ends the current run, if it is in progress. One that this transaction has begun is recorded as skipped.</summary>
+    public static JobStatus CallOff(WorkingTransaction transaction, JobStatus status, string reason)
+    {
+        if (status.Present is not { State: JobRunState.Running } run) return status;
+        JobRunState state = run.Run == transaction.NextVersion ? JobRunState.Skipped : JobRunState.Cancelled;
+        return Put(status, run with { State = state, EndedAt = transaction.Now, Message = reason });
+    }
+
     /// <summary>
     /// Returns the status with the current run's state updated. A finished run resumes if tasks are added to the job
     /// later, or if a lost node returns with its task.

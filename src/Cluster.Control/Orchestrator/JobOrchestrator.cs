@@ -24,7 +24,7 @@ internal static class JobOrchestrator
         // Tasks of the previous run that are still running or stopping count towards the concurrency limit.
         HashSet<int> going = [.. transaction.TasksOfService(service.Id).Where(task => task.IsGoing(transaction)).Select(static task => task.Slot)];
         int free = service.Spec.MaxConcurrent == 0 ? int.MaxValue : service.Spec.MaxConcurrent - going.Count;
-        bool waits = SlotChanges.MustWait(service, taken.Where(task => JobRuns.IsOfPresent(service, task)));
+        SlotStart start = DependencyGates.StartOf(transaction, service, taken.Where(task => JobRuns.IsOfPresent(service, task)));
         int next = 0;
         bool isDone = true;
         for (int slot = 1; slot <= service.Spec.Replicas; slot++)
@@ -46,7 +46,7 @@ internal static class JobOrchestrator
             }
 
             if (!context.HasRoom(TaskReplacement.Rows)) return false;
-            if (last is null) SlotChanges.Take(service, slot, default, isFurther: false, waits, context);
+            if (last is null) SlotChanges.Take(service, slot, default, isFurther: false, start, context);
             else TaskReplacement.ToNewRun(transaction, service, last, context);
             if (!isGoing) free--;
         }

@@ -7,7 +7,7 @@ internal static class ReplicatedOrchestrator
     public static bool Reconcile(
         WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context) =>
         taken.Count <= service.Spec.Replicas
-            ? Fill(service with { Template = DeploymentStrategyRules.TemplateOfNewSlots(transaction, service) }, taken, context)
+            ? Fill(transaction, service, taken, context)
             : Empty(transaction, service, taken, context);
 
     /// <summary>
@@ -16,20 +16,22 @@ internal static class ReplicatedOrchestrator
     /// <returns>The last slot afterwards.</returns>
     public static int Append(ServiceRecord service, int last, ReconcileContext context)
     {
-        while (last < service.Spec.Replicas && context.HasRoom(1)) SlotChanges.Take(service, ++last, default, isFurther: true, waits: false, context);
+        SlotStart start = new(service.Template, Waits: false);
+        while (last < service.Spec.Replicas && context.HasRoom(1)) SlotChanges.Take(service, ++last, default, isFurther: true, start, context);
         return last;
     }
 
     /// <summary>Whether all that the service lacks are slots behind the taken ones, which depend on nothing else.</summary>
     public static bool OnlyGrows(ServiceRecord service, IReadOnlyList<TaskRecord> taken) =>
-        service is { Spec: { Mode: ServiceMode.Replicated, DependsOn.IsEmpty: true }, Update: null or { Trial: null, IsGoingOn: false } }
+        service is { Spec: { Mode: ServiceMode.Replicated, DependsOn.IsEmpty: true }, Update: null or { Trial: null, IsGoingOn: false }, Gate: null }
         && taken.Count > 0 && taken[^1].Slot == taken.Count && taken.Count < service.Spec.Replicas;
 
-    private static bool Fill(ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
+    private static bool Fill(StoreView view, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
         int missing = service.Spec.Replicas - taken.Count;
+        if (missing == 0) return true;
         int next = taken.Count > 0 && taken[^1].Slot == taken.Count ? taken.Count : 0; // then there is no gap to look for
-        bool waits = SlotChanges.MustWait(service, taken);
+        SlotStart start = DependencyGates.StartOf(view, service, taken);
         for (int slot = next + 1; missing > 0; slot++)
         {
             if (next < taken.Count && taken[next].Slot == slot)
@@ -39,7 +41,7 @@ internal static class ReplicatedOrchestrator
             }
 
             if (!context.HasRoom(1)) return false;
-            SlotChanges.Take(service, slot, default, taken.Count > 0, waits, context);
+            SlotChanges.Take(service, slot, default, taken.Count > 0, start, context);
             missing--;
         }
 

@@ -14,7 +14,7 @@ internal static class RequestComparison
     public const string Subject = "the new tasks ";
 
     /// <summary>With fewer requests on a side there is no verdict.</summary>
-    private const int LeastRequests = 50;
+    public const int LeastRequests = 50;
 
     private const int LeastFailures = 5;
 

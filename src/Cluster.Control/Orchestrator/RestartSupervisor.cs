@@ -206,6 +206,12 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
         {
             _waiting.Add(service.Id);
         }
+        else if (current.WaitsForOthers && current.Template != service.Template && isAlone)
+        {
+            // The dependencies hold for the service's template. They never did for this one, whose migration may have failed.
+            TaskReplacement.ToNewTemplate(transaction, service, current, isBeside: false, context);
+            return ReconcileSlot(transaction, WorkQueue.SlotOf(current), context);
+        }
         else if (current.DesiredState == TaskState.Ready && due && !othersRun
             && (isAlone || (neighbour == Neighbour.RunsBeside && !current.NodeId.IsNone)))
         {
@@ -222,7 +228,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
     /// <summary>Evaluated once per pass; a change during the pass triggers another check.</summary>
     private bool MayStart(StoreView view, ServiceRecord service)
     {
-        if (!_held.TryGetValue(service.Id, out bool holds)) _held[service.Id] = holds = Dependencies.Hold(view, service);
+        if (!_held.TryGetValue(service.Id, out bool holds)) _held[service.Id] = holds = DependencyGates.Admit(view, service);
         return holds;
     }
 

@@ -159,6 +159,7 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
 
     private bool Reconcile(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
+        if (service.IsRunSkipped) return Migrations.Stop(transaction, service, context);
         if (_growing is { } growing && ReferenceEquals(growing.Service, service) && !Grow(service, growing.LastSlot, context)) return false;
         _slots.Read(transaction, service);
         context.Examined(_slots.TaskCount);

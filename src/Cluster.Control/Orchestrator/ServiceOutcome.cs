@@ -23,12 +23,24 @@ public readonly record struct ServiceOutcome(ReleaseState State, string Reason =
     /// <param name="since">When the deployment began. Updates that were rolled back before then do not count.</param>
     public static ServiceOutcome Of(StoreView view, ServiceRecord service, ClusterTime since, ClusterTime now)
     {
-        if (service.Removing || service.Spec.Schedule is not null || service.Job is { Run: 0 })
+        bool hasNothingToRun = service.IsRunSkipped || service.Job is { Run: 0 };
+        if (service.Removing || service.Spec.Schedule is not null || hasNothingToRun)
         {
             return Succeeded;
         }
 
-        return OfUpdate(service, since) ?? OfTasks(view, service, now);
+        if (service.Gate is { HasFailed: true } gate)
+        {
+            return Failure(service, gate.DescribeFailure());
+        }
+
+        ServiceOutcome outcome = OfUpdate(service, since) ?? OfTasks(view, service, now);
+        if (outcome == Succeeded && service.Update is { Warning.Length: > 0 } update && update.CompletedAt >= since)
+        {
+            return outcome with { Reason = $"service {service.Spec.Name}: {update.Warning}" };
+        }
+
+        return outcome;
     }
 
     /// <summary>Returns null if no update stands in the way.</summary>

@@ -27,12 +27,17 @@ internal static class ServiceRevisions
             Revision = StampOf(transaction, service, spec),
             Template = template,
             PreviousSpec = FindGood(service, template),
+            IsRunSkipped = service.IsRunSkipped && template == service.Template && spec.Restart == service.Spec.Restart && spec.Schedule is null,
         };
-        if (spec.Mode.IsJob()) return JobRuns.Follow(transaction, service, changed with { PreviousSpec = null });
+        if (spec.Mode.IsJob()) return JobRuns.Follow(transaction, service, WithGate(transaction, service, changed) with { PreviousSpec = null });
         if (template != service.Template || MovesTasks(transaction, service, changed))
         {
             UpdateStatus update = Begin(transaction, UpdateState.Updating, "update in progress");
-            return changed with { Update = DeploymentStrategyRules.Begin(transaction, service, changed, update) };
+
+            // The version that worked last may have no task left to ask.
+            if (service.Update is { IsUnfinished: true } superseded && spec.Routes == service.Spec.Routes)
+                update = update with { BaselineStatus = superseded.BaselineStatus };
+            return WithGate(transaction, service, changed with { Update = DeploymentStrategyRules.Begin(transaction, service, changed, update) });
         }
 
         if (service.Update is not ({ IsGoingOn: true } or { IsPaused: true })) return changed;
@@ -45,12 +50,12 @@ internal static class ServiceRevisions
     }
 
     /// <summary>
-    /// Returns the rollback target for after a switch to another spec. A spec that is known to have failed is never
-    /// returned.
+    /// Returns the rollback target for after a switch to another spec. A spec that is known to have failed, or whose
+    /// dependencies never held, is not returned.
     /// </summary>
     public static ServiceSpec? FindReturn(ServiceRecord service, ServiceSpec other)
     {
-        bool hasFailed = service.Update is { CompletedAt.IsNone: true } and ({ IsPaused: true } or { Failures: > 0 });
+        bool hasFailed = service.Gate is not null || service.Update is { CompletedAt.IsNone: true } and ({ IsPaused: true } or { Failures: > 0 });
         return !hasFailed ? service.Spec : service.PreviousSpec == other ? null : service.PreviousSpec;
     }
 
@@ -66,11 +71,28 @@ internal static class ServiceRevisions
         Revision = StampOf(transaction, service, spec),
         Template = TemplateOf(transaction, service, spec),
         PreviousSpec = previous,
+        IsRunSkipped = false,
+
+        // A rollback does not wait for dependencies, unless no version of the service has got past them yet.
+        Gate = service.Gate is { Previous.IsNone: true } ? service.Gate : null,
         Update = Begin(transaction, UpdateState.RollbackStarted, reason) with
         {
             Withdrawn = DeploymentStrategyRules.FindWithdrawn(service, TemplateOf(transaction, service, spec)),
         },
     };
+
+    /// <summary>Holds a new template back until the service's dependencies hold.</summary>
+    private static ServiceRecord WithGate(WorkingTransaction transaction, ServiceRecord before, ServiceRecord after)
+    {
+        if (after.Template == before.Template) return after;
+        TemplateId previous = before switch
+        {
+            { IsRunSkipped: true } => default,
+            { Gate: { } gate } => gate.Previous,
+            _ => TemplateOf(transaction, before, after.PreviousSpec ?? before.Spec),
+        };
+        return after with { Gate = DependencyGates.Close(transaction, after, previous) };
+    }
 
     /// <summary>Returns the last good spec: the current one, unless its update has not completed.</summary>
     private static ServiceSpec FindGood(ServiceRecord service, TemplateId next) => service.Update switch
@@ -119,6 +141,8 @@ internal static class ServiceRevisions
                 CompletedAt = service.Update.CompletedAt,
                 Trial = service.Update.Trial,
                 Withdrawn = service.Update.Withdrawn,
+                BaselineStatus = service.Update.BaselineStatus,
+                Warning = service.Update.Warning,
             },
         };
 

@@ -65,12 +65,6 @@ internal sealed class ServiceSlots
 internal static class SlotChanges
 {
     /// <summary>
-    /// Whether new slots wait for the service's dependencies. They do until one of its tasks has stopped waiting.
-    /// </summary>
-    public static bool MustWait(ServiceRecord service, IEnumerable<TaskRecord> present) =>
-        !service.Spec.DependsOn.IsEmpty && present.All(static task => task.WaitsForOthers);
-
-    /// <summary>
     /// Whether the task is the first attempt in a new slot. A task that follows a failure has a delay or a predecessor.
     /// Tasks that were given up when the service was scaled down, and tasks that only pull an image, are no attempts.
     /// </summary>
@@ -81,20 +75,20 @@ internal static class SlotChanges
     /// <param name="slotNode">For a global service, the node that owns the slot.</param>
     /// <param name="isFurther">Whether the service already has other slots. An update keeps replacing those even if
     /// this task fits nowhere.</param>
-    /// <param name="waits">See <see cref="MustWait"/>.</param>
+    /// <param name="start">See <see cref="DependencyGates.StartOf"/>.</param>
     public static void Take(
-        ServiceRecord service, int slot, NodeId slotNode, bool isFurther, bool waits, ReconcileContext context) => context.Put(null, new TaskRecord
+        ServiceRecord service, int slot, NodeId slotNode, bool isFurther, SlotStart start, ReconcileContext context) => context.Put(null, new TaskRecord
     {
         Id = context.NewTaskId(service.Spec.Replicas),
         Meta = context.NewMeta,
         ServiceId = service.Id,
         Slot = slot,
         SlotNode = slotNode,
-        Template = service.Template,
-        DesiredState = waits ? TaskState.Ready : TaskState.Running,
-        WaitsForOthers = waits,
+        Template = start.Template,
+        DesiredState = start.Waits ? TaskState.Ready : TaskState.Running,
+        WaitsForOthers = start.Waits,
         StartAfter = isFurther && service.Update is { IsGoingOn: true } ? context.Now : default,
-        Status = new() { State = TaskAddressLoop.FirstStateOf(context.View, service.Template), Since = context.Now, Message = "created" },
+        Status = new() { State = TaskAddressLoop.FirstStateOf(context.View, start.Template), Since = context.Now, Message = "created" },
     });
 
     /// <summary>

@@ -32,6 +32,7 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
                 break;
             case { Before: ServiceRecord before }:
                 if (change.After is not ServiceRecord now || now.Template != before.Template) queue.Templates.Add(before.Template);
+                if (before.Gate is { Previous.IsNone: false } gate) queue.Templates.Add(gate.Previous);
                 if (NeedsFailures(before) && !NeedsFailures(change.After as ServiceRecord)) queue.Services.Add(before.Id);
                 break;
             case { After: TaskTemplate template }:

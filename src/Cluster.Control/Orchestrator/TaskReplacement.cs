@@ -120,7 +120,8 @@ internal static class TaskReplacement
     {
         if (view.GetRestartHistory(WorkQueue.SlotOf(old)) is { } history) context.Delete(history);
         if (old.IsCurrent()) Retire(old, context);
-        Make(service, old, service.Template, default, TaskState.Ready, $"runs again after {old.Id}", context, !service.Spec.DependsOn.IsEmpty);
+        SlotStart start = DependencyGates.StartOf(view, service, present: []);
+        Make(service, old, start.Template, default, TaskState.Ready, $"runs again after {old.Id}", context, start.Waits);
     }
 
     /// <summary>Whether the task is pending with an error because no node or no address is available.</summary>

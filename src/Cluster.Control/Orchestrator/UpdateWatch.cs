@@ -30,16 +30,15 @@ internal sealed class UpdateWatch(TemplateId template, ClusterTime since)
     /// <summary>All requests of the old tasks: the baseline of blue-green.</summary>
     public RequestCounts Old { get; private set; }
 
-    /// <summary>
-    /// Whether the service's update is judged by its requests. Traefik's labels count only with a trial, because
-    /// services had them, and rolling updates, before the cluster had routes.
-    /// </summary>
+    /// <summary>Null until <see cref="ResponseCheck.Applies"/>.</summary>
+    public ResponseCheck? Responses { get; private set; }
+
+    /// <summary>Whether the service's update is judged by its requests.</summary>
     public static bool IsNeeded(ServiceRecord service) => service switch
     {
         { Update.Trial: not null } => RouteTable.MayHaveRoutes(service.Spec, readsLabels: true),
         { Update: { State: UpdateState.Updating, IsCatchingUp: false }, PreviousSpec: not null, Spec: var spec } =>
-            spec.Update.FailureAction != UpdateFailureAction.Continue
-            && RouteTable.MayHaveRoutes(spec, readsLabels: spec.Update.Strategy != UpdateStrategy.Rolling),
+            spec.Update.FailureAction != UpdateFailureAction.Continue && RouteTable.MayHaveRoutes(spec, readsLabels: true),
         _ => false,
     };
 
@@ -48,8 +47,14 @@ internal sealed class UpdateWatch(TemplateId template, ClusterTime since)
     /// </summary>
     public string? FindFault(StoreView view, ServiceRecord service, ServiceLoad? load, ClusterTime now)
     {
+        if (Responses is null && ResponseCheck.Applies(view, service)) Responses = new(service, now);
         (RequestCounts ofNew, RequestCounts ofOld) = Read(view, service, load);
-        Old += ofOld;
+
+        // A stored baseline has no count of 4xx.
+        Old += ofOld with { Refused = 0 };
+
+        // Services had Traefik's labels, and rolling updates that never roll back by themselves, before the cluster had routes.
+        if (service is { Spec: { Routes.IsEmpty: true, Update.Strategy: UpdateStrategy.Rolling }, Update.Trial: null }) return null;
         UpdateTrial? trial = service.Update!.Trial;
         if (trial is { Share: 0 })
         {
@@ -102,6 +107,7 @@ internal sealed class UpdateWatch(TemplateId template, ClusterTime since)
         {
             RequestCounts counts = read[task.Id] = load!.RequestsOf(task.Id);
             if (_read is null || counts - _read.GetValueOrDefault(task.Id) is not { Total: > 0 } added) continue;
+            Responses?.Count(view, task, added);
             if (task.Template == template) ofNew += added;
             else ofOld += added;
         }

@@ -33,6 +33,17 @@ internal sealed partial class Updater
         return watch.FindFault(view, service, context.Load.Of(service.Id), context.Now);
     }
 
+    /// <summary>Returns the check of the update's responses, or null if it has none.</summary>
+    private ResponseCheck? ResponsesOf(ServiceRecord service) =>
+        UpdateWatch.IsNeeded(service) ? _watches.GetValueOrDefault(service.Id)?.Responses : null;
+
+    /// <summary>Looks at the service again soon, because test requests and their time limits cause no event.</summary>
+    private bool AwaitResponses(ServiceRecord service, ReconcileContext context)
+    {
+        LookAgain(service.Id, context.Now + ResponseCheck.LookPeriod);
+        return true;
+    }
+
     /// <summary>
     /// Stops the tasks of the side that was given up. One that is the only running task of its slot gets traffic again,
     /// until the update replaces it.
@@ -83,6 +94,7 @@ internal sealed partial class Updater
         if (update.IsPaused) return true;
         if (trial.IsReached && context.Now >= EndOfPause(service, trial))
         {
+            if (ResponsesOf(service)?.HoldsNextStep(service, context.Now) == true) return AwaitResponses(service, context);
             int next = trial.Strategy == UpdateStrategy.Canary
                 ? policy.StepsOrDefault().First(step => step > trial.Share)
                 : 100;
@@ -143,7 +155,7 @@ internal sealed partial class Updater
             static slot => slot.New is not null || (slot.Old is { } old && !TaskReplacement.HasNoPlace(old)))];
         int wanted = DeploymentStrategyRules.CountNew(trial.Target, slots.Length);
         int missing = wanted - slots.Count(static slot => slot.New is not null);
-        if (missing > 0 && !Dependencies.Hold(transaction, service))
+        if (missing > 0 && !DependencyGates.Admit(transaction, service))
         {
             _blocked.Add(service.Id);
             return true;

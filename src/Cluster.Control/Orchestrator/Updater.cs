@@ -1,5 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
+using Cluster.Control.Scaling;
 using Cluster.Control.Scheduler;
 using Cluster.Model.Hashing;
 using Cluster.Model.Naming;
@@ -124,8 +125,16 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     private bool? Reconcile(WorkingTransaction transaction, ServiceRecord service, UpdateStatus update, ReconcileContext context)
     {
         if (!update.Withdrawn.IsNone) return Withdraw(transaction, service, context);
+        bool wantsRollback = service.Spec.Update.FailureAction == UpdateFailureAction.Rollback;
+        if (update.State == UpdateState.Updating && service.Gate is { HasFailed: true } gate)
+            return Fail(transaction, service, wantsRollback && !gate.Previous.IsNone, gate.DescribeFailure(), context);
         if (FindFault(transaction, service, context) is { } fault)
             return Fail(transaction, service, goesBack: true, fault, context);
+        ResponseCheck? responses = ResponsesOf(service);
+        if (responses?.Look(transaction, service, context.Load.Of(service.Id), context.Now) is { } broken)
+            return Fail(transaction, service, wantsRollback || update.Trial is not null, broken, context);
+        if (responses is not null && responses.BaselineStatus != update.BaselineStatus)
+            return Put(service, update with { BaselineStatus = responses.BaselineStatus }, context);
         if (update.Trial is { } trial) return Try(transaction, service, trial, context);
         if (!StopReplaced(transaction, service, context)) return false;
         UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
@@ -148,6 +157,11 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         if (!Exchange(transaction, service, policy, progress, context)) return false;
         LookAgain(service.Id, progress.NextChange);
         if (!progress.IsOver) return true;
+
+        // Without tasks nothing is outdated, but the new version has not shown yet that it works.
+        if (update.State == UpdateState.Updating && (service.Gate is not null || ScalingRules.NeedsTestTask(service))) return true;
+        if (responses?.HoldsCompletion(service, context.Now) == true) return AwaitResponses(service, context);
+        if (responses?.FindOutage() is { } outage) return Pause(service, outage, context);
         if (GlobalOrchestrator.KeepsUnwanted(service) && _slots.Slots.Any(static slot => slot.IsUnwanted)
             && _slots.Slots.All(static slot => slot.IsAway))
         {
@@ -160,7 +174,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         }
 
         int kept = _slots.Slots.Count(slot => !slot.IsAway && Runs(slot.Old));
-        return kept == 0 ? Complete(service, update, context)
+        return kept == 0 ? Complete(service, update with { Warning = responses?.DescribeDoubt() ?? update.Warning }, context)
             : Pause(service,
                 $"{kept} of {_slots.Slots.Count} tasks keep running unchanged, because their replacements failed: {update.Message}", context);
     }
@@ -265,12 +279,13 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         WorkingTransaction transaction, ServiceRecord service, UpdatePolicy policy, UpdateProgress progress, ReconcileContext context)
     {
         // A rollback does not wait for dependencies, because they may be failing for lack of what the update broke.
-        if (service.Update!.State == UpdateState.Updating && progress.Outdated.Any() && !Dependencies.Hold(transaction, service))
+        if (service.Update!.State == UpdateState.Updating && progress.Outdated.Any() && !DependencyGates.Admit(transaction, service))
         {
             _blocked.Add(service.Id);
             return true;
         }
 
+        if (progress.Outdated.Any() && ResponsesOf(service)?.HoldsNextStep(service, context.Now) == true) return AwaitResponses(service, context);
         int free = progress.MayExchange;
         foreach (UpdateSlot slot in progress.Outdated)
         {

@@ -17,6 +17,9 @@ public sealed class ClusterLoad
     /// <summary>Returns what the nodes are told about a service, or null if it is not watched.</summary>
     public static WatchedService? WatchOf(ServiceRecord? service) => service is not null && IsWatched(service)
         ? new(service.Id, service.Spec.Name, service.Spec.Scaling is { Targets.NeedsUsage: true })
+        {
+            WantsProbes = service.Gate is null && Orchestrator.UpdateWatch.IsNeeded(service),
+        }
         : null;
 
     /// <summary>Returns null until a node has reported on the service.</summary>

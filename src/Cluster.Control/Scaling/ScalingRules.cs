@@ -29,6 +29,13 @@ internal static class ScalingRules
     public static TimeSpan LongDelayOf(ScalingPolicy policy) =>
         policy.DownDelay > SlowDelay ? policy.DownDelay : SlowDelay;
 
+    /// <summary>Whether the service scales to zero, and has an update that must not complete without a task.</summary>
+    public static bool IsTestedAtZero(ServiceRecord service) =>
+        service.Update is { State: UpdateState.Updating, IsCatchingUp: false }
+        && ScalingPolicy.Wakes(service.Spec) && Orchestrator.UpdateWatch.IsNeeded(service);
+
+    public static bool NeedsTestTask(ServiceRecord service) => service.Spec.Replicas == 0 && IsTestedAtZero(service);
+
     /// <param name="scheduled">The schedule's entry that is in effect.</param>
     public static ScalingDecision Decide(
         ServiceRecord service, ScheduledReplicas? scheduled, Demand demand, DemandHistory history, ClusterTime now)
@@ -36,6 +43,7 @@ internal static class ScalingRules
         (ScalingPolicy policy, int count) = (service.Spec.Scaling!, service.Spec.Replicas);
         int floor = scheduled?.Replicas ?? policy.Min;
         if (count < floor) return new(floor, Describe(scheduled!));
+        if (NeedsTestTask(service) && service.Gate is null or { Dependency: "" }) return new(1, "an update needs a task to test the new version");
         if (count == 0) return demand.Waiting > 0 ? new(1, "a request is waiting") : new(0, "no request is waiting");
         if (demand.Tasks > count * UpAt)
         {

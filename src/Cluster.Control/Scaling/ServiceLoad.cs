@@ -30,6 +30,10 @@ internal sealed class ServiceLoad
     /// </summary>
     public RequestCounts RequestsOf(TaskId task) => _tasks.GetValueOrDefault(task)?.Requests ?? default;
 
+    /// <summary>Returns the <see cref="ProbeStatus"/> that the task's node has reported lately.</summary>
+    public int ProbeOf(TaskId task, ClusterTime now) =>
+        _tasks.GetValueOrDefault(task) is { } load && now - load.ProbedAt < Window ? load.Probe : ProbeStatus.Unknown;
+
     /// <summary>Returns a task's mean processor and memory use, or null if it is not known.</summary>
     public Resources? UsageOf(TaskId task, ClusterTime now)
     {
@@ -67,6 +71,12 @@ internal sealed class ServiceLoad
             if (view.GetTask(one.Id) is not { } task || task.ServiceId != report.Id) continue;
             if (!_tasks.TryGetValue(one.Id, out TaskLoad? load)) _tasks[one.Id] = load = new();
             if (one.Requests != default) load.Requests += one.Requests;
+            if (one.Probe != ProbeStatus.Unknown && task.NodeId == node)
+            {
+                load.Probe = one.Probe;
+                load.ProbedAt = now;
+            }
+
             if (one.Usage is not { } usage || task.NodeId != node) continue;
             load.MeasuredSince ??= now;
             load.Usage.RemoveAll(sample => now - sample.At >= Window);
@@ -101,6 +111,10 @@ internal sealed class ServiceLoad
     private sealed class TaskLoad
     {
         public RequestCounts Requests { get; set; }
+
+        public int Probe { get; set; }
+
+        public ClusterTime ProbedAt { get; set; }
 
         public ClusterTime? MeasuredSince { get; set; }
 

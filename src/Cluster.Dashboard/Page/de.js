@@ -320,6 +320,8 @@ export default {
   'Replicas': 'Replikate',
   'replicated': 'repliziert',
   'replicated job': 'replizierter Job',
+  'Requests to this service fail with status 5xx or get no response.':
+    'Anfragen an diesen Dienst schlagen mit Status 5xx fehl oder bleiben ohne Antwort.',
   'replication failed': 'Replikation fehlgeschlagen',
   'Request path': 'Anfragepfad',
   'Requests': 'Anfragen',

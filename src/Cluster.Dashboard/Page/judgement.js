@@ -111,9 +111,10 @@ function causeOf(task, before) {
 
 const trialWord = ({isCanary, share}) => `${isCanary ? t('Canary') : t('Blue-green')} ${percent(share / 100)}`;
 
-function toneOfService({isRemoving, update, job, scaling}, {running, wanted, completed, cause}) {
+function toneOfService({isRemoving, isRunSkipped, update, job, scaling}, {running, wanted, completed, cause}) {
   const isBad = cause && cause !== 'dependency';
   if (isRemoving) return {tone: 'ending', word: t('removing')};
+  if (isRunSkipped) return {tone: 'done', word: t('skipped')};
   if (update?.isPaused) return {tone: update.hasFailed ? 'bad' : 'waiting', word: stateWord(update.state)};
   if (job) {
     if (!job.run) return {tone: 'done', word: job.nextAt ? t('scheduled') : t('never run')};
@@ -133,7 +134,7 @@ function toneOfService({isRemoving, update, job, scaling}, {running, wanted, com
 export function complaintOf(service) {
   const {reasons: [first], failures, tone} = healthOf(service);
   if (service.update?.isPaused) return service.update.message;
-  if (!first || tone === 'up') return '';
+  if (!first || tone === 'up' || service.isRunSkipped) return '';
   const text = first.times > 1 ? tn(first.times, '{n} task: {text}', '{n} tasks: {text}', first) : first.text;
   return failures > 1 ? t('{text}, {n} times in a row', {text, n: failures}) : text;
 }

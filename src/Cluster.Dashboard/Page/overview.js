@@ -16,6 +16,8 @@ const recentUpdate = 3600_000;
 const fullDisk = .9;
 const busyShare = .9;
 const busyMinutes = 10;
+const notableErrors = .05;
+const mostlyErrors = .5;
 
 /** The buttons that help a service, by the cause of its trouble. */
 export function helpFor(service) {
@@ -35,8 +37,25 @@ export function helpFor(service) {
   ];
 }
 
+const hasTaskTrouble = service => complaintOf(service) || healthOf(service).tone === 'bad';
+
+/** Tasks that run and fail their requests look healthy, so metrics decide. Only this page reads them anyway. */
+function* requestTroubles() {
+  for (const service of cluster.all('service').toSorted(byName)) {
+    const {requests, errors} = usageOf('services', service.id);
+    const share = requests > 0 ? Math.min(1, (errors || 0) / requests) : 0;
+    if (share < notableErrors || hasTaskTrouble(service)) continue;
+    yield {
+      key: `${service.id} requests`, tone: share >= mostlyErrors ? 'bad' : 'waiting', subject: serviceLink(service),
+      word: t('{share} errors', {share: percent(share)}),
+      text: t('Requests to this service fail with status 5xx or get no response.'),
+      help: () => [link(`#/services/${service.id}/logs`, t('Logs')), helpFor(service)],
+    };
+  }
+}
+
 function* serviceTroubles() {
-  const services = cluster.all('service').filter(service => complaintOf(service) || healthOf(service).tone === 'bad')
+  const services = cluster.all('service').filter(hasTaskTrouble)
     .filter(service => service.update?.isPaused || healthOf(service).cause !== 'dependency')
     .sort((a, b) => severity[healthOf(a).tone] - severity[healthOf(b).tone] || byName(a, b));
   for (const service of services) {
@@ -100,8 +119,8 @@ function* otherTroubles() {
 }
 
 /** Returns what needs a look. Hints come last: they are about things that still work. */
-export const findTroubles = () =>
-  [...nodeTroubles(), ...serviceTroubles(), ...gitTroubles(), ...otherTroubles()]
+export const findTroubles = (more = []) =>
+  [...nodeTroubles(), ...serviceTroubles(), ...more, ...gitTroubles(), ...otherTroubles()]
     .sort((a, b) => !!a.isHint - !!b.isHint);
 
 function verdict(troubles, busy) {
@@ -190,7 +209,7 @@ class OverviewView extends View {
     const busy = services.filter(service => ['starting', 'waiting'].includes(healthOf(service).tone)).length;
     return h('article', null,
       title(t('Overview'), {actions: deployLink()}),
-      verdict(findTroubles(), busy),
+      verdict(findTroubles(requestTroubles()), busy),
       figures(services),
       h('div', {class: 'split', key: 'split'},
         h('div', {class: 'column'},

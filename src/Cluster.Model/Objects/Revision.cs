@@ -27,7 +27,7 @@ public sealed record Revision
     public ValueList<SecretId> Secrets { get; init; } = [];
 
     /// <summary>
-    /// The figures of requests for which the update to this revision was rolled back; otherwise empty. Stored
+    /// What the requests or a failed dependency had to say against the update to this revision; otherwise empty. Stored
     /// since <see cref="FeatureLevels.Second"/>.
     /// </summary>
     public string Outcome { get; init; } = "";

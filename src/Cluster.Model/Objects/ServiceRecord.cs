@@ -52,6 +52,14 @@ public sealed record ServiceRecord
     /// <summary>The store version at which such a client last sent the spec without a change; 0 if none did.</summary>
     public ulong RepeatedAt { get; init; }
 
+    /// <summary>Null once tasks of <see cref="Template"/> may start.</summary>
+    public DependencyGate? Gate { get; init; }
+
+    /// <summary>
+    /// Whether this is a migration whose spec a stack rollback has restored without running it. It counts as completed until its template changes.
+    /// </summary>
+    public bool IsRunSkipped { get; init; }
+
     /// <summary>Returns the allocated ports where the managers have assigned numbers, and otherwise the requested ones.</summary>
     public ValueList<PortSpec> AllPorts() =>
         PublishedPorts.IsEmpty ? Spec.Ports : [.. PublishedPorts, .. Spec.Ports.Where(static port => port.Mode == States.PublishMode.Host)];

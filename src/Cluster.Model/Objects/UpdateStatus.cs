@@ -36,6 +36,20 @@ public sealed record UpdateStatus
     /// </summary>
     public TemplateId Withdrawn { get; init; }
 
+    /// <summary>
+    /// The old version's response to a test request (<see cref="Scaling.ProbeStatus"/>). It is stored because the old tasks may be gone when a new
+    /// leader or a resumed update needs it.
+    /// </summary>
+    public int BaselineStatus { get; init; }
+
+    /// <summary>Why the requests allowed no verdict on a completed update. Empty if they did, or if the service has no routes.</summary>
+    public string Warning { get; init; } = "";
+
+    /// <summary>Whether an update to another spec, running or paused, has not completed yet.</summary>
+    public bool IsUnfinished => (State is UpdateState.Updating or UpdateState.Paused) && CompletedAt.IsNone;
+
+    public bool IsRollback => State is UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted;
+
     /// <summary>Whether an update or rollback is replacing tasks.</summary>
     public bool IsGoingOn => State is UpdateState.Updating or UpdateState.RollbackStarted;
 

@@ -50,12 +50,24 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
                 static file => file.Key, static file => file.Value.ToStringUtf8());
         if (request.Secrets is not null || map != _map) _secrets = _secrets.Next(map, _contents, time);
         _map = map;
-        return new()
+        V1.ProxyStatus status = new()
         {
             Problems = { _secrets.Problems, await ListenAsync() },
             Challenge = _secrets.Challenge?.Token ?? "",
             Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
         };
+
+        // Afterwards, so that the counters do not show a test request as an open request.
+        if (request.ProbeTaskIds.Count > 0) Probe([.. request.ProbeTaskIds]);
+        return status;
+    }
+
+    /// <summary>Each service is tested along its HTTP route with the shortest path.</summary>
+    private void Probe(HashSet<string> tasks)
+    {
+        IEnumerable<LiveRoute> routes = _map.Routes.Where(static route => Model.Scaling.ProbeStatus.CanFollow(route.Spec))
+            .OrderBy(static route => route.Spec.Path.Length).DistinctBy(static route => route.Tasks);
+        foreach (LiveRoute route in routes) route.Tasks.Probe(tasks, route);
     }
 
     /// <summary>Closes the ports at once, and lets open requests finish.</summary>

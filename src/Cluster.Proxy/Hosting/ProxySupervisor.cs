@@ -34,6 +34,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     private volatile IReadOnlyList<SecretContent>? _secrets;
     private volatile V1.ProxyStatus _status = new();
     private TaskCompletionSource<V1.ProxyStatus>? _counters;
+    private IReadOnlyList<string>? _toProbe;
     private NetworkStream? _connection;
     private object? _sentRoutes, _sentSecrets;
     private WakeSocket? _wake;
@@ -73,6 +74,8 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     {
         if (_routes is { Count: > 0 }) ProxyMetrics.Write(text, await ReadCountersAsync(ct));
     }
+
+    public void Probe(IReadOnlyList<string> taskIds) => Volatile.Write(ref _toProbe, taskIds);
 
     public async Task<V1.ProxyStatus?> ReadCountersAsync(CancellationToken ct)
     {
@@ -151,6 +154,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         TaskCompletionSource<V1.ProxyStatus>? counters = Interlocked.Exchange(ref _counters, null);
         V1.ProxyRequest request =
             new() { ReadCounters = counters is not null, Routes = routes == _sentRoutes ? null : Encode(routes) };
+        request.ProbeTaskIds.Add(Interlocked.Exchange(ref _toProbe, null) ?? []);
         if (secrets is not null && secrets != _sentSecrets)
         {
             request.Secrets = new();

@@ -49,6 +49,9 @@ internal sealed class Backend
 
     public Counters Counters { get; } = new();
 
+    /// <summary>Only for the thread that updates the pool.</summary>
+    public TaskProbe Probe => field ??= new(this, _time);
+
     public int Load => _references;
 
     /// <summary>

@@ -24,8 +24,14 @@ internal sealed class TaskPool(string service, TimeProvider time)
     public AnsweredTargets Answered { get; } = new();
 
     public IEnumerable<V1.ProxyCounters> ReadCounters() =>
-        _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1))
+        _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1, probeStatus: task.Probe.Status))
             .Prepend(Counters.Read(service, "", waiting: Waiting.Count));
+
+    /// <summary>Sends test requests along the route to those of the tasks that are in this pool.</summary>
+    public void Probe(IReadOnlySet<string> tasks, LiveRoute route)
+    {
+        foreach (Backend task in _tasks.Where(task => tasks.Contains(task.Id))) task.Probe.Refresh(route);
+    }
 
     /// <param name="addresses">The address of each task, by its id.</param>
     /// <param name="canaries">The ids of the tasks that together get a fixed share of the requests.</param>
@@ -105,8 +111,9 @@ internal sealed class Counters
 
     public void Connection() => Interlocked.Increment(ref _connections);
 
-    public V1.ProxyCounters Read(string service, string task, int inProgress = 0, int waiting = 0) => new()
+    public V1.ProxyCounters Read(string service, string task, int inProgress = 0, int waiting = 0, int probeStatus = 0) => new()
     {
+        ProbeStatus = probeStatus,
         InProgress = inProgress,
         Waiting = waiting,
         Service = service,

@@ -10,10 +10,14 @@ internal static class ServiceRows
     /// <summary>Indexes services by the template that their new tasks get.</summary>
     public static readonly KeyIndex<PairKey<TemplateId, ServiceId>, ServiceRecord> ByTemplate = new(static row => new(row.Template, row.Id));
 
+    /// <summary>Indexes services by the template that their added tasks get while the new one is held back.</summary>
+    public static readonly KeyIndex<PairKey<TemplateId, ServiceId>, ServiceRecord> ByGateTemplate = new(
+        static row => row.Gate is { Previous.IsNone: false } gate ? new PairKey<TemplateId, ServiceId>(gate.Previous, row.Id) : null);
+
     public static readonly RowKind<ServiceId, ServiceRecord> Kind = new(Table.Services, static row => row.Id)
     {
         Meta = new(static row => row.Meta, static (row, meta) => row with { Meta = meta }),
-        Indexes = [ByName, ByTemplate],
+        Indexes = [ByName, ByTemplate, ByGateTemplate],
     };
 }
 

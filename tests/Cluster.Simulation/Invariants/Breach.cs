@@ -18,6 +18,9 @@ internal enum Breach
     /// <summary>A service started before one that it depends on.</summary>
     StartedTooSoon,
 
+    /// <summary>New code started before its migration had succeeded.</summary>
+    StartedUnmigrated,
+
     /// <summary>An update stopped more running tasks at once than its policy allows.</summary>
     UpdateTooWide,
 

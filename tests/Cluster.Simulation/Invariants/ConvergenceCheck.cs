@@ -2,6 +2,7 @@ using Cluster.Agent.Runtime;
 using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
+using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Raft.Members;
 using Cluster.Simulation.Agents;
@@ -72,7 +73,7 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
             if (service.Update is { IsGoingOn: true } update && !WaitsForPlace(state, service) && !WaitsForOthers(state, service))
                 return $"{service.Spec.Name} is still being updated: {update.Message}";
             var slots = state.TasksOfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).GroupBy(t => t.Slot).ToArray();
-            if (service.Job is { Run: 0 }) continue;
+            if (service.IsRunSkipped || service.Job is { Run: 0 }) continue;
             if (service.Job is not null && JobChecks.FindInHistory(state, service) is { } history) return $"{service.Spec.Name}: {history}";
             if (service.Spec.Mode.IsGlobal())
             {
@@ -122,9 +123,14 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
         state.TasksOfService(service.Id).Any(t => t.DesiredState <= TaskState.Running && t.Template == service.Template
             && t.Status is { State: TaskState.New or TaskState.Pending, Error.Length: > 0 });
 
-    private static bool WaitsForOthers(StoreSnapshot state, ServiceRecord service) => service.Spec.DependsOn.Any(
-        dependency => state.FindServiceByName(dependency.Service) is { } other && (other.Update is { IsGoingOn: true }
-            || !state.TasksOfService(other.Id).Any(t => t is { DesiredState: TaskState.Running, Status.State: TaskState.Running })));
+    private static bool WaitsForOthers(StoreSnapshot state, ServiceRecord service) => service.Gate is { HasFailed: true }
+        || service.Spec.DependsOn.Any(dependency => state.FindServiceByName(dependency.Service) is { } other && IsAwaited(state, other, dependency));
+
+    private static bool IsAwaited(StoreSnapshot state, ServiceRecord other, ServiceDependency dependency) =>
+        dependency.Condition == DependencyCondition.Completed
+            ? other is { IsRunSkipped: false, Job.Present.State: not JobRunState.Completed }
+            : other.Update is { IsGoingOn: true }
+                || !state.TasksOfService(other.Id).Any(t => t is { DesiredState: TaskState.Running, Status.State: TaskState.Running });
 
     private static string? FindInTask(ManagerProcess leader, StoreSnapshot state, TaskRecord current)
     {

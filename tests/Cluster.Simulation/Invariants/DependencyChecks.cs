@@ -16,6 +16,9 @@ internal static class DependencyChecks
         {
             if (change is not { Table: Table.Tasks, After: TaskRecord { DesiredState: TaskState.Running, WaitsForOthers: false } task }
                 || state.GetService(task.ServiceId) is not { Spec.DependsOn.IsEmpty: false } service || !HadToWait(before, change)) continue;
+
+            // The old version of a service whose update is held back has had its wait.
+            if (change.Before is null && task.Template != service.Template) continue;
             foreach (ServiceDependency dependency in service.Spec.DependsOn)
             {
                 BreachException.Require(

@@ -11,6 +11,7 @@ namespace Cluster.Simulation.Invariants;
 internal sealed class RowChecks(SimulationWorld world)
 {
     private readonly UpdateChecks _updates = new(world);
+    private readonly MigrationChecks _migrations = new(world);
     private readonly SlotChecks _slots = new(world);
     private readonly VolumeChecks _volumes = new(world);
 
@@ -64,7 +65,8 @@ internal sealed class RowChecks(SimulationWorld world)
         foreach (NodeId node in nodes) CheckNode(state, node);
         GlobalChecks.Check(world, batch, state);
         JobChecks.Check(world, before, batch, state);
-        DependencyChecks.Check(world, before, batch, state);
+        if (world.HasMigrations) _migrations.Check(batch, state);
+        else DependencyChecks.Check(world, before, batch, state);
         AllocationChecks.Check(batch, state);
         world.StackChecks.Check(before, batch, state);
         FileChecks.Check(world, batch);

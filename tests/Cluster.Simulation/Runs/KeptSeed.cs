@@ -97,6 +97,7 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(20261225011, "an update that paused for a late task did not end the task that was pulling an image for it"),
         new(20261225246, "under a limit of replicas per node, a new leader placed a successor that the old one had let wait"),
         new(20261225134, "a new leader claimed a released volume again for the old task, which still ran"),
+        new(970000000005, "a waiting run of a job started with a version whose migration had failed"),
         new(990000000170, "an update kept a task that had failed on a drained node, and stopped its successor"),
         new(20261225223, "without task history, an update that continues after failures tried the same slots for ever"),
         new(20261228040, "the check of an update's width waited for a slot whose node no longer met the constraints"),

@@ -31,6 +31,7 @@ internal sealed partial class WorkloadDriver
     private readonly ServiceDrafts _drafts;
     private readonly SharedObjects _shared;
     private readonly StackFiles _stacks;
+    private readonly MigratedStack? _migrated;
     private readonly SimulatedIssuer _issuer = new();
     private readonly JoinSecrets _secrets;
     private readonly HashSet<string> _released = [];
@@ -44,6 +45,7 @@ internal sealed partial class WorkloadDriver
         _shared = new SharedObjects(world, new Random(random.Next()));
         _stacks = new StackFiles(world, _shared, new Random(random.Next()));
         _secrets = new JoinSecrets(world.Ids.Next(), world.Ids.Next());
+        if (world.HasMigrations) _migrated = new MigratedStack(world, new Random(random.Next()));
     }
 
     /// <summary>Operations of services and nodes so far, without founding and joining.</summary>
@@ -68,6 +70,7 @@ internal sealed partial class WorkloadDriver
         PlanNext();
         PlanRead();
         if (_world.HasReleases) PlanVisits();
+        _migrated?.Start();
         PlanNodeChange();
     }
 
@@ -186,6 +189,7 @@ internal sealed partial class WorkloadDriver
         if (_world.Traffic is not null) return DrawForScaling(view);
         if (_world.Volumes is not null) return DrawForVolumes(view);
         if (_world.HasReleases) return DrawForReleases(view);
+        if (_migrated is not null) return DrawForMigrations(_migrated, view);
         if ((_shared.Draw(view) ?? _stacks.Draw(view)) is { } other) return other;
         ServiceRecord[] services = [.. view.Services.Where(s => !s.Removing)];
         NodeRecord[] nodes = [.. view.Nodes];
@@ -203,6 +207,15 @@ internal sealed partial class WorkloadDriver
             < 97 => UpdateNode(_random.Pick(nodes)),
             _ => RemoveNode(_random.Pick(nodes)),
         };
+    }
+
+    /// <summary>Between deployments, people do what adds tasks: they scale services, and drain and activate nodes.</summary>
+    private Operation DrawForMigrations(MigratedStack stack, StoreSnapshot view)
+    {
+        ServiceRecord[] scalable = [.. view.Services.Where(static service => service.Spec.Mode == ServiceMode.Replicated)];
+        if (scalable.Length == 0 || _random.OneIn(6)) return stack.Draw(view);
+        if (_random.OneIn(2)) return Scale(_random.Pick(scalable));
+        return SetAvailability(_random.Pick([.. view.Nodes]), _random.OneIn(4) ? NodeAvailability.Drain : NodeAvailability.Active);
     }
 
     private Operation Create(StoreSnapshot view)

@@ -28,6 +28,21 @@ public sealed class JobSectionTests
             job.Schedule);
     }
 
+    [Theory]
+    [InlineData("", "service_completed_successfully", RestartCondition.OnFailure, 2)]
+    [InlineData(", restart_policy: {condition: on-failure}", "service_completed_successfully", RestartCondition.OnFailure, 0)]
+    [InlineData(", restart_policy: {condition: none}", "service_completed_successfully", RestartCondition.None, 0)]
+    [InlineData("", "service_started", RestartCondition.Any, 0)]
+    public void Limits_the_retries_only_of_an_awaited_job_without_a_policy(string policy, string awaited, RestartCondition condition, int attempts)
+    {
+        RestartPolicy restart = _directory.Stack($$"""
+            services:
+              job: {image: a, deploy: {mode: replicated-job{{policy}} } }
+              web: {image: a, depends_on: {job: {condition: {{awaited}} } } }
+            """).Services[0].Restart;
+        Assert.Equal((condition, attempts), (restart.Condition, restart.MaxAttempts));
+    }
+
     [Fact]
     public void Reads_a_schedule_that_is_only_an_expression() => Assert.Equal(
         new JobSchedule { Cron = "@daily" },

@@ -139,7 +139,7 @@ public sealed class TrialTests : UpdateTests
     {
         Begin(1, BlueGreen, seconds: 0);
         Visit(45, (_, isNew) => new(1, isNew ? 1 : 0, [1]));
-        Assert.StartsWith(Failures + "20 of 20", Service.Update!.Message, StringComparison.Ordinal);
+        Assert.StartsWith(Failures + "11 of 11", Service.Update!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

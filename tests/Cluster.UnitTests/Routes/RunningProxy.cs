@@ -119,6 +119,8 @@ public abstract class RunningProxy : IAsyncLifetime
 
     protected Task<V1.ProxyStatus> ReadCountersAsync() => _proxy.HandleAsync(new() { ReadCounters = true });
 
+    protected Task<V1.ProxyStatus> ProbeAsync(string task) => _proxy.HandleAsync(new() { ReadCounters = true, ProbeTaskIds = { task } });
+
     protected async Task<NetworkStream> ConnectAsync(int port)
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

@@ -11,6 +11,11 @@ internal sealed class FakeInsight : Cluster.Api.V1.Insight.InsightBase
 
     public ReadFiguresRequest? Asked { get; private set; }
 
+    public ReadPresentUsageResponse Present { get; } = new() { Coverage = new() };
+
+    public override Task<ReadPresentUsageResponse> ReadPresentUsage(ReadPresentUsageRequest request, ServerCallContext context) =>
+        Task.FromResult(Present);
+
     public override Task<ReadFiguresResponse> ReadFigures(ReadFiguresRequest request, ServerCallContext context)
     {
         Asked = request;

@@ -1,0 +1,130 @@
+using System.Net.Sockets;
+using Cluster.Model.Scaling;
+using Cluster.Proxy.Http;
+using Microsoft.AspNetCore.Http;
+
+namespace Cluster.Proxy.Routing;
+
+/// <summary>
+/// Sends test requests to one task, so that an update can be judged without visitors. A test request is a GET of a
+/// route's path whose body is not read. It appears in no counter. One thread calls this class at a time.
+/// </summary>
+internal sealed class TaskProbe(Backend task, TimeProvider time)
+{
+    public const string UserAgent = "cluster-probe";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A task that has responded is asked again only to notice a fault that hits all versions.</summary>
+    private static readonly TimeSpan RepeatAfterResponse = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan RepeatAfterFailure = TimeSpan.FromSeconds(1);
+
+    /// <summary>An older result is from an earlier update.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(25);
+
+    private Task _request = Task.CompletedTask;
+    private volatile Result? _last;
+
+    /// <summary>The latest <see cref="ProbeStatus"/>.</summary>
+    public int Status => _last is { } last && time.GetElapsedTime(last.At) < MaxAge ? last.Status : ProbeStatus.Unknown;
+
+    /// <summary>Begins a request, unless one is open or the last result is recent.</summary>
+    public void Refresh(LiveRoute route)
+    {
+        if (_request.IsCompleted && IsDue() && task.TryAcquire())
+        {
+            _request = ProbeAsync(route);
+        }
+    }
+
+    private static string? HostOf(RouteSpec route) =>
+        route.Host switch
+        {
+            RouteSpec.AnyHost => null,
+            ['*', .. string parent] => UserAgent + parent,
+            _ => route.Host,
+        };
+
+    private bool IsDue()
+    {
+        if (_last is not { } last)
+        {
+            return true;
+        }
+
+        TimeSpan pause = ProbeStatus.IsFailure(last.Status) ? RepeatAfterFailure : RepeatAfterResponse;
+        return time.GetElapsedTime(last.At) >= pause;
+    }
+
+    private async Task ProbeAsync(LiveRoute route)
+    {
+        try
+        {
+            int status = await SendAsync(route);
+            _last = new Result(status, time.GetTimestamp());
+        }
+        finally
+        {
+            task.Release();
+        }
+    }
+
+    private async Task<int> SendAsync(LiveRoute route)
+    {
+        using CancellationTokenSource timeout = new(Timeout, time);
+        try
+        {
+            using HttpRequestMessage request = CreateRequest(route);
+            using HttpResponseMessage response = await task.ClientFor(isSmall: true).SendAsync(request, timeout.Token);
+            return (int)response.StatusCode;
+        }
+        catch (Exception e) when (e is BadHttpRequestException or FormatException)
+        {
+            // The route makes no valid request, which says nothing about the task.
+            return ProbeStatus.Unknown;
+        }
+        catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)
+        {
+            return ProbeStatus.NoResponse;
+        }
+    }
+
+    private HttpRequestMessage CreateRequest(LiveRoute route)
+    {
+        RouteSpec spec = route.Spec;
+        string target = RequestTarget.Rewrite(spec, spec.Path.Length > 0 ? spec.Path : "/", out string? stripped);
+        string scheme = spec.Scheme == RouteScheme.Https ? "https" : "http";
+        Dictionary<string, string?> headers = new(StringComparer.OrdinalIgnoreCase)
+        {
+            ["Host"] = HostOf(spec),
+            ["User-Agent"] = UserAgent,
+            ["Accept"] = "*/*",
+            ["X-Forwarded-Host"] = HostOf(spec),
+            ["X-Forwarded-Proto"] = spec.Tls == RouteTls.Off ? "http" : "https",
+            ["X-Forwarded-Prefix"] = stripped,
+        };
+        foreach ((string name, string value) in route.RequestHeaders)
+        {
+            headers[name] = value;
+        }
+
+        HttpRequestMessage request = new(HttpMethod.Get, new Uri($"{scheme}://{task.Host}:{spec.Port}{target}"))
+        {
+            Version = spec.Scheme == RouteScheme.H2c ? HttpVersion.Version20 : HttpVersion.Version11,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+
+        // An idle connection would block a program that serves one connection at a time.
+        request.Headers.ConnectionClose = true;
+        foreach ((string name, string? value) in headers.Where(static header => header.Value is { Length: > 0 }))
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+
+        return request;
+    }
+
+    /// <param name="At">A timestamp of the time provider.</param>
+    private sealed record Result(int Status, long At);
+}

@@ -1,0 +1,63 @@
+using Cluster.LabTests.Labs;
+using Cluster.LabTests.Routes;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Canaries;
+
+/// <summary>Updates of a site that nobody visits, so that only the proxy's test requests can tell good from bad.</summary>
+[Collection(RouteLabCollection.Name)]
+public sealed class QuietSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
+{
+    private const string Service = "quiet";
+
+    /// <summary>A shell script for the image lab/nginx:1. Every response has the status $STATUS.</summary>
+    private const string Script = """
+        busybox cat >/tmp/nginx.conf <<END
+        daemon off; pid /tmp/pid; error_log /dev/stderr; events { }
+        http {
+            access_log off;
+            client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
+            uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e;
+            server { listen 80; return $STATUS; }
+        }
+        END
+        exec /usr/sbin/nginx -c /tmp/nginx.conf
+        """;
+
+    [Fact]
+    public Task A_good_release_completes_with_a_warning_and_one_that_only_fails_is_rolled_back() =>
+        fixture.RunAsync(output, async (lab, ct) =>
+        {
+            string[] create = ["service", "create", "--name", Service, "--route", "quiet.test"];
+            string[] policy = ["--update-strategy=canary", "--update-steps=50%,100%", "--update-pause=1s"];
+            string[] site = ["--env=STATUS=200", "--entrypoint=/bin/sh", "lab/nginx:1", "-c", Script];
+            (await lab.ClusterAsync([.. create, .. policy, .. site], ct)).OrThrow();
+
+            const string Warning = "too little traffic for a verdict";
+            CommandResult good = (await UpdateAsync(lab, "204", "1s", ct)).OrThrow();
+            Assert.Contains(Warning, good.Errors, StringComparison.Ordinal);
+            CommandResult explained = await lab.ClusterAsync(["explain", Service], ct);
+            Assert.Contains(Warning, explained.Output, StringComparison.Ordinal);
+
+            // The pause outlasts the test, so only a verdict can end this update.
+            CommandResult bad = await UpdateAsync(lab, "500", "1h", ct);
+            Assert.Equal(1, bad.ExitCode);
+            Assert.Contains(
+                "with status 500, the old ones responded with status 204",
+                bad.Errors,
+                StringComparison.Ordinal
+            );
+            CommandResult history = await lab.ClusterAsync(["service", "history", Service], ct);
+            Assert.Contains(
+                "rolled back: the new tasks failed the test requests",
+                history.Output,
+                StringComparison.Ordinal
+            );
+            Assert.Contains(Warning, history.Output, StringComparison.Ordinal);
+            (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
+        });
+
+    private static Task<CommandResult> UpdateAsync(Lab lab, string status, string pause, CancellationToken ct) =>
+        lab.ClusterAsync(["service", "update", $"--env-add=STATUS={status}", $"--update-pause={pause}", Service], ct);
+}

@@ -1,0 +1,81 @@
+using Cluster.LabTests.Labs;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Stacks;
+
+/// <summary>A release with a failing migration, as the person who deploys it sees it.</summary>
+[Collection(ClientLabCollection.Name)]
+public sealed class MigrationTests(SmallLabFixture fixture, ITestOutputHelper output)
+{
+    private const string Stack = "gated";
+    private const string Web = $"{Stack}_web";
+    private const string Migration = $"{Stack}_migrate";
+
+    [Fact]
+    public Task A_failing_migration_ends_the_deployment_and_starts_no_new_code() =>
+        fixture.RunAsync(output, async (lab, ct) =>
+        {
+            (await DeployAsync(lab, "old", replicas: 1, exitCode: 0, ct)).OrThrow();
+
+            CommandResult failed = await DeployAsync(lab, "new", replicas: 2, exitCode: 1, ct);
+            Assert.Equal(1, failed.ExitCode);
+            Assert.Contains($"{Migration} failed", failed.Errors, StringComparison.Ordinal);
+            Assert.Contains(
+                $"last log lines of {Migration}.1:\n    migrating to new",
+                failed.Errors,
+                StringComparison.Ordinal
+            );
+
+            await RunAsync(lab, ["service", "scale", $"{Web}=3"], ct);
+            Assert.Contains(
+                "RELEASE=old",
+                await RunAsync(lab, ["exec", $"{Web}.2", "env"], ct),
+                StringComparison.Ordinal
+            );
+            Assert.Contains(
+                "RELEASE=old",
+                await RunAsync(lab, ["exec", $"{Web}.3", "env"], ct),
+                StringComparison.Ordinal
+            );
+            Assert.Contains($"{Migration} failed", await RunAsync(lab, ["explain", Web], ct), StringComparison.Ordinal);
+            string services = await RunAsync(lab, ["stack", "services", Stack], ct);
+            Assert.Contains($"3/3 (previous version: {Migration} failed)", services, StringComparison.Ordinal);
+
+            await RunAsync(lab, ["stack", "rollback", Stack], ct);
+            string runs = await RunAsync(lab, ["service", "runs", "--format", "{{.State}} {{.Failed}}", Migration], ct);
+            Assert.Equal(["skipped 0", "failed 1", "completed 0"], runs.Split('\n'));
+            await RunAsync(lab, ["stack", "rm", Stack], ct);
+        });
+
+    private static async Task<string> RunAsync(Lab lab, string[] command, CancellationToken ct) =>
+        (await lab.ClusterAsync(command, ct)).OrThrow().Output;
+
+    private static Task<CommandResult> DeployAsync(
+        Lab lab,
+        string release,
+        int replicas,
+        int exitCode,
+        CancellationToken ct
+    )
+    {
+        string file = $"""
+            services:
+              migrate:
+                image: lab/web:1
+                entrypoint: sh -c 'echo migrating to {release}; exit {exitCode}'
+                deploy:
+                  mode: replicated-job
+              web:
+                image: lab/web:1
+                environment: [RELEASE={release}]
+                stop_grace_period: 1s
+                depends_on:
+                  migrate:
+                    condition: service_completed_successfully
+                deploy:
+                  replicas: {replicas}
+            """;
+        return lab.ClusterWithInputAsync(lab.Managers[0], file, ["stack", "deploy", "-c", "-", Stack], ct);
+    }
+}

@@ -14,6 +14,7 @@ public sealed class ManualTests(SmallLabFixture fixture, ITestOutputHelper outpu
     [InlineData("jobs")]
     [InlineData("placement")]
     [InlineData("stacks")]
+    [InlineData("recipes")]
     [InlineData("networks")]
     [InlineData("volumes")]
     [InlineData("secrets")]

@@ -37,6 +37,21 @@ public static class OneOffCommands
             return error;
         }
 
+        // A migration holds back one-off tasks like all others, unless the user names the image.
+        if (service.Gate is { } gate && request.Image is null)
+        {
+            if (gate.Previous.IsNone || service.PreviousSpec is not { } running)
+            {
+                string name = service.Spec.Name;
+                return ClusterError.FailedPrecondition(
+                    $"service {name} waits for its dependencies, and has no earlier version: "
+                        + $"'cluster explain {name}' shows why, and --image runs an image anyway"
+                );
+            }
+
+            service = service with { Spec = running };
+        }
+
         int slot = SlotOf(transaction, service);
         ServiceId id = new(ids.Next());
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, JobOf(service, slot, request, id));

@@ -42,6 +42,26 @@ public sealed class OneOffJobTests
     }
 
     [Fact]
+    public void Runs_no_new_code_before_its_migration()
+    {
+        AddNode("a");
+        ServiceId migration = _scene.AddService("migrate", 1, spec => spec with { Mode = ServiceMode.ReplicatedJob });
+        ServiceDependency completion = new("migrate", DependencyCondition.Completed);
+        ServiceId web = _scene.AddService("web", 1, spec => spec with { DependsOn = [completion] });
+        _scene.AgentsObey();
+        ClusterError error = _scene.Refuses(t => OneOffCommands.Create(t, new("web"), _scene.Ids));
+        Assert.Contains("--image", error.Message, StringComparison.Ordinal);
+
+        _scene.Report(Assert.Single(_scene.CurrentOf(migration)), TaskState.Complete);
+        _scene.AgentsObey();
+        string running = _scene.State.GetService(web)!.Spec.Container.Image;
+        _scene.UpdateImage(migration, "shop:2");
+        _scene.UpdateImage(web, "shop:2");
+        _scene.AgentsObey();
+        Assert.Equal(running, Run(new("web")).Spec.Container.Image);
+    }
+
+    [Fact]
     public void Survives_a_deployment_and_goes_with_the_stack()
     {
         AddNode("a");

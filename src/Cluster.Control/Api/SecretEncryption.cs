@@ -64,7 +64,7 @@ public static class SecretEncryption
 
         if (cluster.SecretIdentities.Count > 1)
         {
-            transaction.Put(cluster with { SecretIdentities = [cluster.SecretIdentities.Last()] });
+            transaction.Put(cluster with { SecretIdentities = [cluster.SecretIdentities[^1]] });
         }
 
         return transaction.Cluster!;

@@ -114,7 +114,8 @@ internal static class FieldHistory
         foreach (JsonObject mount in HolderOf(sent, Mounts).Objects("Mounts"))
         {
             JsonObject? same = HolderOf(present, Mounts).Objects("Mounts").FirstOrDefault(
-                other => $"{other["Target"]}" == $"{mount.Field("Target")}" && $"{other["Type"]}" == $"{mount.Field("Type")}".ToLowerInvariant());
+                other => $"{other["Target"]}" == $"{mount.Field("Target")}"
+                    && string.Equals($"{other["Type"]}", $"{mount.Field("Type")}", StringComparison.OrdinalIgnoreCase));
             foreach ((string path, int since) in MountFields)
                 if (since > version.Minor) Copy(path, same, mount);
         }

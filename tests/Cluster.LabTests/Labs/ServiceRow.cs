@@ -9,7 +9,7 @@ internal sealed record ServiceRow(string Name, int Running, int Replicas)
 
     public static ServiceRow Parse(string line)
     {
-        var fields = line.Split('|', '/');
+        var fields = line.Split('|', '/', ' '); // a job has "1/1 (0/1 completed)"
         return new ServiceRow(fields[0], Number(fields[1]), Number(fields[2]));
     }
 

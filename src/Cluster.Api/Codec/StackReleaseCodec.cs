@@ -12,6 +12,7 @@ public static class StackReleaseCodec
             RestoredRevision = model.RestoredRevision,
             Images = { model.Images },
             Leftovers = { model.Leftovers },
+            PrunesLeftovers = model.PrunesLeftovers,
         };
 
     public static StackRelease ToModel(this V1.StackRelease proto) =>
@@ -23,6 +24,7 @@ public static class StackReleaseCodec
             RestoredRevision = proto.RestoredRevision,
             Images = proto.Images.ToValueList(),
             Leftovers = proto.Leftovers.ToValueList(),
+            PrunesLeftovers = proto.PrunesLeftovers,
         };
 
     private static V1.ReleaseState ToProto(ReleaseState state) =>

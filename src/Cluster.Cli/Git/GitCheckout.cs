@@ -20,11 +20,14 @@ internal sealed class GitCheckout(string root, GitSource source)
 
     private readonly CheckoutPaths _paths = new(root);
 
+    /// <summary>Whether this sync removes the objects that are no longer in the files.</summary>
+    public bool Prunes { get; private init; }
+
     /// <summary>Opens the working directory, in which the leader has started this process.</summary>
     public static async Task<GitCheckout> OpenAsync(DaemonConnection daemon, string stack, CancellationToken ct)
     {
         GitSync git = (await daemon.GetStackAsync(stack, ct)).RequireGit();
-        return new GitCheckout(Directory.GetCurrentDirectory(), git.Source);
+        return new GitCheckout(Directory.GetCurrentDirectory(), git.Source) { Prunes = git.Attempt?.Prunes == true };
     }
 
     /// <summary>

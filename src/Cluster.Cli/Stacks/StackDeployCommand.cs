@@ -71,7 +71,7 @@ internal sealed class StackDeployCommand : CliCommand
         {
             ComposeResult file =
                 StackFile.Read(Context, flags.GetValue(_file), flags.GetValue(_stack), flags.GetValue(_profiles) ?? [], flags.GetValue(_variables));
-            await DeployFileAsync(file, flags, daemon, ct);
+            await DeployFileAsync(file, flags.GetValue(_prune), flags, daemon, ct);
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class StackDeployCommand : CliCommand
         try
         {
             GitCheckout checkout = await GitCheckout.OpenAsync(daemon, StackName(flags), ct);
-            await DeployFileAsync(checkout.Read(Context, StackName(flags)), flags, daemon, ct);
+            await DeployFileAsync(checkout.Read(Context, StackName(flags)), checkout.Prunes, flags, daemon, ct);
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
@@ -113,12 +113,12 @@ internal sealed class StackDeployCommand : CliCommand
     private string StackName(ParseResult flags) =>
         flags.GetValue(_stack) ?? throw new CliException("--git needs the stack's name as an argument");
 
-    private async Task DeployFileAsync(ComposeResult file, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    private async Task DeployFileAsync(ComposeResult file, bool prunes, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
-        Dictionary<string, string> built = await BuildAsync(file, flags, daemon, ct);
+        Dictionary<string, string> built = await BuildAsync(file, prunes, flags, daemon, ct);
         StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);
-        DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = flags.GetValue(_prune), DryRun = flags.GetValue(_dryRun) };
+        DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = prunes, DryRun = flags.GetValue(_dryRun) };
         request.GitAttempt = flags.GetValue(_gitAttempt);
         if (request.GitAttempt != 0) GitCheckout.RequireDigests(spec);
         DeployStackResponse response = await DeployAsync(request, daemon, ct);
@@ -137,6 +137,8 @@ internal sealed class StackDeployCommand : CliCommand
         if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");
         await Output.FlushAsync(ct);
         await GitText.NotePauseAsync(Context, response.Stack);
+        if (response.Stack?.Release is { PrunesLeftovers: true } release && response.Changes.Count > 0)
+            await Context.Error.WriteLineAsync($"note: {string.Join(", ", release.Leftovers)} will keep running until the release has succeeded");
         foreach (string warning in response.Warnings) await Context.Error.WriteLineAsync($"warning: {warning}");
         await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, spec.Services, ct);
         if (!request.DryRun)
@@ -169,7 +171,7 @@ internal sealed class StackDeployCommand : CliCommand
 
     /// <returns>For each image that comes from a build, its name with its digest.</returns>
     private async Task<Dictionary<string, string>> BuildAsync(
-        ComposeResult file, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+        ComposeResult file, bool prunes, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         StackBuilder builder = new(Context, daemon, flags.GetValue(_quiet));
         (List<ComposeBuild> builds, Dictionary<string, string> images) =
@@ -193,7 +195,7 @@ internal sealed class StackDeployCommand : CliCommand
 
         // Builds take minutes: a stack that the managers would refuse is refused before them.
         DeployStackRequest trial =
-            new() { Spec = file.Stack!.ToProto(), Prune = flags.GetValue(_prune), DryRun = true };
+            new() { Spec = file.Stack!.ToProto(), Prune = prunes, DryRun = true };
         if (builds.Count > 0) await DeployAsync(trial, daemon, ct);
         foreach (ComposeBuild build in builds)
         {

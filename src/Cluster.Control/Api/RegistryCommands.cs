@@ -90,11 +90,11 @@ public static class RegistryCommands
     }
 
     /// <summary>Removes the logins that came with a service.</summary>
-    public static void ForgetService(WorkingTransaction transaction, string service)
+    internal static void ForgetService(StoreView view, string service, IRowWriter writer)
     {
-        if (transaction.Cluster is not { } cluster) return;
+        if (view.Cluster is not { } cluster) return;
         ValueList<Registry> rest = WithoutLogins(cluster.Registries, login => login.Service == service);
-        if (rest != cluster.Registries) transaction.Put(cluster with { Registries = rest });
+        if (rest != cluster.Registries) writer.Put(cluster, cluster with { Registries = rest });
     }
 
     private static ValueList<RegistryLogin> MergeLogins(Registry known, Registry given)

@@ -138,7 +138,7 @@ public static class ServiceCommands
         if (!isWithOthers || !Dependencies.AreOn(transaction, service))
             service = ServiceEndpoints.Release(transaction, service, new TransactionWriter(transaction));
         transaction.Put(service with { Removing = true });
-        RegistryCommands.ForgetService(transaction, service.Spec.Name);
+        RegistryCommands.ForgetService(transaction, service.Spec.Name, new TransactionWriter(transaction));
         return id;
     }
 

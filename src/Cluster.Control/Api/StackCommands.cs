@@ -78,7 +78,12 @@ public static class StackCommands
 
         StackRecord present = stack ?? new StackRecord { Id = new StackId(ids.Next()), Name = spec.Name };
         bool recordsReleases = transaction.Cluster is { FeatureLevel: >= FeatureLevels.Third };
-        StackRelease release = StackReleases.Begin(transaction, spec, deployer.Changes) with { Commit = commit, RestoredRevision = restored };
+        StackRelease release = StackReleases.Begin(transaction, spec, deployer.Changes) with
+        {
+            Commit = commit,
+            RestoredRevision = restored,
+            PrunesLeftovers = deployer.PrunesLater,
+        };
         StackRecord next = present with
         {
             Revision = RevisionStamps.Of(transaction, stack is null ? 1 : stack.Revision.Number + 1),

@@ -17,11 +17,15 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
     private readonly List<SecretRecord> _replaced = [];
     private readonly List<NetworkId> _leaving = [];
     private readonly List<ServiceRecord> _pruned = [];
+    private readonly List<ServiceId> _prunedLater = [];
 
     /// <summary>Whether the spec is that of a release that worked. Its migrations ran then, and often fail on a newer schema.</summary>
     public bool SkipsMigrations { get; init; }
 
     public IReadOnlyList<StackChange> Changes => _changes;
+
+    /// <summary>See <see cref="DeferredPruning"/>.</summary>
+    public bool PrunesLater => _prunedLater.Count > 0;
 
     public ClusterError? Deploy(bool prune)
     {
@@ -48,6 +52,12 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         // Whoever waits for this deployment must not see the failure of a migration that now runs again.
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, spec.Name).Where(static one => one.Gate?.HasFailed == true).ToArray())
             if (DependencyGates.Follow(transaction, service) is var next && next != service) transaction.Put(next);
+
+        // Only now is it known whether a migration runs.
+        if (!PrunesLater || DeferredPruning.AwaitsMigration(transaction, spec)) return null;
+        foreach (ServiceId id in _prunedLater)
+            if (Prune(id) is { } error) return error;
+        _prunedLater.Clear();
         return null;
     }
 
@@ -198,8 +208,8 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         }
     }
 
-    private static bool IsWanted(IEnumerable<ServiceRecord> users) =>
-        users.Any(static service => service is { Removing: false, Spec.Container.OneOff: null });
+    private bool IsWanted(IEnumerable<ServiceRecord> users) =>
+        users.Any(service => service is { Removing: false, Spec.Container.OneOff: null } && !_prunedLater.Contains(service.Id));
 
     private static StackMember MemberOf(SecretKind kind) => kind == SecretKind.Secret ? StackMember.Secret : StackMember.Config;
 
@@ -213,12 +223,19 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, spec.Name))
         {
             if (service.Removing || kept.Contains(service.Spec.Name)) continue;
-            if (ServiceCommands.Remove(transaction, service.Id, isWithOthers: true).Error is { } error) return error;
-            transaction.Put(ServiceEndpoints.ReleasePorts(transaction, transaction.GetService(service.Id)!, new TransactionWriter(transaction)));
+            if (!SkipsMigrations && DeferredPruning.CanWait(transaction, spec, service.Spec)) _prunedLater.Add(service.Id);
+            else if (Prune(service.Id) is { } error) return error;
             _pruned.Add(service);
             Note(StackAction.Removed, StackMember.Service, service.Spec.Name);
         }
 
+        return null;
+    }
+
+    private ClusterError? Prune(ServiceId id)
+    {
+        if (ServiceCommands.Remove(transaction, id, isWithOthers: true).Error is { } error) return error;
+        transaction.Put(ServiceEndpoints.ReleasePorts(transaction, transaction.GetService(id)!, new TransactionWriter(transaction)));
         return null;
     }
 

@@ -40,12 +40,11 @@ internal sealed class StackReleaseLoop : IControlLoop
         CollectStacks(transaction, queue, context.Now);
         foreach (string name in queue.Stacks.ToArray())
         {
-            if (!context.MayStart(1))
+            if (!context.MayStart(1) || !Examine(transaction, name, context))
             {
                 return ReconcileResult.Done with { MoreWork = true };
             }
 
-            Examine(transaction, name, context);
             queue.Stacks.Remove(name);
         }
 
@@ -81,12 +80,13 @@ internal sealed class StackReleaseLoop : IControlLoop
         }
     }
 
-    private void Examine(StoreView view, string name, ReconcileContext context)
+    /// <summary>Returns false if the budget ran out.</summary>
+    private bool Examine(WorkingTransaction view, string name, ReconcileContext context)
     {
         if (_notBefore.TryGetValue(name, out ClusterTime notBefore) && context.Now < notBefore)
         {
             _due[name] = notBefore;
-            return;
+            return true;
         }
 
         _due.Remove(name);
@@ -94,10 +94,16 @@ internal sealed class StackReleaseLoop : IControlLoop
         StackRecord? stack = view.FindStackByName(name);
         if (stack is not { Removing: false, Release.State: ReleaseState.Deploying or ReleaseState.Failed })
         {
-            return;
+            return true;
         }
 
         ServiceOutcome outcome = StackReleases.OutcomeOf(view, stack, context.Now);
+        bool prunes = outcome.State == ReleaseState.Succeeded && stack.Release.PrunesLeftovers;
+        if (prunes && !DeferredPruning.Prune(view, stack, context))
+        {
+            return false;
+        }
+
         StackRelease release = stack.Release with { State = outcome.State, Reason = outcome.Reason };
 
         // A crash loop alternates between failing and starting, which must not look like a new attempt each time.
@@ -116,6 +122,8 @@ internal sealed class StackReleaseLoop : IControlLoop
         {
             _notBefore[name] = context.Now + LargeStackPeriod;
         }
+
+        return true;
     }
 
     private static bool HasResumed(StoreView view, StackRecord stack) =>

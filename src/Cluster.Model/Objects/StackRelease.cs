@@ -33,6 +33,9 @@ public sealed record StackRelease
     /// <see cref="State"/>.
     /// </summary>
     public ValueList<string> Leftovers { get; init; } = [];
+
+    /// <summary>Whether <see cref="Leftovers"/> are removed when the release succeeds.</summary>
+    public bool PrunesLeftovers { get; init; }
 }
 
 /// <summary>The outcome of a <see cref="StackRelease"/>.</summary>

@@ -27,6 +27,43 @@ public sealed class MigrationGateTests
 
     private StackRecord Stack => _scene.State.FindStackByName("app")!;
 
+    [Fact]
+    public void Prunes_a_service_only_when_the_release_has_succeeded()
+    {
+        _hasWorker = true;
+        Release(1);
+        _hasWorker = false;
+        Deploy(2);
+        EndMigration(TaskState.Failed);
+        Assert.Equal("1", Running(_scene.State.FindServiceByName("app_worker")!));
+
+        Release(3);
+        Assert.Equal(ReleaseState.Succeeded, Stack.Release!.State);
+        Assert.Null(_scene.State.FindServiceByName("app_worker"));
+    }
+
+    [Fact]
+    public void Prunes_at_once_a_service_whose_port_another_takes_over()
+    {
+        ValueList<PortSpec> port = [new(PortProtocol.Tcp, 80, 8080, PublishMode.Ingress)];
+        _web = spec => spec with { Ports = port };
+        Release(1);
+        _web = spec => spec with { Name = "app_front", Ports = port };
+        Deploy(2);
+        Assert.Null(_scene.State.FindServiceByName("app_web"));
+        Assert.Equal(8080, Assert.Single(_scene.State.FindServiceByName("app_front")!.PublishedPorts).PublishedPort);
+    }
+
+    [Fact]
+    public void Prunes_at_once_if_no_migration_runs()
+    {
+        _hasWorker = true;
+        Release(1);
+        _hasWorker = false;
+        Deploy(1);
+        Assert.Null(_scene.State.FindServiceByName("app_worker"));
+    }
+
     [Theory]
     [InlineData(FeatureLevels.Second)]
     [InlineData(FeatureLevels.Third)]

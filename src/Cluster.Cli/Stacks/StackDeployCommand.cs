@@ -137,7 +137,7 @@ internal sealed class StackDeployCommand : CliCommand
         if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");
         await Output.FlushAsync(ct);
         await GitText.NotePauseAsync(Context, response.Stack);
-        if (response.Stack?.Release is { PrunesLeftovers: true } release && response.Changes.Count > 0)
+        if (!request.DryRun && response.Changes.Count > 0 && response.Stack.Release is { PrunesLeftovers: true } release)
             await Context.Error.WriteLineAsync($"note: {string.Join(", ", release.Leftovers)} will keep running until the release has succeeded");
         foreach (string warning in response.Warnings) await Context.Error.WriteLineAsync($"warning: {warning}");
         await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, spec.Services, ct);

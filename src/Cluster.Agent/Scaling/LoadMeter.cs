@@ -71,7 +71,10 @@ internal sealed class LoadMeter
 
     /// <summary>The errors include the responses with 5xx, which are the last class.</summary>
     private static RequestCounts CountsOf(Api.V1.ProxyCounters one) => new(
-        one.Responses.SkipLast(1).Sum() + one.Errors + one.Connections, one.Errors, [.. one.Buckets]) { Refused = one.Responses.ElementAtOrDefault(ClientErrors) };
+        one.Responses.SkipLast(1).Sum() + one.Errors + one.Connections, one.Errors, [.. one.Buckets])
+    {
+        Refused = one.Responses.ElementAtOrDefault(ClientErrors),
+    };
 
     /// <summary>Counters begin anew with the proxy's process, and when a task is healthy again.</summary>
     private static RequestCounts Since(RequestCounts before, RequestCounts now) =>

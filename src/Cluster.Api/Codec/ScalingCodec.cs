@@ -107,7 +107,10 @@ public static class ScalingCodec
             : null,
         new RequestCounts(
             Count(proto.Requests), Math.Min(Count(proto.Failed), Count(proto.Requests)),
-            [.. proto.Buckets.Take(RequestCounts.Bounds.Count + 1).Select(Count)]) { Refused = Math.Min(Count(proto.Refused), Count(proto.Requests)) },
+            [.. proto.Buckets.Take(RequestCounts.Bounds.Count + 1).Select(Count)])
+        {
+            Refused = Math.Min(Count(proto.Refused), Count(proto.Requests)),
+        },
         Math.Max(proto.InProgress, 0)) { Probe = ProbeStatus.Sanitize(proto.ProbeStatus) };
 
     private static long Count(long reported) => Math.Clamp(reported, 0, MaxCount);

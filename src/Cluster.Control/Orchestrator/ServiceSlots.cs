@@ -77,7 +77,8 @@ internal static class SlotChanges
     /// this task fits nowhere.</param>
     /// <param name="start">See <see cref="DependencyGates.StartOf"/>.</param>
     public static void Take(
-        ServiceRecord service, int slot, NodeId slotNode, bool isFurther, SlotStart start, ReconcileContext context) => context.Put(null, new TaskRecord
+        ServiceRecord service, int slot, NodeId slotNode, bool isFurther, SlotStart start,
+        ReconcileContext context) => context.Put(null, new TaskRecord
     {
         Id = context.NewTaskId(service.Spec.Replicas),
         Meta = context.NewMeta,

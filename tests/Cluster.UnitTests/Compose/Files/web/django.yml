@@ -38,7 +38,8 @@ services:
 # gives app_db: image postgres:16; env POSTGRES_DB=postgres POSTGRES_PASSWORD=postgres POSTGRES_USER=postgres; mounts
 #    bind:/srv/web/data/db:/var/lib/postgresql/data(createsSource); healthCheck.test CMD-SHELL 'pg_isready -U postgres'; healthCheck.interval 5s;
 #    healthCheck.timeout 5s; healthCheck.retries 5
-# gives app_migrate: image example/django:5; mode replicatedjob; dependsOn app_db:healthy; args python manage.py migrate --noinput
+# gives app_migrate: image example/django:5; mode replicatedjob; dependsOn app_db:healthy; args python manage.py migrate --noinput; restart.condition
+#    onfailure; restart.delay 3s; restart.maxAttempts 2
 # gives app_web: image example/django:5; dependsOn app_db:healthy app_migrate:completed; args gunicorn shop.wsgi:application --bind 0.0.0.0:8000
 #    --workers 3; ports *:8000->8000/tcp
 # gives app_worker: image example/django:5; dependsOn app_db:started; args celery -A shop worker --loglevel=info

@@ -25,7 +25,9 @@ public sealed class ImageCopyReportTests : IAsyncLifetime
         _manager.Manager.FeatureLevel = FeatureLevels.Third;
         _manager.Description.Images.Add(Digest);
         _daemon.Control.Nodes.AddRange([_manager, _worker]);
-        _daemon.Control.OnService = _ => _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Running));
+        Cluster.Api.V1.Task task = Records.Task(1, 1, TaskState.Running);
+        task.NodeId = Records.M1;
+        _daemon.Control.OnService = _ => _daemon.Control.Tasks.Add(task);
     }
 
     public async Task DisposeAsync() => await _daemon.DisposeAsync();

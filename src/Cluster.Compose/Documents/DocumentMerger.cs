@@ -80,6 +80,8 @@ internal sealed class DocumentMerger(Interpolation variables)
     /// <summary>A later item replaces an earlier one with the same key.</summary>
     private object KeyOf(YamlValue item, string path)
     {
+        if (item is YamlMap secret && path == Service + ".secrets" && secret["x-cluster-env"]?.Value is YamlText { IsNull: false } variable)
+            return SecretVariable.Scheme + variable.Text;
         if (item is YamlMap map && Targets.Contains(path))
             return ((map["target"] ?? map["source"])?.Value as YamlText)?.Text ?? (object)item;
         if (item is YamlMap range && path == "networks.*.ipam.config")

@@ -15,7 +15,7 @@ internal sealed class LongForms(Func<YamlText, YamlText> replace)
     private const string Service = "services.*", RestartPath = Service + ".restart";
 
     /// <summary>The keys by which the maps in an unordered list are sorted.</summary>
-    private static readonly string[] OrderingKeys = ["target", "protocol", "published", "source"];
+    private static readonly string[] OrderingKeys = ["target", "protocol", "published", "source", "x-cluster-env"];
 
     /// <summary>Lists whose order is irrelevant.</summary>
     private static readonly HashSet<string> Unordered = new(StringComparer.Ordinal)
@@ -114,7 +114,7 @@ internal sealed class LongForms(Func<YamlText, YamlText> replace)
                 : item;
 
     private static YamlValue FileOf(YamlValue item) =>
-        AsMap(item, "source") is YamlMap map && map["source"] is { } source && map["target"] is null
+        AsMap(item, "source") is YamlMap map && map["source"] is { } source && map["target"] is null && map["x-cluster-env"] is null
             ? map.With(source with { Key = "target" })
             : item;
 

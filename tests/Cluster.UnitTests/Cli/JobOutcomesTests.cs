@@ -13,7 +13,7 @@ using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Metrics;
 using Xunit;
 
-namespace Cluster.UnitTests.Control;
+namespace Cluster.UnitTests.Cli;
 
 /// <summary>How users learn that an hourly backup job succeeds, fails or hangs.</summary>
 public sealed class JobOutcomesTests

@@ -32,6 +32,12 @@ internal sealed class StackReleaseLoop : IControlLoop
             case TaskRecord task:
                 queue.Services.Add(task.ServiceId);
                 break;
+
+            // Nodes decide which tasks of a global service count.
+            case NodeRecord node
+                when change is not { Before: NodeRecord before, After: not null } || !NodeFacts.AreSame(before, node):
+                queue.Other = true;
+                break;
         }
     }
 
@@ -71,6 +77,12 @@ internal sealed class StackReleaseLoop : IControlLoop
         }
 
         queue.Services.Clear();
+        if (queue.Other)
+        {
+            queue.Stacks.UnionWith(view.Stacks.Select(static stack => stack.Name));
+            queue.Other = false;
+        }
+
         foreach ((string name, ClusterTime at) in _due)
         {
             if (at <= now)

@@ -93,6 +93,9 @@ internal sealed class StackChecks(SimulationWorld world)
         BreachException.Require(lacking is null, Breach.StackInPart, $"v{state.Version} deploys stack {spec.Name}, but {lacking}");
         if (FindDifference(before, spec, prune) is not null) return;
 
+        // After a failed release, the same spec is a new release.
+        if (before.FindStackByName(spec.Name)?.Release?.State == ReleaseState.Failed) return;
+
         // Deploying it again is how people let updates go on that have paused.
         if (spec.Services.Any(service => before.FindServiceByName(service.Name) is { Update.IsPaused: true })) return;
         object written = batch.Changes.FirstOrDefault(change => change.Table != Table.Requests, batch.Changes[0]).Row;

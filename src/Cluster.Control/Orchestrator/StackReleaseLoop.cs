@@ -120,7 +120,9 @@ internal sealed class StackReleaseLoop : IControlLoop
 
         // A crash loop alternates between failing and starting, which must not look like a new attempt each time.
         bool isUndecided = outcome.State == ReleaseState.Deploying && !HasResumed(view, stack);
-        if (!isUndecided && release != stack.Release)
+
+        // A failed release keeps its first cause.
+        if (!isUndecided && release.State != stack.Release.State)
         {
             context.Put(stack, stack with { Release = release });
         }

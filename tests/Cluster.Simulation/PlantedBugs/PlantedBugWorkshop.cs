@@ -10,8 +10,6 @@ namespace Cluster.Simulation.PlantedBugs;
 /// </summary>
 public sealed class PlantedBugWorkshop : IDisposable
 {
-    private static readonly string[] Projects =
-        ["Cluster.Model", "Cluster.Rpc", "Cluster.Metrics", "Cluster.Api", "Cluster.Raft", "Cluster.Store", "Cluster.Control", "Cluster.Agent"];
     private static readonly string[] RootFiles =
         ["Directory.Build.props", "Directory.Packages.props", "global.json", "BannedSymbols.txt", ".editorconfig"];
 
@@ -87,10 +85,16 @@ public sealed class PlantedBugWorkshop : IDisposable
         if (_isReady) return;
         foreach (string file in RootFiles) File.Copy(Path.Combine(Repository, file), Path.Combine(_copy, file));
         CopyTree(Path.Combine(Repository, "proto"), Path.Combine(_copy, "proto"));
-        foreach (string project in Projects) CopyTree(Path.Combine(Repository, "src", project), Path.Combine(_copy, "src", project));
+        foreach (string project in SimulatedProjects())
+            CopyTree(Path.Combine(Repository, "src", project), Path.Combine(_copy, "src", project));
         CopyTree(_simulator, Path.Combine(_copy, "simulator"));
         _isReady = true;
     }
+
+    /// <summary>The projects whose assemblies the simulator has, which includes all that these refer to.</summary>
+    private IEnumerable<string> SimulatedProjects() => new DirectoryInfo(Path.Combine(Repository, "src")).GetDirectories()
+        .Select(static directory => directory.Name)
+        .Where(project => File.Exists(Path.Combine(_simulator, $"{project}.dll")));
 
     /// <summary>With times, so that nothing is built that need not be; without what was built for other configurations.</summary>
     private void CopyTree(string from, string to)

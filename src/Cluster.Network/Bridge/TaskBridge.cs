@@ -161,13 +161,19 @@ internal sealed class TaskBridge
     }
 
     /// <summary>
-    /// Removes a veth pair and its rules, which not every kernel removes with it. It is switched off first: without
-    /// <see cref="DeadBackendRules"/>, a dead task would refuse the connections that still arrive.
+    /// Removes a veth pair, its flows, and its rules, which not every kernel removes with it. It is switched off first:
+    /// without <see cref="DeadBackendRules"/>, a dead task would refuse the connections that still arrive.
     /// </summary>
     private void Remove(Link link)
     {
         _routes.SwitchOff(link);
         Nftables.Apply(EndpointRules.Removal(link.Name));
+        if (TaskDevice.TryParse(link, out TaskDevice? device))
+        {
+            using NetfilterSocket flows = new();
+            flows.ForgetRemovedTasks([device.Address], DualStack.Bridge);
+        }
+
         _routes.Delete(link);
     }
 

@@ -57,13 +57,17 @@ internal static class MeshTunnel
     }
 
     /// <summary>
-    /// Removes the routes to all other tasks. Call it after removing the rules that lead to them, or a client
+    /// Removes the flows and routes to all other tasks. Call it after removing the rules that lead to them, or a client
     /// connecting to a task that has just died would get "no route" and give up instead of retrying.
     /// </summary>
     public static void KeepOnly(RoutingMesh state, RouteSocket routes)
     {
         Link device = routes.GetLink(MeshRuleset.Tunnel);
-        foreach (IPNetwork task in routes.Destinations(device).Except(TasksOf(state))) routes.DeleteRoute(device, Route(task));
+        IPNetwork[] removed = [.. routes.Destinations(device).Except(TasksOf(state))];
+        if (removed.Length == 0) return;
+        using NetfilterSocket flows = new();
+        flows.ForgetRemovedTasks([.. removed.Select(static task => task.BaseAddress)], DualStack.Ingress);
+        foreach (IPNetwork task in removed) routes.DeleteRoute(device, Route(task));
     }
 
     public static void Remove(string bridge, RouteSocket routes)

@@ -14,7 +14,9 @@ internal static class FlowMessages
 
     private const NetlinkType Set = (NetlinkType)0x100, Get = (NetlinkType)0x101, Remove = (NetlinkType)0x102;
     private const int HeaderBytes = 4; // struct nfgenmsg
-    private const ushort OriginalTuple = 1, ReplyTuple = 2, Status = 3, ProtocolInfo = 4, Zone = 18, StatusMask = 26; // CTA_*
+    private const ushort OriginalTuple = 1, ReplyTuple = 2, Status = 3, ProtocolInfo = 4, Zone = 18, Filter = 25, StatusMask = 26; // CTA_*
+    private const ushort ReplyFlags = 2; // CTA_FILTER_REPLY_FLAGS
+    private const int BySource = 1; // CTA_FILTER_F_CTA_IP_SRC
     private const ushort Entries = 1; // CTA_STATS_GLOBAL_ENTRIES
     private const ushort TcpInfo = 1, TcpState = 1; // CTA_PROTOINFO_TCP, CTA_PROTOINFO_TCP_STATE
     private const int SeenReply = 2, Confirmed = 8; // IPS_*
@@ -27,6 +29,15 @@ internal static class FlowMessages
         BinaryPrimitives.ReadUInt32BigEndian(NetlinkReader.Attribute(payload, HeaderBytes, Entries));
 
     public static byte[] List(uint sequence) => Start(sequence).Build();
+
+    public static byte[] ListIpv6(uint sequence) => Start(sequence, NetlinkFamily.Ipv6).Build();
+
+    /// <summary>Lists the flows whose replies come from an IPv4 address. Kernels older than 5.8 ignore the filter.</summary>
+    public static byte[] ListAnsweredBy(uint sequence, IPAddress server) => Start(sequence, NetlinkFamily.Ipv4)
+        .Nest(ReplyTuple | Nested, tuple => tuple.Nest(
+            TupleAddresses | Nested, addresses => addresses.Bytes(Ipv4Addresses.Source, server.GetAddressBytes())))
+        .Nest(Filter | Nested, static filter => filter.Number(ReplyFlags, BySource))
+        .Build();
 
     /// <summary>Kernels older than 5.16 ignore the filter and list all flows.</summary>
     public static byte[] ListUnanswered(uint sequence) =>
@@ -85,6 +96,6 @@ internal static class FlowMessages
         return key.Zone.Length > 0 ? writer.Bytes(Zone, key.Zone) : writer;
     }
 
-    private static NetlinkWriter Start(uint sequence) =>
-        new NetlinkWriter(Get, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).NetfilterHeader(NetlinkFamily.Any);
+    private static NetlinkWriter Start(uint sequence, byte family = NetlinkFamily.Any) =>
+        new NetlinkWriter(Get, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).NetfilterHeader(family);
 }

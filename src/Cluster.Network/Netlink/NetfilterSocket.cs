@@ -1,8 +1,13 @@
+using Cluster.Model.Addresses;
+
 namespace Cluster.Network.Netlink;
 
 /// <summary>Accesses the nftables rules and conntrack flows of one network namespace.</summary>
 internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilter)
 {
+    /// <summary>Each request scans the kernel's whole flow table, so flows to more tasks than this are listed together.</summary>
+    private const int MaxFilteredLists = 8;
+
     /// <summary>The ruleset's version, which changes whenever any program changes the rules.</summary>
     public uint Version => List("read the ruleset generation", RulesMessages.AskVersion(NextSequence()), RulesMessages.Version,
         RulesMessages.ParseVersion).Single();
@@ -39,8 +44,37 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
         byte[] request = hasDatagrams ? FlowMessages.List(NextSequence()) : FlowMessages.ListUnanswered(NextSequence());
         foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse).Where(flow => flow.IsStuck && isGone(flow)))
         {
-            if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow))
-                Change("delete a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
+            if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow)) Delete(flow);
+        }
+    }
+
+    /// <summary>
+    /// Deletes the translated flows to tasks that no longer exist. If the node has not seen such a connection end, the
+    /// kernel would send the client's next connection from the same port to the same address, for up to two hours.
+    /// </summary>
+    /// <param name="tasks">The IPv4 addresses of the tasks.</param>
+    /// <param name="ipv6">The subnet of their IPv6 addresses.</param>
+    public void ForgetRemovedTasks(IReadOnlyCollection<IPAddress> tasks, Subnet ipv6)
+    {
+        if (tasks.Count == 0 || !HasFlows) return;
+        HashSet<IPAddress> removed = [.. tasks, .. tasks.Select(task => ipv6.AddressOf(task))];
+        if (tasks.Count > MaxFilteredLists)
+        {
+            ForgetListed(FlowMessages.List(NextSequence()));
+            return;
+        }
+
+        foreach (IPAddress task in tasks) ForgetListed(FlowMessages.ListAnsweredBy(NextSequence(), task));
+
+        // Some kernels invert the filter for IPv6 addresses.
+        ForgetListed(FlowMessages.ListIpv6(NextSequence()));
+
+        void ForgetListed(byte[] request)
+        {
+            foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse))
+            {
+                if (flow.IsTranslated && removed.Contains(flow.AnswersFrom)) Delete(flow);
+            }
         }
     }
 
@@ -60,4 +94,6 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
             return false;
         }
     }
+
+    private void Delete(Flow flow) => Change("delete a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
@@ -42,6 +43,38 @@ internal static partial class DriverContract
         using Socket socket = (await VisitFirstNodeAsync(cluster, ownPort)).Socket;
         await EndFirstTaskAsync(cluster, web, first, local);
         await IsStillConnectedAsync(socket);
+    }
+
+    /// <summary>The node never saw the earlier connection end, so it still has the flow that leads to the removed task.</summary>
+    private static async Task A_client_port_that_led_to_a_removed_task_leads_to_another(TestCluster cluster)
+    {
+        const int ownPort = 20_000, repair = 19; // TCP_REPAIR: the kernel closes the socket without a packet
+        ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
+        TaskEndpoint task = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
+        await VisitAndVanishAsync("node2");
+        await ReplaceTaskAsync(cluster.Nodes[0], 12);
+        await VisitAndVanishAsync("node1");
+        await ReplaceTaskAsync(cluster.Nodes[2], 13);
+        await VisitAndVanishAsync("node3");
+
+        async Task ReplaceTaskAsync(TestNode node, byte number)
+        {
+            TaskEndpoint removed = task;
+            task = await cluster.StartTaskAsync(web, node, number);
+            await cluster.RemoveTaskAsync(removed);
+        }
+
+        async Task VisitAndVanishAsync(string server)
+        {
+            foreach (IPAddress address in AddressesOf(cluster.Nodes[0]))
+            {
+                (string answer, Socket socket) = await Sockets.VisitAsync(
+                    cluster.Client.Thread.Namespace, SocketType.Stream, address, TestCluster.PublishedPort, ownPort);
+                socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, repair, BitConverter.GetBytes(1));
+                socket.Close(timeout: 0);
+                Assert.Equal($"{server} {cluster.Client.AddressLike(address)}", answer);
+            }
+        }
     }
 
     /// <summary>On a slow path the client's second SYN crosses the task's answer, which the client then accepts.</summary>

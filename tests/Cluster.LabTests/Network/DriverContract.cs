@@ -50,6 +50,7 @@ internal static partial class DriverContract
             [nameof(Takes_no_port_from_a_program_of_the_node)] = Takes_no_port_from_a_program_of_the_node,
             [nameof(Large_packets_find_their_way)] = Large_packets_find_their_way,
             [nameof(Datagrams_go_to_another_task_when_theirs_is_to_end)] = Datagrams_go_to_another_task_when_theirs_is_to_end,
+            [nameof(A_client_port_that_led_to_a_removed_task_leads_to_another)] = A_client_port_that_led_to_a_removed_task_leads_to_another,
             [nameof(Quiet_connections_last)] = Quiet_connections_last,
             [nameof(Encrypted_networks_show_nothing_beside)] = Encrypted_networks_show_nothing_beside,
             [nameof(Encrypted_networks_take_nothing_in_clear)] = Encrypted_networks_take_nothing_in_clear,

@@ -87,7 +87,7 @@ internal sealed partial class HistoryCommand : CliCommand
             (_, JsonObject row) = Row(revision.Key.Number, revision.At, revision.By, changes, isTable && reason.Length > 0 ? $" ({reason})" : "");
             row["Outcome"] = ReleaseText.Outcome(revision.Release);
             row["Reason"] = reason;
-            row["Commit"] = isShort ? ReleaseText.ShortCommit(commit) : commit;
+            row["Commit"] = isShort ? Model.Git.GitSync.Abbreviate(commit) : commit;
             row["Image"] = isShort ? ReleaseText.Abbreviate(images) : string.Join(", ", images);
             return row;
         }

@@ -1,3 +1,4 @@
+using Cluster.Model.Git;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Revisions;
@@ -6,14 +7,11 @@ namespace Cluster.Cli.Revisions;
 internal static class ReleaseText
 {
     private const int ShownDigestLength = 8;
-    private const int ShownCommitLength = 12;
     private const int ShownImages = 2;
     private const string DigestPrefix = "@sha256:";
 
     /// <summary>Returns one word, or nothing for a revision whose outcome was not recorded.</summary>
     public static string Outcome(StackRelease? release) => release?.State.ToString().ToLowerInvariant() ?? "";
-
-    public static string ShortCommit(string commit) => commit[..Math.Min(commit.Length, ShownCommitLength)];
 
     /// <summary>Returns the images that the revision brought.</summary>
     /// <param name="before">The previous revision, if it is still stored.</param>
@@ -48,7 +46,7 @@ internal static class ReleaseText
             return $"revision {stack.Revision.Number}";
         }
 
-        string commit = release.Commit.Length > 0 ? $" (commit {ShortCommit(release.Commit)})" : "";
+        string commit = release.Commit.Length > 0 ? $" (commit {GitSync.Abbreviate(release.Commit)})" : "";
         string state = release.State == ReleaseState.Deploying ? "is being deployed" : Outcome(release);
         string reason = release.Reason.Length > 0 ? $": {release.Reason.ReplaceLineEndings(" ")}" : "";
         return $"revision {stack.Revision.Number}{commit} {state}{reason}";

@@ -1,4 +1,5 @@
 using Cluster.Control.Orchestrator;
+using Cluster.Model.Validation;
 
 namespace Cluster.Control.Api;
 
@@ -121,14 +122,5 @@ public static class StackReleases
             ? previous
             : spec;
 
-    private static string Shorten(string reason)
-    {
-        if (reason.Length <= MaxReasonLength)
-        {
-            return reason;
-        }
-
-        int length = char.IsHighSurrogate(reason[MaxReasonLength - 1]) ? MaxReasonLength - 1 : MaxReasonLength;
-        return $"{reason[..length]}…";
-    }
+    private static string Shorten(string reason) => TextRules.Truncate(reason, MaxReasonLength);
 }

@@ -88,7 +88,7 @@ public static class GitSyncCommands
         }
 
         // Messages differ in their timings, which are not worth a write and an event at each poll.
-        string text = Shorten(error, MaxErrorLength);
+        string text = Shorten(error);
         bool isRepeated = WithoutDigits(text).SequenceEqual(WithoutDigits(git.PollError));
         if (isRepeated && git.PollErrorRequest == git.Request)
         {
@@ -169,7 +169,7 @@ public static class GitSyncCommands
         attempt with
         {
             State = GitAttemptState.Failed,
-            Error = Shorten(error, MaxErrorLength),
+            Error = Shorten(error),
             RetryAt = retryAt,
         };
 
@@ -219,17 +219,8 @@ public static class GitSyncCommands
 
     private static IEnumerable<char> WithoutDigits(string text) => text.Where(static c => !char.IsAsciiDigit(c));
 
-    private static string Shorten(string text, int length)
-    {
-        string line = TextRules.Printable(text.ReplaceLineEndings(" "));
-        if (line.Length <= length)
-        {
-            return line;
-        }
-
-        int end = char.IsHighSurrogate(line[length - 1]) ? length - 1 : length;
-        return $"{line[..end]}…";
-    }
+    private static string Shorten(string error) =>
+        TextRules.Truncate(TextRules.Printable(error.ReplaceLineEndings(" ")), MaxErrorLength);
 
     private static string Tail(string output)
     {

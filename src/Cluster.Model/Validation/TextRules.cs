@@ -20,6 +20,14 @@ public static class TextRules
     public static string Printable(string text) =>
         IsObeyedByTerminals(text) ? string.Concat(text.Select(static c => Obeyed.Contains(c) ? '\uFFFD' : c)) : text;
 
+    /// <summary>Cuts a longer text to the length, between characters, and adds an ellipsis.</summary>
+    public static string Truncate(string text, int length)
+    {
+        if (text.Length <= length) return text;
+        int end = char.IsHighSurrogate(text[length - 1]) ? length - 1 : length;
+        return $"{text[..end]}…";
+    }
+
     public static bool IsDnsLabel(string text) =>
         text.Length is > 0 and <= SpecLimits.MaxName
         && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')

@@ -31,7 +31,9 @@ public sealed class GitDeployTests(QuorumLabFixture fixture, ITestOutputHelper o
             }
 
             await ChangeLeadersAsync(shop, repository, ct);
-            await ChangeByHandAsync(shop, repository, ct);
+            await RollBackAsync(shop, ct);
+            await RenameServiceAsync(shop, repository, ct);
+            await RefuseHostKeyAsync(shop, repository, ct);
             await shop.RemoveAsync(ct);
         });
 
@@ -110,7 +112,7 @@ public sealed class GitDeployTests(QuorumLabFixture fixture, ITestOutputHelper o
         Assert.Equal($"synced {commit}", await shop.StatusAsync("{{.State}} {{.Commit}}", ct));
     }
 
-    private async Task ChangeByHandAsync(FollowedShop shop, ShopRepository repository, CancellationToken ct)
+    private async Task RollBackAsync(FollowedShop shop, CancellationToken ct)
     {
         CommandResult rollback = (await shop.RunAsync(["stack", "rollback", FollowedShop.Name], ct)).OrThrow();
         Assert.Contains("syncing with Git is paused after a rollback", rollback.Errors, StringComparison.Ordinal);
@@ -119,12 +121,29 @@ public sealed class GitDeployTests(QuorumLabFixture fixture, ITestOutputHelper o
         output.WriteLine(status.Output);
         Assert.Contains($"service {FollowedShop.Name}_web was changed", status.Output, StringComparison.Ordinal);
         Assert.Contains("paused", (await shop.RunAsync(["stack", "ls"], ct)).Output, StringComparison.Ordinal);
+    }
 
-        // Any key but the server's own: the sync fails, and the release stays.
+    /// <summary>The renamed service takes over the port, which only a sync that prunes can allow.</summary>
+    private static async Task RenameServiceAsync(FollowedShop shop, ShopRepository repository, CancellationToken ct)
+    {
+        string commit = await repository.PushAsync(
+            "git reset -q --hard HEAD^; echo 5 >version; sed -i 's/^  web:/  site:/' compose.yml",
+            ct
+        );
+        (await shop.RunAsync(["stack", "git", "resume", "--prune", FollowedShop.Name], ct)).OrThrow();
+        await shop.ReachesAsync(commit, "succeeded", ct);
+        await shop.ServesAsync("5", ct);
+        CommandResult services = await shop.RunAsync(["stack", "services", FollowedShop.Name], ct);
+        Assert.DoesNotContain($"{FollowedShop.Name}_web ", services.OrThrow().Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>With any key but the server's own, the sync fails and the release stays.</summary>
+    private static async Task RefuseHostKeyAsync(FollowedShop shop, ShopRepository repository, CancellationToken ct)
+    {
         string otherKey = await File.ReadAllTextAsync($"{repository.Location}/client.pub", ct);
         CommandResult refused = await shop.FollowAsync([$"--git-host-key={otherKey}"], ct);
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("host key is not the known one", refused.Errors, StringComparison.Ordinal);
-        await shop.ServesAsync("2", ct);
+        await shop.ServesAsync("5", ct);
     }
 }

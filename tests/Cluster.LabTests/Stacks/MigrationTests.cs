@@ -48,6 +48,33 @@ public sealed class MigrationTests(SmallLabFixture fixture, ITestOutputHelper ou
             await RunAsync(lab, ["stack", "rm", Stack], ct);
         });
 
+    [Fact]
+    public Task Failed_releases_prune_nothing_and_a_rollback_skips_them() => fixture.RunAsync(output, async (lab, ct) =>
+        {
+            const string Legacy = $"{Stack}_legacy";
+            const string LegacyEntry = "  legacy: {image: 'lab/web:1', stop_grace_period: 1s}";
+            string[] services = ["stack", "services", "--format", "{{.Name}}", Stack];
+            (await DeployFileAsync(lab, $"{StackFile("good", 1, exitCode: 0)}\n{LegacyEntry}", ct)).OrThrow();
+            Assert.Equal(1, (await DeployAsync(lab, "bad", replicas: 1, exitCode: 1, ct)).ExitCode);
+            Assert.Equal(1, (await DeployAsync(lab, "worse", replicas: 1, exitCode: 1, ct)).ExitCode);
+            await RunAsync(lab, ["exec", Legacy, "true"], ct);
+
+            await RunAsync(lab, ["stack", "rollback", Stack], ct);
+            Assert.Contains("RELEASE=good", await RunAsync(lab, ["exec", Web, "env"], ct), StringComparison.Ordinal);
+            string outcomes = await RunAsync(lab, ["stack", "history", "--format", "{{.Outcome}}", Stack], ct);
+            Assert.Equal(2, outcomes.Split('\n').Count(static outcome => outcome == "failed"));
+
+            (await DeployAsync(lab, "better", replicas: 1, exitCode: 0, ct)).OrThrow();
+            await Eventually.HoldsAsync(
+                $"{Legacy} is pruned",
+                Eventually.Patience,
+                async token =>
+                    (await RunAsync(lab, services, token)).Split('\n').FirstOrDefault(name => name == Legacy),
+                ct
+            );
+            await RunAsync(lab, ["stack", "rm", Stack], ct);
+        });
+
     private static async Task<string> RunAsync(Lab lab, string[] command, CancellationToken ct) =>
         (await lab.ClusterAsync(command, ct)).OrThrow().Output;
 
@@ -57,9 +84,13 @@ public sealed class MigrationTests(SmallLabFixture fixture, ITestOutputHelper ou
         int replicas,
         int exitCode,
         CancellationToken ct
-    )
-    {
-        string file = $"""
+    ) => DeployFileAsync(lab, StackFile(release, replicas, exitCode), ct);
+
+    private static Task<CommandResult> DeployFileAsync(Lab lab, string file, CancellationToken ct) =>
+        lab.ClusterWithInputAsync(lab.Managers[0], file, ["stack", "deploy", "--prune", "-c", "-", Stack], ct);
+
+    private static string StackFile(string release, int replicas, int exitCode) =>
+        $"""
             services:
               migrate:
                 image: lab/web:1
@@ -76,6 +107,4 @@ public sealed class MigrationTests(SmallLabFixture fixture, ITestOutputHelper ou
                 deploy:
                   replicas: {replicas}
             """;
-        return lab.ClusterWithInputAsync(lab.Managers[0], file, ["stack", "deploy", "-c", "-", Stack], ct);
-    }
 }

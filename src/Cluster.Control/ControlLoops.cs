@@ -67,6 +67,7 @@ public sealed class ControlLoops
             new(new SecretRevisionLoop(), 1.0),
             new(new StackPresenceLoop(), 1.0),
             new(new StackLoop(), 1.0),
+            new(new FirstResponseLoop(), 1.0),
             new(new StackReleaseLoop(), 1.0),
             new(new RootRotationLoop(), 1.0),
         ];

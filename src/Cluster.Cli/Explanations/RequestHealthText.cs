@@ -31,6 +31,11 @@ internal static class RequestHealthText
             }
         }
 
+        if (Model.Objects.FirstResponseCheck.FailureOf(service) is { } failure)
+        {
+            lines.Add(failure);
+        }
+
         if (service.Update is { Warning.Length: > 0 } update)
         {
             lines.Add($"its last update completed with {update.Warning}");

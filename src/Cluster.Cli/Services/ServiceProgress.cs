@@ -65,13 +65,17 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
 
     public int Done => Slots().Count(IsDone);
 
-    /// <summary>The awaited dependency, or the step of a canary or blue-green update, as an addition to a line; otherwise empty.</summary>
+    /// <summary>What is awaited, or the step of a canary or blue-green update, as an addition to a line; otherwise empty.</summary>
     public string Step => Service switch
     {
         { Gate: { Dependency.Length: > 0 } gate } => $"; the new version waits for {gate.Dependency}",
         { Update.Trial: { } trial } => $"; {trial.Describe(Service.Spec.Update)}",
+        _ when AwaitsFirstResponse && IsConverged => "; waiting for its first response",
         _ => "",
     };
+
+    /// <summary>Whether a new service with routes has yet to serve a request. Scaling does not wait for that.</summary>
+    public bool AwaitsFirstResponse => Service.FirstResponse is not null && !IsOfScaling;
 
     /// <summary>Whether only the number of tasks was changed, so that those of the previous version will do.</summary>
     public bool IsOfScaling { get; init; }

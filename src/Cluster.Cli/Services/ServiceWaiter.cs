@@ -255,6 +255,13 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         }
 
         _settledSince ??= context.Time.GetTimestamp();
+        if (givenUp is null && progress.AwaitsFirstResponse)
+        {
+            if (Model.Objects.FirstResponseCheck.FailureOf(progress.Service) is not { } failure) return false;
+            string name = progress.Service.Spec.Name;
+            throw new CliException($"service {name} runs, but {failure}: check the port of its route and 'cluster service logs {name}'");
+        }
+
         bool isProven = progress.Wanted == 0 || (givenUp is null && progress.IsProven && !_opensPort);
         if (!isProven && context.Time.GetElapsedTime(_settledSince.Value) < StableFor) return false;
         if (givenUp is not null) throw new CliException(Describe(progress.Service.Spec.Name, givenUp, progress.IsJob));

@@ -36,7 +36,11 @@ public static class ServiceCommands
             Revision = RevisionStamps.Of(transaction, 1),
             Template = TaskTemplates.IdOf(spec),
         };
-        created = created with { Gate = DependencyGates.Close(transaction, created, previous: default) };
+        created = created with
+        {
+            Gate = DependencyGates.Close(transaction, created, previous: default),
+            FirstResponse = FirstResponseLoop.Applies(transaction, created) ? new() : null,
+        };
         return Put(transaction, JobRuns.Follow(transaction, before: null, created));
     }
 

@@ -19,14 +19,14 @@ internal sealed class ResponseCheck(ServiceRecord updated, ClusterTime since)
     /// <summary>How often the updater looks again during a hold.</summary>
     public static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Longer than a proxy waits for the response to a test request.</summary>
+    public static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(15);
+
     /// <summary>Nodes of an older version send no test requests, and the update must go on without them.</summary>
     private static readonly TimeSpan BaselineTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a service at zero waits for its old version to start.</summary>
     private static readonly TimeSpan OldStartTimeout = TimeSpan.FromMinutes(1);
-
-    /// <summary>Longer than a proxy waits for the response to a test request.</summary>
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Dictionary<TemplateId, bool> _isOld = [];
     private ResponseEvidence _evidence = new() { BaselineStatus = updated.Update?.BaselineStatus ?? 0 };

@@ -84,6 +84,11 @@ public readonly record struct ServiceOutcome(ReleaseState State, string Reason =
             return Pending;
         }
 
+        if (service.FirstResponse is not null)
+        {
+            return FirstResponseCheck.FailureOf(service) is { } failure ? Failure(service, failure) : Pending;
+        }
+
         return stableAt <= now ? Succeeded : Pending with { DecidedAt = stableAt };
     }
 

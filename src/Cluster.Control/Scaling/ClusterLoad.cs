@@ -12,13 +12,13 @@ public sealed class ClusterLoad
 
     /// <summary>Whether the nodes report the load of a service. No other service costs them any work.</summary>
     public static bool IsWatched(ServiceRecord service) =>
-        !service.Removing && (ScalingPolicy.FollowsLoad(service.Spec) || Orchestrator.UpdateWatch.IsNeeded(service));
+        !service.Removing && (ScalingPolicy.FollowsLoad(service.Spec) || IsJudgedByResponses(service));
 
     /// <summary>Returns what the nodes are told about a service, or null if it is not watched.</summary>
     public static WatchedService? WatchOf(ServiceRecord? service) => service is not null && IsWatched(service)
         ? new(service.Id, service.Spec.Name, service.Spec.Scaling is { Targets.NeedsUsage: true })
         {
-            WantsProbes = service.Gate is null && Orchestrator.UpdateWatch.IsNeeded(service),
+            WantsProbes = service.Gate is null && IsJudgedByResponses(service),
         }
         : null;
 
@@ -59,4 +59,6 @@ public sealed class ClusterLoad
     }
 
     internal void Clear() => _services.Clear();
+
+    private static bool IsJudgedByResponses(ServiceRecord service) => service.FirstResponse is not null || Orchestrator.UpdateWatch.IsNeeded(service);
 }

@@ -60,6 +60,9 @@ public sealed record ServiceRecord
     /// </summary>
     public bool IsRunSkipped { get; init; }
 
+    /// <summary>Null once the service has served a request, and for services that are not checked.</summary>
+    public FirstResponseCheck? FirstResponse { get; init; }
+
     /// <summary>Returns the allocated ports where the managers have assigned numbers, and otherwise the requested ones.</summary>
     public ValueList<PortSpec> AllPorts() =>
         PublishedPorts.IsEmpty ? Spec.Ports : [.. PublishedPorts, .. Spec.Ports.Where(static port => port.Mode == States.PublishMode.Host)];

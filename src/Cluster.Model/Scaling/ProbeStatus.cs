@@ -4,7 +4,7 @@ using Cluster.Model.Routes;
 namespace Cluster.Model.Scaling;
 
 /// <summary>
-/// The result of the test request that a proxy sends to a task during an update: an HTTP status, or a constant here.
+/// The result of the test request that a proxy sends to a task of a new release: an HTTP status, or a constant here.
 /// </summary>
 public static class ProbeStatus
 {

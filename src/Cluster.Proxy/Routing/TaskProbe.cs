@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Cluster.Proxy.Routing;
 
 /// <summary>
-/// Sends test requests to one task, so that an update can be judged without visitors. A test request is a GET of a
+/// Sends test requests to one task, so that a release can be judged without visitors. A test request is a GET of a
 /// route's path whose body is not read. It appears in no counter. One thread calls this class at a time.
 /// </summary>
 internal sealed class TaskProbe(Backend task, TimeProvider time)

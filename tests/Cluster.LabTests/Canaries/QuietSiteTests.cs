@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Canaries;
 
-/// <summary>Updates of a site that nobody visits, so that only the proxy's test requests can tell good from bad.</summary>
+/// <summary>Releases of a site that nobody visits, so that only the proxy's test requests can tell good from bad.</summary>
 [Collection(RouteLabCollection.Name)]
 public sealed class QuietSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
@@ -55,6 +55,29 @@ public sealed class QuietSiteTests(RouteLabFixture fixture, ITestOutputHelper ou
                 StringComparison.Ordinal
             );
             Assert.Contains(Warning, history.Output, StringComparison.Ordinal);
+            (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
+        });
+
+    [Fact]
+    public Task A_first_release_that_only_fails_does_not_converge() => fixture.RunAsync(output, async (lab, ct) =>
+        {
+            string[] create = ["service", "create", "--name", Service, "--route", "quiet.test"];
+            string[] site = ["--env=STATUS=500", "--entrypoint=/bin/sh", "lab/nginx:1", "-c", Script];
+            const string Failure = "has failed the test requests for 1m0s with status 500";
+            CommandResult bad = await lab.ClusterAsync([.. create, .. site], ct);
+            Assert.Equal(1, bad.ExitCode);
+            Assert.Contains(Failure, bad.Errors, StringComparison.Ordinal);
+            Assert.DoesNotContain("converged", bad.Errors, StringComparison.Ordinal);
+            Assert.Contains(
+                Failure,
+                (await lab.ClusterAsync(["explain", Service], ct)).Output,
+                StringComparison.Ordinal
+            );
+
+            CommandResult good = await lab.ClusterAsync(["service", "update", "--env-add=STATUS=200", Service], ct);
+            Assert.Contains("converged", good.OrThrow().Errors, StringComparison.Ordinal);
+            CommandResult explained = await lab.ClusterAsync(["explain", Service], ct);
+            Assert.DoesNotContain(Failure, explained.Output, StringComparison.Ordinal);
             (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
         });
 

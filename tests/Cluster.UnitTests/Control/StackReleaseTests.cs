@@ -1,6 +1,8 @@
 using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Objects;
+using Cluster.Model.Routes;
+using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Testing.Control;
@@ -93,6 +95,34 @@ public sealed class StackReleaseTests
         Release($"{Broken}:2");
         ClusterError error = _scene.Refuses(t => StackCommands.Rollback(t, Stack.Id, 0, _scene.Ids));
         Assert.Contains("--to REVISION", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Gives_a_new_site_time_to_respond_after_its_database_has_started()
+    {
+        ServiceSpec site = Service("web:1") with { Routes = [new RouteSpec { Host = "web.test" }] };
+        Deploy(site, Service("db:1") with { Name = "app_db" });
+        _scene.Settle();
+        TaskRecord task = _scene.TasksOf(Web.Id).Single();
+        _scene.Report(task, TaskState.Running);
+        FailProbes(seconds: 120);
+        _scene.AgentsObey();
+        FailProbes(seconds: 50);
+        Assert.Equal(ReleaseState.Deploying, Stack.Release!.State);
+
+        FailProbes(seconds: 20);
+        Assert.StartsWith("service app_web: it has served no request", Stack.Release!.Reason, StringComparison.Ordinal);
+
+        void FailProbes(int seconds)
+        {
+            TaskLoadReport probe = new(task.Id, null, default, 0) { Probe = 500 };
+            LoadReport report = new([new ServiceLoadReport(Web.Id, TimeSpan.FromSeconds(1), 0, [probe])]);
+            for (int second = 0; second < seconds; second++)
+            {
+                _scene.Loops.TakeLoad(_scene.State, task.NodeId, report, _scene.Now);
+                _scene.Advance(TimeSpan.FromSeconds(1));
+            }
+        }
     }
 
     [Fact]

@@ -299,7 +299,7 @@ public sealed class ScalingLoopTests
         {
             RequestCounts requests = new(2 * rate / _reporting.Count, 0, []);
             ValueList<TaskLoadReport> tasks = [.. _scene.CurrentOf(_web).Select((task, i) =>
-                new TaskLoadReport(task.Id, _usage, i == 0 ? requests : default, _open))];
+                new TaskLoadReport(task.Id, _usage, i == 0 ? requests : default, _open) { Probe = 200 })];
             _scene.Loops.TakeLoad(_scene.State, node, new([new(_web, LoadReport.Period, _waiting, tasks)]), _scene.Now);
         }
 

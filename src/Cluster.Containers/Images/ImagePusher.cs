@@ -29,7 +29,7 @@ internal sealed class ImagePusher(
         {
             await leases.CreateAsync(lease, ct);
 
-            // What came from the registry goes back unchanged: its digest may be signed, or be in use.
+            // What came from the registry is pushed unchanged: its digest may be signed, or be in use.
             (ImageLayers layers, _) = await reader.ReadAsync(target.Digest!, ct);
             DescriptorDocument? compressed = origin == ImageOrigin.Registry ? null : await compressor.CompressAsync(layers, lease, ct);
             string digest = await UploadAsync(image, compressed?.Digest ?? layers.ManifestDigest, report, ct);

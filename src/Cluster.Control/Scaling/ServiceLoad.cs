@@ -30,7 +30,7 @@ internal sealed class ServiceLoad
     /// </summary>
     public RequestCounts RequestsOf(TaskId task) => _tasks.GetValueOrDefault(task)?.Requests ?? default;
 
-    /// <summary>Returns the <see cref="ProbeStatus"/> that the task's node has reported lately.</summary>
+    /// <summary>Returns the <see cref="ProbeStatus"/> that the task's node has reported recently.</summary>
     public int ProbeOf(TaskId task, ClusterTime now) =>
         _tasks.GetValueOrDefault(task) is { } load && now - load.ProbedAt < Window ? load.Probe : ProbeStatus.Unknown;
 

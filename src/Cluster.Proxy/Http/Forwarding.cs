@@ -107,7 +107,7 @@ internal sealed class Forwarding(
     }
 
     /// <summary>
-    /// A URL that the service has answered lately is harmless. Any other goes to at most two tasks, and never to the
+    /// A URL that the service has responded to recently is harmless. Any other goes to at most two tasks, and never to the
     /// last one.
     /// </summary>
     private bool MayTryAnotherTask() =>

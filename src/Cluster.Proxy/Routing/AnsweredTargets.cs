@@ -1,7 +1,7 @@
 namespace Cluster.Proxy.Routing;
 
 /// <summary>
-/// Remembers which URLs a service has answered lately, in constant memory. A newer URL may displace an older one.
+/// Remembers which URLs a service has responded to recently, in constant memory. A newer URL may displace an older one.
 /// Thread-safe.
 /// </summary>
 internal sealed class AnsweredTargets

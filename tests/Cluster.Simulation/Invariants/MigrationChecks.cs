@@ -13,7 +13,7 @@ namespace Cluster.Simulation.Invariants;
 /// </summary>
 internal sealed class MigrationChecks(SimulationWorld world)
 {
-    /// <summary>Like a database's schema, this does not go back with the cluster's state.</summary>
+    /// <summary>Like a database's schema, this is not rolled back with the cluster's state.</summary>
     private int _schema;
 
     public void Check(ChangeBatch batch, StoreSnapshot state)

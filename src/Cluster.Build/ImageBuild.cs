@@ -265,7 +265,7 @@ internal sealed class ImageBuild(
         {
             foreach (Uri address in step.Addresses)
             {
-                downloads.Add(await Download.GetAsync(address, step.Checksum, directory, timeProvider, ct));
+                downloads.Add(await Download.GetAsync(address, step.Checksum, build.Request.DeniesLoopback, directory, timeProvider, ct));
                 sources.Add(step.SourceOf(downloads[^1]));
             }
         }

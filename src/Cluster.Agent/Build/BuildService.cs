@@ -88,6 +88,7 @@ internal sealed class BuildService(
         NetworkName = start.NetworkName,
         SharedMemoryBytes = start.ShmBytes,
         ColorsErrors = start.ColorErrors,
+        DeniesLoopback = start.DeniesLoopback,
         AllowsHostNetwork = start.AllowHostNetwork,
         Hosts = start.Hosts.ToValueList(),
         Platform = start.Platform,

@@ -134,6 +134,9 @@ public sealed record BuildRequest
     /// <summary>The standard error of the commands is shown in red.</summary>
     public bool ColorsErrors { get; init; }
 
+    /// <summary>ADD downloads nothing from the node's loopback.</summary>
+    public bool DeniesLoopback { get; init; }
+
     /// <summary>A step may ask for the node's network.</summary>
     public bool AllowsHostNetwork { get; init; }
 

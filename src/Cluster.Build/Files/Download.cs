@@ -20,7 +20,7 @@ internal static class Download
     /// <summary>Returns a tree with the one file, named after the last part of the address.</summary>
     /// <param name="checksum">The expected digest, such as <c>sha256:…</c>; empty: any.</param>
     public static async Task<ArchiveTree> GetAsync(
-        Uri address, string checksum, string directory, TimeProvider timeProvider, CancellationToken ct)
+        Uri address, string checksum, bool deniesLoopback, string directory, TimeProvider timeProvider, CancellationToken ct)
     {
         string shown = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
         FileStream file = TemporaryFile.Open(directory);
@@ -30,6 +30,7 @@ internal static class Download
         try
         {
             using SocketsHttpHandler handler = new() { Proxy = new AsciiHostProxy(HttpClient.DefaultProxy) };
+            if (deniesLoopback) handler.ConnectCallback = new LoopbackGuard(handler.Proxy.GetProxy(address)).ConnectAsync;
             using HttpClient client = new(handler) { Timeout = Timeout.InfiniteTimeSpan };
             client.DefaultRequestHeaders.UserAgent.ParseAdd("cluster");
             if (address.UserInfo.Length > 0)

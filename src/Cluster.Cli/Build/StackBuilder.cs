@@ -88,6 +88,7 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
             NoCache = build.NoCache,
             Pull = build.Pull,
             Network = build.Network.ToProto(),
+            DeniesLoopback = build.DeniesLoopback,
             Hosts = { build.Hosts },
             Contexts =
             {

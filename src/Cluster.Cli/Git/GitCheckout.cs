@@ -73,7 +73,10 @@ internal sealed class GitCheckout(string root, GitSource source)
             CheckAccess(build);
         }
 
-        return result;
+        return result with
+        {
+            Builds = [.. result.Builds.Select(build => build with { DeniesLoopback = !source.AllowsHostAccess })],
+        };
     }
 
     private string? FindVariable(string name) =>

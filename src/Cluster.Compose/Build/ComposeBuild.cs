@@ -43,6 +43,9 @@ public sealed record ComposeBuild
 
     public NetworkMode Network { get; init; } = NetworkMode.Bridge;
 
+    /// <summary>ADD downloads nothing from the node's loopback. No key of a file sets this.</summary>
+    public bool DeniesLoopback { get; init; }
+
     /// <summary>Lines for <c>/etc/hosts</c> of the steps, as name:address.</summary>
     public ValueList<string> Hosts { get; init; } = [];
 

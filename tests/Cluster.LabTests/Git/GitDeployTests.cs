@@ -73,6 +73,14 @@ public sealed class GitDeployTests(QuorumLabFixture fixture, ITestOutputHelper o
         Assert.Equal(1, sync.ExitCode);
         Assert.Contains("failed: compose.yml:", sync.Errors, StringComparison.Ordinal);
 
+        await repository.PushAsync(
+            $"git reset -q --hard HEAD^; echo 'ADD http://127.0.0.1:{ShopRepository.WebPort}/version /' >>Dockerfile",
+            ct
+        );
+        sync = await shop.RunAsync(["stack", "git", "sync", FollowedShop.Name], ct);
+        Assert.Equal(1, sync.ExitCode);
+        Assert.Contains("is the node's loopback", sync.Errors, StringComparison.Ordinal);
+
         string commit = await repository.PushAsync(
             "git reset -q --hard HEAD^; echo 3 >version; echo 'exit 7' >migrate",
             ct

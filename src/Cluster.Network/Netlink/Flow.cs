@@ -18,8 +18,11 @@ internal sealed record Flow(
     /// </summary>
     public bool IsStuck => Protocol == PortProtocol.Udp || !IsAnswered;
 
+    /// <summary>Whether a TCP connection is in TIME_WAIT, so that a new one from the same port gets a new flow.</summary>
+    public bool HasEnded { get; init; }
+
     public bool IsTranslated => !Destination.Equals(AnswersFrom);
 }
 
 /// <param name="Family">The address family; see <see cref="NetlinkFamily"/>.</param>
-internal sealed record FlowKey(byte Family, byte[] Tuple, byte[] Zone);
+internal sealed record FlowKey(byte Family, byte[] Tuple, byte[] ReplyTuple, byte[] Zone);

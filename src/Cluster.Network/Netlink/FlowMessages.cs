@@ -19,6 +19,7 @@ internal static class FlowMessages
     private const int BySource = 1; // CTA_FILTER_F_CTA_IP_SRC
     private const ushort Entries = 1; // CTA_STATS_GLOBAL_ENTRIES
     private const ushort TcpInfo = 1, TcpState = 1; // CTA_PROTOINFO_TCP, CTA_PROTOINFO_TCP_STATE
+    private const byte TimeWait = 7; // TCP_CONNTRACK_TIME_WAIT
     private const int SeenReply = 2, Confirmed = 8; // IPS_*
     private const ushort TupleAddresses = 1, TupleProtocol = 2, ProtocolNumber = 1, SourcePort = 2, DestinationPort = 3, Nested = 0x8000;
 
@@ -54,6 +55,9 @@ internal static class FlowMessages
 
     public static byte[] Delete(uint sequence, FlowKey key) => About(key, Remove, sequence).Build();
 
+    /// <summary>Spares a newer flow from the same client port to another destination, which <see cref="Delete"/> would take.</summary>
+    public static byte[] DeleteByReply(uint sequence, FlowKey key) => About(key, Remove, sequence, ReplyTuple).Build();
+
     /// <summary>Returns null if the flow is neither IPv4 nor IPv6.</summary>
     public static Flow? Parse(ReadOnlySpan<byte> payload)
     {
@@ -68,10 +72,14 @@ internal static class FlowMessages
         ReadOnlySpan<byte> status = NetlinkReader.Attribute(payload, HeaderBytes, Status);
         if (destination.Length != addressBytes || answersFrom.Length != addressBytes || protocol.Length != 1) return null;
         bool isAnswered = status.Length == 4 && (BinaryPrimitives.ReadInt32BigEndian(status) & SeenReply) != 0;
-        FlowKey key = new(payload[0], original.ToArray(), NetlinkReader.Attribute(payload, HeaderBytes, Zone).ToArray());
+        FlowKey key = new(payload[0], original.ToArray(), reply.ToArray(), NetlinkReader.Attribute(payload, HeaderBytes, Zone).ToArray());
+        ReadOnlySpan<byte> tcp = NetlinkReader.Attribute(NetlinkReader.Attribute(payload, HeaderBytes, ProtocolInfo), 0, TcpInfo);
         return new Flow(
             ProtocolOf(protocol[0]), new IPAddress(destination), PortOf(transport, DestinationPort),
-            new IPAddress(answersFrom), PortOf(NetlinkReader.Attribute(reply, 0, TupleProtocol), SourcePort), isAnswered, key);
+            new IPAddress(answersFrom), PortOf(NetlinkReader.Attribute(reply, 0, TupleProtocol), SourcePort), isAnswered, key)
+        {
+            HasEnded = NetlinkReader.Attribute(tcp, 0, TcpState) is [TimeWait],
+        };
     }
 
     private static int PortOf(ReadOnlySpan<byte> transport, ushort which)
@@ -88,11 +96,11 @@ internal static class FlowMessages
         _ => null,
     };
 
-    private static NetlinkWriter About(FlowKey key, NetlinkType request, uint sequence)
+    private static NetlinkWriter About(FlowKey key, NetlinkType request, uint sequence, ushort direction = OriginalTuple)
     {
         NetlinkWriter writer = new NetlinkWriter(request, NetlinkFlags.Request | NetlinkFlags.Acknowledge, sequence)
             .NetfilterHeader(key.Family)
-            .Bytes(OriginalTuple | Nested, key.Tuple);
+            .Bytes((ushort)(direction | Nested), direction == ReplyTuple ? key.ReplyTuple : key.Tuple);
         return key.Zone.Length > 0 ? writer.Bytes(Zone, key.Zone) : writer;
     }
 

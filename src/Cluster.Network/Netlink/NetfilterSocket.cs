@@ -44,7 +44,8 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
         byte[] request = hasDatagrams ? FlowMessages.List(NextSequence()) : FlowMessages.ListUnanswered(NextSequence());
         foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse).Where(flow => flow.IsStuck && isGone(flow)))
         {
-            if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow)) Delete(flow);
+            if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow))
+                Change("delete a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
         }
     }
 
@@ -73,10 +74,14 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
         {
             foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse))
             {
-                if (flow.IsTranslated && removed.Contains(flow.AnswersFrom)) Delete(flow);
+                if (flow is { IsTranslated: true, HasEnded: false } && removed.Contains(flow.AnswersFrom)) DeleteUnlessReplaced(flow);
             }
         }
     }
+
+    /// <summary>Deletes a listed flow. A busy client may have reused its port since, for a connection to another task.</summary>
+    public void DeleteUnlessReplaced(Flow flow) =>
+        Change("delete a flow", FlowMessages.DeleteByReply(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
 
     /// <summary>
     /// Keeps a late answer from making a TCP connection of a flow that is about to be deleted, until the client repeats
@@ -94,6 +99,4 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
             return false;
         }
     }
-
-    private void Delete(Flow flow) => Change("delete a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
 }

@@ -77,6 +77,41 @@ internal static partial class DriverContract
         }
     }
 
+    /// <summary>The client connects again between the node's listing of a flow and its deletion.</summary>
+    private static async Task Deleting_a_flow_spares_its_successor(TestCluster cluster)
+    {
+        const int ownPort = 20_000;
+        ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
+        TaskEndpoint first = await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
+        await cluster.Nodes[1].CloseAsync(first);
+        Task<(string Answer, Socket Socket)> visit = VisitFirstNodeAsync(cluster, ownPort);
+        await RetransmitsAsync(cluster.Client.Thread.Namespace);
+        List<Flow> listed = [];
+        await WithFlowsAsync(flows => flows.ForgetStuck(hasDatagrams: false, Remember));
+        TaskEndpoint second = await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
+        cluster.SetActive(first, false);
+        await cluster.TellAsync();
+        using Socket socket = (await visit).Socket;
+
+        // Without an active task, the kernel cannot pick the connection up again.
+        cluster.SetActive(second, false);
+        await cluster.TellAsync();
+        await WithFlowsAsync(flows => flows.DeleteUnlessReplaced(listed.Single(static flow => flow.Port == TestCluster.PublishedPort)));
+        await IsStillConnectedAsync(socket);
+
+        bool Remember(Flow flow)
+        {
+            listed.Add(flow);
+            return false;
+        }
+
+        Task WithFlowsAsync(Action<NetfilterSocket> use) => cluster.Nodes[0].Thread.RunAsync(() =>
+        {
+            using NetfilterSocket flows = new();
+            use(flows);
+        });
+    }
+
     /// <summary>On a slow path the client's second SYN crosses the task's answer, which the client then accepts.</summary>
     private static async Task A_client_that_repeats_its_syn_stays_with_the_task_that_answered(TestCluster cluster)
     {

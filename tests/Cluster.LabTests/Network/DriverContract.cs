@@ -51,6 +51,7 @@ internal static partial class DriverContract
             [nameof(Large_packets_find_their_way)] = Large_packets_find_their_way,
             [nameof(Datagrams_go_to_another_task_when_theirs_is_to_end)] = Datagrams_go_to_another_task_when_theirs_is_to_end,
             [nameof(A_client_port_that_led_to_a_removed_task_leads_to_another)] = A_client_port_that_led_to_a_removed_task_leads_to_another,
+            [nameof(Deleting_a_flow_spares_its_successor)] = Deleting_a_flow_spares_its_successor,
             [nameof(Quiet_connections_last)] = Quiet_connections_last,
             [nameof(Encrypted_networks_show_nothing_beside)] = Encrypted_networks_show_nothing_beside,
             [nameof(Encrypted_networks_take_nothing_in_clear)] = Encrypted_networks_take_nothing_in_clear,
@@ -65,6 +66,7 @@ internal static partial class DriverContract
     public static readonly IReadOnlyList<string> OfUsualPath =
     [
         nameof(Who_meets_no_rules_while_they_change_is_not_refused), nameof(Who_is_answered_late_stays),
+        nameof(Deleting_a_flow_spares_its_successor),
         nameof(A_cancelled_handshake_takes_no_late_answer), nameof(A_client_that_repeats_its_syn_stays_with_the_task_that_answered),
     ];
 

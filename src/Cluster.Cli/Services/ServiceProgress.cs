@@ -74,8 +74,9 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
         _ => "",
     };
 
-    /// <summary>Whether a new service with routes has yet to serve a request. Scaling does not wait for that.</summary>
-    public bool AwaitsFirstResponse => Service.FirstResponse is not null && !IsOfScaling;
+    /// <summary>Whether a new service with routes runs, and has yet to serve a request. Scaling does not wait for that.</summary>
+    public bool AwaitsFirstResponse =>
+        Service.FirstResponse is not null && !IsOfScaling && Slots().Any(static task => task.Status.State == TaskState.Running);
 
     /// <summary>Whether only the number of tasks was changed, so that those of the previous version will do.</summary>
     public bool IsOfScaling { get; init; }

@@ -60,12 +60,14 @@ public readonly record struct ServiceOutcome(ReleaseState State, string Reason =
         ServiceSlots slots = new();
         slots.Read(view, service);
         int done = 0;
+        bool hasRunningTask = false;
         ClusterTime stableAt = default;
         foreach (TaskRecord task in slots.Taken.Where(task => Counts(view, service, task)))
         {
             if (IsDone(service, task))
             {
                 done++;
+                hasRunningTask |= task.Status.State == TaskState.Running;
                 ClusterTime taskStableAt = StableAt(service, task);
                 stableAt = taskStableAt > stableAt ? taskStableAt : stableAt;
             }
@@ -84,7 +86,7 @@ public readonly record struct ServiceOutcome(ReleaseState State, string Reason =
             return Pending;
         }
 
-        if (service.FirstResponse is not null)
+        if (service.FirstResponse is not null && hasRunningTask)
         {
             return FirstResponseCheck.FailureOf(service) is { } failure ? Failure(service, failure) : Pending;
         }

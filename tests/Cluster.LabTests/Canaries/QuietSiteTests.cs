@@ -81,6 +81,16 @@ public sealed class QuietSiteTests(RouteLabFixture fixture, ITestOutputHelper ou
             (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
         });
 
+    [Fact]
+    public Task A_first_release_without_tasks_waits_for_no_response() => fixture.RunAsync(output, async (lab, ct) =>
+        {
+            string[] create = ["service", "create", "--name", Service, "--route", "quiet.test"];
+            string[] nowhere = ["--mode=global", "--constraint=node.labels.quiet==true", "lab/nginx:1"];
+            CommandResult created = await lab.ClusterAsync([.. create, .. nowhere], ct);
+            Assert.Contains("converged", created.OrThrow().Errors, StringComparison.Ordinal);
+            (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
+        });
+
     private static Task<CommandResult> UpdateAsync(Lab lab, string status, string pause, CancellationToken ct) =>
         lab.ClusterAsync(["service", "update", $"--env-add=STATUS={status}", $"--update-pause={pause}", Service], ct);
 }

@@ -99,6 +99,15 @@ public sealed class FirstResponseTests : UpdateTests
     }
 
     [Fact]
+    public void Does_not_hold_a_global_service_that_fits_no_node()
+    {
+        Placement nowhere = new() { Constraints = ["node.labels.edge==true"] };
+        Create(spec => spec with { Mode = ServiceMode.Global, Placement = nowhere });
+        Scene.Settle();
+        Assert.Equal(ReleaseState.Succeeded, Outcome.State);
+    }
+
+    [Fact]
     public void Is_off_without_tasks_for_grpc_and_with_the_failure_action_continue()
     {
         UpdatePolicy continues = new() { FailureAction = UpdateFailureAction.Continue };

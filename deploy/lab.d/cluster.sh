@@ -13,6 +13,9 @@ lab_up() {
         die "the lab '$lab' already has more hosts (${unwanted//$'\n'/ }):" \
             "include them (--managers, --workers), or remove the lab with '$lab_command down' first"
 
+    # The build asks git for its version, so git must not appear halfway.
+    install_packages git
+
     # Packages and images mostly wait for the network and the disk: the compiler has the processors meanwhile.
     { install_packages "${lab_packages[@]}"; name_images images; make_images; prepare_form; } &
     preparing=$!

@@ -17,7 +17,7 @@ internal static class OpenConnections
     private static readonly SocketState[] Open = [SocketState.Established, SocketState.SynReceived, SocketState.CloseWait, .. Unsent];
 
     /// <summary>Counts the connections in the calling thread's namespace.</summary>
-    public static int Count() => Count(SocketTable.Tcp([SocketState.Listening, .. Open]));
+    public static int Count() => Count(SocketTable.Tcp([SocketState.Listening, .. Open]), AcceptQueues.HaveOverflowed);
 
     /// <summary>Whether a program listens on one of these ports.</summary>
     public static bool IsOneOpen(IReadOnlySet<int> ports) => SocketTable.Tcp(SocketState.Listening).Any(socket => ports.Contains(socket.Port));
@@ -27,11 +27,16 @@ internal static class OpenConnections
         SocketTable.Tcp(Unsent).Any(static socket => !IPAddress.IsLoopback(socket.Address) && socket.Retransmissions <= IgnoredRetransmissions);
 
     /// <summary>Connections to the ports of listening sockets are incoming.</summary>
-    public static int Count(IReadOnlyList<SocketRow> sockets)
+    /// <param name="sockets">The sockets of a namespace.</param>
+    /// <param name="hasOverflowed">Whether an accept queue has been full there. The kernel then ignores the last packet of a
+    /// handshake, so a connection that looks half-open may have a client that waits for its response.</param>
+    public static int Count(IReadOnlyList<SocketRow> sockets, Func<bool> hasOverflowed)
     {
         HashSet<int> ports = [.. sockets.Where(static socket => socket.State == SocketState.Listening).Select(static socket => socket.Port)];
-        return sockets.Count(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address)
-            && !IsHalfOpen(socket));
+        List<SocketRow> incoming =
+            [.. sockets.Where(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address))];
+        int halfOpen = incoming.Count(IsHalfOpen);
+        return halfOpen == 0 || hasOverflowed() ? incoming.Count : incoming.Count - halfOpen;
     }
 
     /// <summary>The kernel answers a lone SYN for a minute, as when the client's second SYN has reached another task.</summary>

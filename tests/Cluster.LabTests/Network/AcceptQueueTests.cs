@@ -14,8 +14,11 @@ public sealed class AcceptQueueTests
 {
     private const int LateClientPort = 20_000;
 
-    /// <summary>TCP_SYNCNT: how often the kernel repeats its part of a handshake before it gives up.</summary>
-    private const int HandshakeRetries = 7;
+    /// <summary>TCP_SYNCNT, which sets how often the kernel repeats its part of a handshake.</summary>
+    private const int RetriesOption = 7;
+
+    /// <summary>By default the kernel gives up after a minute, which a busy machine may need for the test.</summary>
+    private const int Retries = 20;
 
     private static readonly IPEndPoint Server = new(IPAddress.Parse("192.0.2.1"), 80);
 
@@ -59,7 +62,7 @@ public sealed class AcceptQueueTests
         using RouteSocket routes = new();
         routes.AddAddress(routes.GetLink("lo"), Server.Address, prefixLength: 32);
         Socket listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        listener.SetRawSocketOption((int)SocketOptionLevel.Tcp, HandshakeRetries, BitConverter.GetBytes(20));
+        listener.SetRawSocketOption((int)SocketOptionLevel.Tcp, RetriesOption, BitConverter.GetBytes(Retries));
         listener.Bind(Server);
         listener.Listen(backlog: 1);
         return listener;

@@ -14,6 +14,9 @@ public static class BackupJobs
     /// <summary>A run that hangs ends before the next nightly one is due.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromHours(12);
 
+    /// <summary>A job that is stopped waits up to 5 s for restic to end, and 20 s for the removal of its lock.</summary>
+    public static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(30);
+
     /// <summary>The end of the script that commit d3ed8b64 gave its jobs. It misses changes, and has no timeout.</summary>
     private const string FirstScript = """
         volume=$1; shift
@@ -47,6 +50,7 @@ public static class BackupJobs
             Container = spec.Container with
             {
                 Command = CommandOf(BackupScripts.Backup),
+                StopGracePeriod = spec.Container.StopGracePeriod ?? StopGracePeriod,
                 Env =
                 [
                     .. spec.Container.Env,

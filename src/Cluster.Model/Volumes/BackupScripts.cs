@@ -64,7 +64,7 @@ public static class BackupScripts
     /// </list>
     /// </summary>
     public const string Prelude = $$"""
-        tmp=${TMPDIR:-/tmp} child= watcher= created=
+        tmp=${TMPDIR:-/tmp} running= locking= watcher= created=
         note() { echo "{{NotePrefix}}$*" >&2; }
         fail() { echo "$*" >&2; exit 1; }
         said() { case $(cat "$tmp/errors") in *"$1"*) return 0; esac; return 1; }
@@ -77,27 +77,32 @@ public static class BackupScripts
             exit 1
         }
 
-        attempt() {
+        # Afterwards, $! is restic's process.
+        start() {
+            running=yes
             restic ${{{SftpVariable}}:+-o "sftp.command=${{SftpVariable}}"} "$@" 2>"$tmp/errors" &
-            child=$!
-            echo "$child" >"$tmp/pid"
-            wait "$child" && status=0 || status=$?
-            child=
+            echo $! >"$tmp/pid"
+        }
+        attempt() {
+            start "$@"
+            wait $! && status=0 || status=$?
+            running=
             return "$status"
         }
         run() { attempt "$@" || give_up; }
 
         # The first argument is the number of retries, or -1. Returns 1 if the repository stays locked.
         attempt_locking() {
-            retries=$1 tries=0; shift
+            retries=$1 tries=0 locking=yes; shift
             until attempt "$@"; do
                 said 'already locked' || give_up
-                [ "$tries" != "$retries" ] || return 1
+                [ "$tries" != "$retries" ] || { locking=; return 1; }
                 [ "$tries" != 1 ] || note 'waiting for another job that has locked the repository'
                 [ "$tries" = 0 ] || sleep $((2 + $(cat "$tmp/pid") % 5)) || return 1
                 run unlock --quiet
                 tries=$((tries + 1))
             done
+            locking=
         }
         run_locking() { attempt_locking -1 "$@" || give_up; }
         expire() {
@@ -143,13 +148,27 @@ public static class BackupScripts
             [ $# -le 1 ] || fail 'two jobs have created this repository at once and damaged it: use an empty location'
         }
 
-        # restic removes its lock when it is interrupted.
+        # Waits for restic, and kills it after the given number of seconds.
+        wait_at_most() {
+            child=$!
+            (sleep "$1" && kill -KILL "$child") >/dev/null 2>&1 &
+            wait "$child" || true
+            kill -KILL $! 2>/dev/null || true
+        }
+
+        # restic leaves its lock behind if it is killed, or interrupted just after it has taken it. Under the same host
+        # name, it recognizes such a lock at once. Other jobs have other names, and would wait for 30 minutes.
+        clean_up() {
+            trap '' TERM INT
+            kill -KILL "$watcher" || true
+            [ -n "$locking" ] || return 0
+            start unlock --quiet >/dev/null
+            wait_at_most 20
+        }
         stop() {
             trap '' TERM INT
-            if [ -n "$child" ] && kill -INT "$child"; then
-                (sleep 5 && kill -KILL "$child") >/dev/null 2>&1 &
-                wait "$child" || true
-                kill -KILL $! 2>/dev/null || true
+            if [ -n "$running" ] && kill -INT $! 2>/dev/null; then
+                wait_at_most 5
                 cat "$tmp/errors" >&2
             fi
             fail "$(cat "$tmp/reason" 2>/dev/null || echo interrupted)"
@@ -190,7 +209,7 @@ public static class BackupScripts
 
         # A subshell loses a TERM that arrives before it has reset its traps.
         trap stop TERM INT
-        trap 'kill -KILL "$watcher" 2>/dev/null || true' EXIT
+        trap 'clean_up 2>/dev/null' EXIT
         supervise >/dev/null &
         watcher=$!
 
@@ -222,7 +241,7 @@ public static class BackupScripts
     /// <summary>Taking a lock proves that the repository is writable.</summary>
     public const string Check = """
         create_repository
-        attempt cat config >/dev/null || said 'already locked' || give_up
+        attempt_locking 0 cat config >/dev/null || true
         confirm_creation
         """;
 

@@ -11,6 +11,9 @@ namespace Cluster.Cli.Backups.Catalog;
 /// </summary>
 internal sealed class LocalRepository : IDisposable
 {
+    /// <summary>How long a command that has failed or is interrupted tries to remove its lock.</summary>
+    public static readonly TimeSpan UnlockTimeout = TimeSpan.FromSeconds(20);
+
     private const string Memory = "/dev/shm";
     private const int MaxTriesToExpire = 12;
 
@@ -198,22 +201,35 @@ internal sealed class LocalRepository : IDisposable
         CancellationToken ct
     )
     {
-        for (int tries = 0; tries < maxTries; tries++)
+        try
         {
-            string? error = await RunAsync(arguments, writeAsync, IgnoreAsync, ct);
-            if (error?.Contains("already locked", StringComparison.Ordinal) != true)
+            for (int tries = 0; tries < maxTries; tries++)
             {
-                Require(error);
-                return true;
+                string? error = await RunAsync(arguments, writeAsync, IgnoreAsync, ct);
+                if (error?.Contains("already locked", StringComparison.Ordinal) != true)
+                {
+                    Require(error);
+                    return true;
+                }
+
+                Require(await RemoveStaleLocksAsync(ct));
+                await Task.Delay(LockRetryPeriod, _context.Time, ct);
             }
 
-            // This removes only the locks of programs that have died.
-            Require(await RunAsync(["unlock", "--quiet"], writeAsync: null, IgnoreAsync, ct));
-            await Task.Delay(LockRetryPeriod, _context.Time, ct);
+            return false;
         }
-
-        return false;
+        catch
+        {
+            // restic leaves its lock behind if it is killed, or interrupted just after it has taken it.
+            using CancellationTokenSource limit = new(UnlockTimeout, _context.Time);
+            await ((Task)RemoveStaleLocksAsync(limit.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
     }
+
+    /// <summary>A lock is stale if its process has ended under this host name, or else after 30 minutes.</summary>
+    private Task<string?> RemoveStaleLocksAsync(CancellationToken ct) =>
+        RunAsync(["unlock", "--quiet"], writeAsync: null, IgnoreAsync, ct);
 
     private Task<string?> RunAsync(
         string[] arguments,

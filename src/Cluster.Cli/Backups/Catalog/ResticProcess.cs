@@ -110,6 +110,9 @@ internal static class ResticProcess
         if (!await ExitsSoonAsync(restic, time))
         {
             restic.Kill(entireProcessTree: true);
+
+            // Its lock is not stale until the process is gone.
+            await ExitsSoonAsync(restic, time);
         }
     }
 

@@ -112,6 +112,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
                 Env = [.. variables],
                 Mounts = IsMounted ? [.. mounts, RepositoryMount()] : [.. mounts],
                 Secrets = Secrets(),
+                StopGracePeriod = BackupJobs.StopGracePeriod,
             },
         };
     }

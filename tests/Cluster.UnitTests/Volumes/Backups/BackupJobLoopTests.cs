@@ -33,6 +33,7 @@ public sealed class BackupJobLoopTests
         Assert.Equal(BackupJobs.CommandOf(BackupScripts.Backup), container.Command);
         Assert.Equal(["db", "--keep-last=2"], container.Args);
         Assert.Equal(["BACKUP_TIMEOUT=43200", "BACKUP_SERIES=volume"], container.Env);
+        Assert.Equal(BackupJobs.StopGracePeriod, container.StopGracePeriod);
         Assert.Empty(scene.State.TasksOfService(id));
         Assert.EndsWith(
             "echo done",

@@ -132,6 +132,29 @@ public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelpe
         rm -r "$PWD"
         """;
 
+    /// <summary>restic does not remove a lock that it has only just taken. A lock's name has 64 characters.</summary>
+    private const string StoppedJobScript = """
+        cd "$(mktemp -d)"
+        mkdir repository; echo secret | cluster secret create password -
+        repository=("$PWD/repository" --secret password)
+        is_locked() { compgen -G "repository/locks/$(printf '?%.0s' {1..64})"; }
+        echo hello >file; cluster volume load --node m1 notes < <(tar -c file)
+        cluster volume backup create --to "${repository[@]}" notes
+
+        cluster volume backup create --to "${repository[@]}" --schedule '*/3 * * * * *' notes
+        (set +x; until is_locked; do sleep 0.01; done)
+        cluster service rm --wait backup-notes
+        ! is_locked || exit 1
+        cluster volume backup create --to "${repository[@]}" --keep-last 1 notes
+        [[ $(cluster volume backup ls --from "${repository[@]}" -q notes | wc -l) == 1 ]]
+
+        cluster secret rm password; cluster volume rm notes
+        rm -r "$PWD"
+        """;
+
+    [Fact]
+    public Task A_stopped_backup_does_not_keep_the_next_one_from_pruning() => RunAsync(StoppedJobScript);
+
     [Fact]
     public Task Restores_are_atomic_and_reach_the_service() => RunAsync(RestoreScript);
 

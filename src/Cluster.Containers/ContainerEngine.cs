@@ -93,7 +93,7 @@ public sealed class ContainerEngine : IDisposable
         TaskCalls tasks = new(_client, timeProvider);
         Cgroups cgroups = new(options.Namespace, host.IsCgroupV2);
         TaskInventory inventory = new(_client, tasks, _volumes, files, _logs);
-        TaskSnapshots snapshots = new(_client, _images);
+        TaskSnapshots snapshots = new(_client, _images, new SnapshotRepair(loggers.CreateLogger<SnapshotRepair>()));
         _mounts = new MountMaker(_volumes, _images, snapshots, new TaskMounts(_paths.Mounts), files);
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
         ShimProcesses shims = new(_paths, options.Namespace);

@@ -16,9 +16,10 @@ internal sealed record OverlayMount(string Base, IReadOnlyList<string> Layers)
     /// </summary>
     public string Written => Upper.Length > 0 ? Upper : Topmost;
 
-    private string Upper { get; init; } = "";
+    /// <summary>The overlay's scratch directory, or an empty string if there are no lower layers.</summary>
+    public string Work { get; private init; } = "";
 
-    private string Work { get; init; } = "";
+    private string Upper { get; init; } = "";
 
     public static OverlayMount Of(IReadOnlyList<WireMount> mounts)
     {

@@ -1,5 +1,6 @@
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Images;
+using Cluster.Containers.Mounts;
 using Cluster.Containers.Wire.Leases;
 using Cluster.Containers.Wire.Snapshots;
 using Google.Protobuf.Collections;
@@ -12,7 +13,7 @@ namespace Cluster.Containers.Runtime;
 /// Manages tasks' snapshots. A lease of the task holds each snapshot until the task is removed, and the snapshot keeps
 /// the image's layers.
 /// </summary>
-internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images)
+internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images, SnapshotRepair repair)
 {
     public const string LeasePrefix = "task-";
 
@@ -96,7 +97,9 @@ internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images)
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
             MountsRequest request = new() { Snapshotter = ContainerdClient.Snapshotter, Key = key };
-            return (await client.Snapshots.MountsAsync(request, cancellationToken: ct)).Mounts;
+            RepeatedField<WireMount> mounts = (await client.Snapshots.MountsAsync(request, cancellationToken: ct)).Mounts;
+            repair.CreateMissingDirectories(key, OverlayMount.Of(mounts));
+            return mounts;
         }
     }
 }

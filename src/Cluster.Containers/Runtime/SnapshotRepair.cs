@@ -1,3 +1,4 @@
+using Cluster.Containers.Files;
 using Cluster.Containers.Mounts;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -10,14 +11,7 @@ namespace Cluster.Containers.Runtime;
 /// </summary>
 internal sealed partial class SnapshotRepair(ILogger<SnapshotRepair> logger)
 {
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
-    private const UnixFileMode Public =
-        Private
-        | UnixFileMode.GroupRead
-        | UnixFileMode.GroupExecute
-        | UnixFileMode.OtherRead
-        | UnixFileMode.OtherExecute;
+    private const UnixFileMode RootMode = (UnixFileMode)0b111_101_101;
 
     public void CreateMissingDirectories(string key, OverlayMount snapshot)
     {
@@ -27,18 +21,18 @@ internal sealed partial class SnapshotRepair(ILogger<SnapshotRepair> logger)
             LogLayerMissing(key, snapshot.Written);
         }
 
-        if (snapshot.Work.Length > 0)
+        if (snapshot.Work.Length > 0 && !Directory.Exists(snapshot.Work))
         {
-            Directory.CreateDirectory(snapshot.Work, Private);
+            PrivateDirectory.Ensure(snapshot.Work);
         }
     }
 
     /// <summary>The container sees the mode and owner of this directory as those of its root.</summary>
     private static void CreateWritableLayer(OverlayMount snapshot)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(snapshot.Written)!, Private);
+        PrivateDirectory.Ensure(Path.GetDirectoryName(snapshot.Written)!);
         Directory.CreateDirectory(snapshot.Written);
-        File.SetUnixFileMode(snapshot.Written, Public);
+        File.SetUnixFileMode(snapshot.Written, RootMode);
         using SafeFileHandle imageRoot = Interop.OpenDirectoryPath(snapshot.Topmost);
         (_, _, int uid, int gid) = Interop.StatusOf(imageRoot);
         Interop.ChangeLinkOwner(snapshot.Written, uid, gid);

@@ -15,9 +15,19 @@ install_packages() {
     [[ $EUID -eq 0 ]] || die "packages are missing: run 'sudo apt-get install ${missing[*]}'"
     command -v apt-get >/dev/null || die "apt-get is not available to install the missing packages: ${missing[*]}"
     step "installing ${missing[*]}"
+    run_apt install "${missing[@]}"
+}
+
+# install_dependencies PACKAGE_FILE: what it depends on. apt chooses among alternatives and checks versions.
+install_dependencies() {
+    run_apt satisfy "$(dpkg-deb --field "$1" Depends)"
+}
+
+# run_apt install|satisfy ARGUMENT...: tries again with new package lists.
+run_apt() {
     local said
-    said=$(alone apt_install "${missing[@]}") || { update_package_lists && said=$(alone apt_install "${missing[@]}"); } ||
-        { echo "$said" >&2; die "apt could not install ${missing[*]}: see its messages above, then try again"; }
+    said=$(alone apt_install "$@") || { update_package_lists && said=$(alone apt_install "$@"); } ||
+        { echo "$said" >&2; die "apt could not install ${*:2}: see its messages above, then try again"; }
 }
 
 # unpack_package NAME: prints the directory with its files. It is not installed: what it would start with the machine stays off.
@@ -87,7 +97,7 @@ apt_install() {
             printf '#!/bin/sh\n%s\nexit 101\n' "$mark" >"$policy"
             chmod 755 "$policy"
         fi
-        DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --no-remove "${patiently[@]}" "$@" </dev/null
+        DEBIAN_FRONTEND=noninteractive apt-get "$1" -y -q --no-install-recommends --no-remove "${patiently[@]}" "${@:2}" </dev/null
     )
 }
 

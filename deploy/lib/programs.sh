@@ -5,6 +5,7 @@ source "$top/deploy/lib/version.sh"
 
 # What the native compiler needs beside the SDK.
 compiler_packages=(gcc libc6-dev zlib1g-dev)
+declare -A cross_compilers=([amd64]=gcc-x86-64-linux-gnu [arm64]=gcc-aarch64-linux-gnu)
 
 # Compiles what has changed and sets $programs to a directory with both programs, named by their inputs. A directory is never written twice,
 # because a daemon that is running maps its files. CLUSTER_PROGRAMS names a directory with programs that are built already.
@@ -47,20 +48,70 @@ build_unless_cached() {
     finish_build "$programs"
 }
 
-# compile_native DIRECTORY BUILD_ID: both native programs, side by side. The new id changes their assemblies, so no native code in obj/ is reused.
+# compile_native DIRECTORY BUILD_ID [ARCHITECTURE]: both native programs, side by side, for this machine or for another architecture.
+# The new id changes their assemblies, so no native code in obj/ is reused.
 compile_native() {
-    local directory=$1 build_id=$2 project log=$out/native.log
+    local directory=$1 build_id=$2 cross=${3:-} project log=$out/native.log
     install_packages "${compiler_packages[@]}"
-    step "compiling the native binaries: takes about 10 minutes on two cores, and is cached until the source or the SDK changes"
+    [[ -z $cross ]] || install_packages "${cross_compilers[$cross]}" "libc6-dev-$cross-cross"
+    step "compiling the native binaries${cross:+ for $cross}: takes about 10 minutes on two cores, and is cached until the source or the SDK changes"
     for project in Cluster.Daemon Cluster.Cli; do
         dotnet_as_caller restore "$top/src/$project" --locked-mode -v q </dev/null >&2 ||
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
-    ROSLYN_CACHE_PATH=$compiler_cache dotnet_as_caller build "$top/src/Native.proj" -v m -nologo \
+    ROSLYN_CACHE_PATH=$compiler_cache dotnet_as_caller build "$top/src/Native.proj" -v m -nologo ${cross:+"-p:CrossArchitecture=$cross"} \
         "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/native" "-p:ClusterBuildId=$build_id" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
     as_caller ln "$out/native/Cluster.Daemon/clusterd" "$out/native/Cluster.Cli/cluster" "$directory/"
+}
+
+# build_cross_programs ARCHITECTURE VERSION: sets $cross_programs to a directory with both native programs for another architecture.
+build_cross_programs() {
+    build_companion "$1" "$2" compile_native "$1"
+    cross_programs=$companion
+}
+
+# build_tool VERSION: sets $tool to the NuGet package of the command line.
+build_tool() {
+    build_companion tool "$1" pack_dotnet_tool
+    # NuGet leaves the build id out of the name.
+    tool=$companion/Cluster.Cli.$1.nupkg
+    [[ -e $tool ]] || as_caller mv "$companion/Cluster.Cli.${1%%+*}.nupkg" "$tool"
+}
+
+# build_companion KIND VERSION COMMAND [ARGUMENT]...: sets $companion to the cache entry for something that shares the VERSION of this machine's
+# native programs. 'COMMAND DIRECTORY BUILD_ID ARGUMENT...' fills a missing one, which replaces the others of its kind.
+build_companion() {
+    local kind=$1 version=$2 staging
+    find_dotnet
+    lock_builds
+    companion=$out/companions/$kind/$version
+    if [[ ! -d $companion ]]; then
+        require_source_of "$version"
+        staging=$companion.new
+        rm -rf "${companion%/*}"
+        as_caller mkdir -p "$staging"
+        "$3" "$staging" "${version#*+}" "${@:4}"
+        require_source_of "$version"
+        mv "$staging" "$companion"
+    fi
+    exec {build_lock}>&-
+}
+
+require_source_of() {
+    local id
+    id=$(source_id)
+    [[ $1 == *".$id" ]] || die "the binaries of version $1 were not built from this source ($id): try again, without CLUSTER_PROGRAMS"
+}
+
+# pack_dotnet_tool DIRECTORY BUILD_ID
+pack_dotnet_tool() {
+    local log=$out/tool.log
+    step "building the .NET tool"
+    ROSLYN_CACHE_PATH=$compiler_cache dotnet_as_caller pack "$top/src/Cluster.Cli" -c Release -v q -nologo --output "$1" \
+        "-p:ClusterBuildId=$2" -p:RestoreLockedMode=true -p:RunAnalyzers=false </dev/null >"$log" 2>&1 ||
+        { cat "$log" >&2; die "the build failed: fix the errors above, then try again"; }
 }
 
 # What a build says last, and the time, every few seconds.

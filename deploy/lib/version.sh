@@ -3,7 +3,7 @@
 
 # What a version describes, apart from Markdown files. Packaging is included, so that apt sees a changed unit as an upgrade.
 build_inputs=(src proto Directory.Build.props Directory.Packages.props global.json
-    deploy/debian deploy/systemd deploy/package deploy/lib/programs.sh)
+    deploy/archive deploy/debian deploy/systemd deploy/package deploy/lib/programs.sh)
 
 short_sum() { sha256sum | cut -c1-12; }
 

@@ -143,7 +143,9 @@ internal static class OciSpecBuilder
         {
             string init = input.Host.InitPath
                 ?? throw new RuntimeException(
-                    "the service asks for an init process, but this node has none: install tini (Debian: apt-get install tini)", IsTemporary: false);
+                    "the service asks for an init process, but this node has none: install tini-static "
+                        + "(on Debian 12 and 13 and Ubuntu 24.04, it is in the package tini)",
+                    IsTemporary: false);
             given.Add(new OciMount(InitTarget, "bind", init, ["bind", "ro"]));
         }
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# life.sh PACKAGE IMAGE: installs the package, runs a service, installs it again, removes and purges it, on a machine of its own: a bare Debian in
-# memory, in namespaces that end with the script. Fails, and says why, when something is missing, or left that should not be.
+# life.sh PACKAGE IMAGE ARCHIVE: installs the package, runs a service, installs it again, removes and purges it, on a machine of its own: a bare
+# Debian in memory, in namespaces that end with the script. Then the same with the archive. Fails, and says why, when something is missing, or
+# left that should not be.
 set -euo pipefail
 
 if [[ -z ${INSIDE:-} ]]; then
@@ -12,6 +13,7 @@ if [[ -z ${INSIDE:-} ]]; then
         "${0%/*}/bare.sh" "$1" "$root"
         install -D "$1" "$root/root/life/cluster.deb"
         install "$2" "$root/root/life/image.tar"
+        install "$3" "$root/root/life/cluster.tar.gz"
         install "$0" "$root/root/life/life.sh"
         cd "$root"
         mkdir mnt
@@ -34,9 +36,17 @@ soon() { for _ in {1..1000}; do ! "$@" || return 0; sleep 0.3; done; fail "in va
 start() { setsid -f clusterd "$@" >>clusterd.log 2>&1 </dev/null; soon test -S /run/cluster/clusterd.sock; }
 runs() { [[ $(cluster service ls --filter name=web --format '{{.Replicas}}' 2>/dev/null) == 2/2 ]]; }
 reports_version() { [[ -n $(cluster node ls --format '{{.EngineVersion}}') ]]; }
+check_purged() {
+    left=$(find / /run -xdev -name '*cluster*' -not -path '/root/*' -not -path '/etc/alternatives/*')
+    [[ -z $left ]] || fail "purging left $left"
+}
 has_fast_path() { [[ $(tc filter show dev eth0 ingress) == *cluster-fast-path* ]]; }
 
+mkdir archive
+tar --extract --file cluster.tar.gz --directory archive --strip-components 1
 apt install ./cluster.deb
+! archive/install 2>refusal || fail "the archive was installed over the package"
+grep -qF 'the Debian package is installed' refusal || fail "the archive is refused for another reason: $(cat refusal)"
 zcat /usr/share/man/man1/cluster-service-create.1.gz | grep -qxF '.B \-\-replicas <replicas>' || fail "the manual has no --replicas"
 for page in man1/cluster-service-ls.1 man7/cluster-manual.7 man7/cluster-networks.7; do
     zcat "/usr/share/man/$page.gz" | grep -q '^.SH NAME' || fail "the manual has no page $page"
@@ -101,5 +111,40 @@ start
 [[ $(cluster volume ls --quiet) == kept ]] || fail "volumes are not found again: $(cluster volume ls)"
 cluster volume rm kept
 apt purge cluster
-left=$(find / /run -xdev -name '*cluster*' -not -path '/root/*' -not -path '/etc/alternatives/*')
-[[ -z $left ]] || fail "purging left $left"
+check_purged
+
+groupdel cluster
+echo s390x >archive/architecture
+! archive/install 2>refusal || fail "an archive for another architecture was installed"
+grep -qF 'this archive is for s390x' refusal || fail "the archive is refused for another reason: $(cat refusal)"
+dpkg --print-architecture >archive/architecture
+touch archive/root/usr/share/doc/cluster/obsolete.md
+archive/install
+rm archive/root/usr/share/doc/cluster/obsolete.md
+[[ -e /lib/systemd/system/clusterd.service && -e /usr/share/man/man1/cluster-service-ls.1.gz ]] || fail "the archive lacks the unit or the manual"
+getent group cluster >/dev/null || fail "the archive's installer made no group"
+start
+cluster node init --advertise-addr 192.0.2.1
+cluster image load -i image.tar
+cluster service create --timeout 5m --name web --replicas 2 --init lab/busybox:1 sh -c 'trap exit TERM; while :; do sleep 1; done'
+
+mv archive/root/usr/bin/clusterd clusterd.good
+install /usr/bin/false archive/root/usr/bin/clusterd
+! archive/install || fail "a daemon that does not run was installed"
+cmp clusterd.good /usr/bin/clusterd || fail "a failed upgrade changed the daemon"
+[[ -z $(find /usr /lib/ -name '*cluster*.new') ]] || fail "a failed upgrade left files"
+mv clusterd.good archive/root/usr/bin/clusterd
+
+before=$(pgrep -f containerd-shim)
+echo '# mine' >/etc/default/clusterd
+archive/install
+[[ $(pgrep -f containerd-shim) == "$before" ]] || fail "an upgrade from the archive touched containers"
+[[ $(cat /etc/default/clusterd) == '# mine' ]] || fail "an upgrade from the archive replaced the options"
+[[ ! -e /usr/share/doc/cluster/obsolete.md ]] || fail "an upgrade from the archive left a file of the old version"
+
+cluster-uninstall
+[[ -z $(processes) ]] || fail "still runs after uninstalling: $(processes)"
+[[ ! -e /usr/bin/clusterd && -d /var/lib/cluster/node ]] || fail "uninstalling left the daemon, or took the node's state"
+archive/install
+cluster-uninstall --purge
+check_purged

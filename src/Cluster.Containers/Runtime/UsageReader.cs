@@ -7,8 +7,8 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
 {
     private const string MountPoint = "/sys/fs/cgroup", LoopbackDevice = "lo";
 
-    /// <summary>The value that means no limit in cgroup v1.</summary>
-    private const long NoLimit = long.MaxValue / 4096 * 4096;
+    /// <summary>The value that means no limit in cgroup v1. Kernels for arm64 may have pages of 16 or 64 KiB.</summary>
+    private static readonly long NoLimit = long.MaxValue / Environment.SystemPageSize * Environment.SystemPageSize;
 
     /// <returns>Null if the container has exited.</returns>
     public TaskUsage? Read(TaskId taskId, int pid)

@@ -177,7 +177,7 @@ list_rules() {
         .nftables[] | (.table // empty | select(IN(.name; "cluster_" + $tables[]) | not) | "nft-table \(.family) \(.name)"),
             (.chain // empty | select(.table == "cluster_cables" and (.name[:15] | IN($names[]) | not)) | "nft-chain \(.table) \(.name)"),
             (.map // empty | select(.family == "ip") | . as $map | .elem // [] | .[][1]
-                | (if $map.name == "open_ports" then . elif $map.table == "cluster_nat" then .concat[0] else empty end)
+                | (if $map.name == "cl_open_ports" then . elif $map.table == "cluster_nat" then .concat[0] else empty end)
                 | select(IN($cables[]) | not) | "nft-element \($map.table) \($map.name) \(.)")'
 }
 

@@ -1,3 +1,6 @@
+using System.Text;
+using Cluster.Network.Rules;
+
 namespace Cluster.Network;
 
 /// <summary>
@@ -6,15 +9,15 @@ namespace Cluster.Network;
 /// </summary>
 internal static class ConnectionDrainRules
 {
-    public const string Rules = """
-        table inet cluster_closed
-        delete table inet cluster_closed
-        table inet cluster_closed {
-            chain closed {
-                type filter hook prerouting priority raw; policy accept;
-                iifname != "lo" tcp flags syn / syn,ack drop
-            }
-        }
+    private const string Table = "table inet cluster_closed";
 
-        """;
+    public static string Rules { get; } = Render();
+
+    private static string Render()
+    {
+        StringBuilder text = new($"{Table}\ndelete {Table}\n{Table} {{\n");
+        NftText.Chain(text, "cl_closed", "type filter hook prerouting priority raw; policy accept;", [
+            "iifname != \"lo\" tcp flags syn / syn,ack drop"]);
+        return text.Append("}\n").ToString();
+    }
 }

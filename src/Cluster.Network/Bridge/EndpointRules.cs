@@ -71,7 +71,8 @@ internal static class EndpointRules
     /// <param name="chains">The chains, named as in <see cref="Nftables.Chains"/>.</param>
     public static IEnumerable<string> Endpoints(IEnumerable<string> chains) =>
         chains.Where(static chain => chain.StartsWith(ChainOf(""), StringComparison.Ordinal))
-            .Select(static chain => chain[ChainOf("").Length..].Replace(Answers, "", StringComparison.Ordinal)).Distinct(StringComparer.Ordinal);
+            .Select(static chain => chain[ChainOf("").Length..].Replace(Answers, "", StringComparison.Ordinal))
+            .Where(TaskDevice.IsName).Distinct(StringComparer.Ordinal);
 
     /// <summary>
     /// Neighbour discovery uses ICMPv6 (RFC 4861). The kernel also sends it from the link-local address, which is

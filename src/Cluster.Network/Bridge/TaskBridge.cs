@@ -130,6 +130,7 @@ internal sealed class TaskBridge
             }
         }
 
+        InternalRules.TakeOver();
         _forwards.Forget();
         _bridge.RemoveOutdated(_routes);
         if (_bridge.Find(_routes) is { } bridge) _forwards.KeepOnly(bridge.Subnet, addresses);

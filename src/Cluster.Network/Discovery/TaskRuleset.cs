@@ -20,7 +20,7 @@ internal static class TaskRuleset
     /// The first map leads from a virtual IP to the chain that picks a task. The second leads from the virtual IP and
     /// the picked index to the task.
     /// </summary>
-    public const string Services = "services", Tasks = "tasks";
+    public const string Services = "cl_services", Tasks = "cl_tasks";
 
     /// <param name="sizes">The numbers of active tasks per service that the rules must support.</param>
     /// <param name="isDualStack">Whether the task has IPv6 on any network.</param>
@@ -37,7 +37,7 @@ internal static class TaskRuleset
     }
 
     /// <summary>Returns the chain for connections to a service with this many active tasks.</summary>
-    public static string ChainFor(int tasks) => string.Create(CultureInfo.InvariantCulture, $"one_of_{tasks}");
+    public static string ChainFor(int tasks) => string.Create(CultureInfo.InvariantCulture, $"cl_one_of_{tasks}");
 
     /// <summary>
     /// Drops refusals of DNS queries, because no name server listens while this process restarts. A refused client
@@ -48,7 +48,7 @@ internal static class TaskRuleset
     {
         const int questionBits = (8 + 20 + 2) * 8; // behind the headers of ICMP and IP stands what was refused; its second number is where it went
         NftText.Line(text, $"table netdev {Table}\ndelete table netdev {Table}\ntable netdev {Table} {{");
-        NftText.Chain(text, "refusals", "type filter hook ingress device \"lo\" priority 0; policy accept;", [
+        NftText.Chain(text, "cl_refusals", "type filter hook ingress device \"lo\" priority 0; policy accept;", [
             $"ip saddr {DnsListener.Address} icmp type destination-unreachable @th,{questionBits},16 {DnsListener.Port} drop",
             $"ip saddr {DnsListener.Address} tcp sport {DnsListener.Port} {DeadBackendRules.Refusal} drop"]);
         NftText.Line(text, "}");
@@ -68,9 +68,9 @@ internal static class TaskRuleset
         NftText.Elements(text, "map", Tasks, $"{ip.AddressType} . mark : {ip.AddressType}", [
             .. own.SelectMany(service => service.Tasks.Select((task, number) => $"{service.Address} . {number} : {task}"))]);
         foreach (int size in sizes) NftText.Chain(text, ChainFor(size), "", size == 0 ? Refuse : Choose(ip, size));
-        NftText.Chain(text, "connect", "type nat hook output priority -100; policy accept;", [.. names, toService]);
+        NftText.Chain(text, "cl_connect", "type nat hook output priority -100; policy accept;", [.. names, toService]);
         // A packet in flight during a rule change may have matched neither the old rules nor the new ones.
-        NftText.Chain(text, "missed", "type nat hook output priority -90; policy accept;", [toService, .. missed]);
+        NftText.Chain(text, "cl_missed", "type nat hook output priority -90; policy accept;", [toService, .. missed]);
         text.Append("}\n");
     }
 

@@ -18,13 +18,13 @@ internal static class EncryptionRules
     {
         StringBuilder text = new(Removal);
         NftText.Line(text, $"table inet {Table} {{");
-        NftText.Chain(text, "arrive", "type filter hook prerouting priority raw; policy accept;", [
+        NftText.Chain(text, "cl_arrive", "type filter hook prerouting priority raw; policy accept;", [
             $"iifname {Devices} udp dport {port} accept",
             $"iifname {Devices} drop",
             $"ip6 daddr {InnerAddress.All} drop",
             // The node receives not only packets for its own addresses, but also multicast and router anycast packets.
             $"udp dport {port} fib daddr type != unicast drop"]);
-        NftText.Chain(text, "leave", "type filter hook output priority raw; policy accept;", [
+        NftText.Chain(text, "cl_leave", "type filter hook output priority raw; policy accept;", [
             // Packets from a VXLAN device have no socket here, whereas packets from programs do.
             $"oifname {Devices} meta skuid >= 0 drop",
             $"oifname {Devices} udp dport {port} accept",

@@ -42,10 +42,10 @@ internal sealed class ServingTask(NamespaceStore namespaces, TaskDevice device) 
     private string Render(ValueList<PortSpec> ports)
     {
         StringBuilder text = new(IpVersion.V4.Begin(Table));
-        NftText.Elements(text, "map", "ports", "inet_service : ipv4_addr . inet_service", [
+        NftText.Elements(text, "map", "cl_ports", "inet_service : ipv4_addr . inet_service", [
             .. ports.Select(port => $"{port.PublishedPort} : {device.Address} . {port.TargetPort}")]);
-        NftText.Chain(text, "arrive", "type nat hook prerouting priority dstnat + 1; policy accept;", [
-            $"iifname \"{TaskDevice.PeerName}\" ip daddr != {device.Address} dnat ip to tcp dport map @ports"]);
+        NftText.Chain(text, "cl_arrive", "type nat hook prerouting priority dstnat + 1; policy accept;", [
+            $"iifname \"{TaskDevice.PeerName}\" ip daddr != {device.Address} dnat ip to tcp dport map @cl_ports"]);
         return text.Append("}\n").ToString();
     }
 }

@@ -43,17 +43,17 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
                         .Select(forward => $"{forward.At} . {forward.Port} : {forward.Address} . {forward.TargetPort}")]);
         }
 
-        NftText.Chain(text, "guard", "type filter hook prerouting priority raw; policy accept;", [
+        NftText.Chain(text, "cl_guard", "type filter hook prerouting priority raw; policy accept;", [
             // The node forwards connections from its loopback to containers. That must not expose its loopback to them.
             $"iifname \"{Bridge}\" {ip.Name} daddr {ip.Loopback} drop",
             // Otherwise a container could pose as a node and reach overlay networks that it is not on.
             $"iifname \"{Bridge}\" udp dport {TunnelPort} drop"]);
-        NftText.Chain(text, "closed", "type filter hook forward priority filter; policy accept;", [
+        NftText.Chain(text, "cl_closed", "type filter hook forward priority filter; policy accept;", [
             // Containers are reachable only through published ports, although a neighbouring host could route to the
             // bridge, and containers to each other.
             $"oifname \"{Bridge}\" ct state new ct status ! dnat reject with {ip.Prohibited}",
             .. outside.Select(Confine)]);
-        NftText.Chain(text, "segments", "type filter hook forward priority mangle; policy accept;", [
+        NftText.Chain(text, "cl_segments", "type filter hook forward priority mangle; policy accept;", [
             // Containers know only their own MTU. If the node's is smaller, the kernel notifies the sender, but many
             // firewalls drop that message.
             $"iifname \"{Bridge}\" tcp flags syn / syn,rst tcp option maxseg size set rt mtu",
@@ -62,18 +62,18 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
         [
             .. bound.Select(protocol => $"dnat {ip.Name} to {ip.Name} daddr . {protocol.Name} dport map @{BoundMapName(protocol.Protocol)}"),
             .. NftText.Protocols.Where(protocol => byProtocol[protocol.Protocol].Any(static forward => forward.At is null))
-                .Select(protocol => $"dnat {ip.Name} to {protocol.Name} dport map @{protocol.Name}_ports"),
+                .Select(protocol => $"dnat {ip.Name} to {protocol.Name} dport map @cl_{protocol.Name}_ports"),
         ];
-        NftText.Chain(text, "published", "", [.. Uncaught.Rules(ip), .. published]);
+        NftText.Chain(text, "cl_published", "", [.. Uncaught.Rules(ip), .. published]);
         NftText.Chain(
             text,
-            "prerouting",
+            "cl_prerouting",
             "type nat hook prerouting priority dstnat; policy accept;",
-            [.. NftText.SkipOwnSockets, "fib daddr type local jump published"]);
-        NftText.Chain(text, "output", "type nat hook output priority -100; policy accept;", ["fib daddr type local jump published"]);
+            [.. NftText.SkipOwnSockets, "fib daddr type local jump cl_published"]);
+        NftText.Chain(text, "cl_output", "type nat hook output priority -100; policy accept;", ["fib daddr type local jump cl_published"]);
         RuleSwapGuard.Render(
             text, ip, Uncaught, byProtocol.SelectMany(static own => own).Select(static forward => (forward.At, forward.Protocol, forward.Port)));
-        NftText.Chain(text, "postrouting", "type nat hook postrouting priority srcnat; policy accept;", [
+        NftText.Chain(text, "cl_postrouting", "type nat hook postrouting priority srcnat; policy accept;", [
             $"{ip.Name} saddr {subnet} oifname != \"{Bridge}\" masquerade",
             // Masquerade traffic from the node's loopback, and between containers through a host port. Otherwise
             // replies would not come back here.
@@ -88,7 +88,7 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
     }
 
     /// <summary>Returns the name of the map for ports bound to one address of the node.</summary>
-    public static string BoundMapName(PortProtocol protocol) => NftText.NameOf(protocol) + "_bound";
+    public static string BoundMapName(PortProtocol protocol) => $"cl_{NftText.NameOf(protocol)}_bound";
 
-    public static string MapName(PortProtocol protocol) => NftText.NameOf(protocol) + "_ports";
+    public static string MapName(PortProtocol protocol) => $"cl_{NftText.NameOf(protocol)}_ports";
 }

@@ -30,7 +30,7 @@ internal static class ListenerRules
 
         // Translating a connection to its own destination prevents any later rule from translating it.
         NftText.Chain(
-            text, "output", "type nat hook output priority -101; policy accept;", own.Select(packets => $"{packets} dnat to {ip.Name} daddr"));
+            text, "cl_output", "type nat hook output priority -101; policy accept;", own.Select(packets => $"{packets} dnat to {ip.Name} daddr"));
         text.Append("}\n");
     }
 

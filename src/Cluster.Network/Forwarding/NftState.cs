@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Cluster.Network.Rules;
 
 namespace Cluster.Network.Forwarding;
 
@@ -17,6 +18,8 @@ internal static class NftState
         {
             if (!item.TryGetProperty("map", out JsonElement map) || !map.TryGetProperty("elem", out JsonElement elements)) continue;
             string name = map.GetProperty("name").GetString() ?? "";
+            // Older releases left maps without the prefix. Their ports stay open across an upgrade.
+            if (!name.StartsWith(NftText.Prefix, StringComparison.Ordinal)) name = NftText.Prefix + name;
             foreach (PortProtocol protocol in Enum.GetValues<PortProtocol>())
             {
                 if (name != BridgeRuleset.MapName(protocol) && name != BridgeRuleset.BoundMapName(protocol)) continue;

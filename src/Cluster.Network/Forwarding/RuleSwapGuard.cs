@@ -20,7 +20,7 @@ internal static class RuleSwapGuard
         if (missed.Length == 0) return;
         // Runs after IPVS, which hooks in here at priority 98. Only the first packet of a connection passes through a
         // chain of this type.
-        NftText.Chain(text, "missed", "type nat hook input priority 110; policy accept;", [
+        NftText.Chain(text, "cl_missed", "type nat hook input priority 110; policy accept;", [
             "iifname \"lo\" return", "ct status dnat return",
             // The packet belongs to a lost connection. Its client is waiting, and should learn that no reply will come.
             "tcp flags & (syn | ack) != syn return",

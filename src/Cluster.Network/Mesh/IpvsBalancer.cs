@@ -27,28 +27,29 @@ internal sealed class IpvsBalancer(IpvsSocket ipvs) : ILoadBalancer
             List<MeshPort> spread = own.FindAll(port => port.Clients.IsEmpty);
             List<MeshPort> remote = spread.FindAll(port => !port.Elsewhere.IsEmpty), local = spread.FindAll(port => !port.Here.IsEmpty);
             foreach (MeshPort port in remote)
-                NftText.Chain(text, $"mark_{name}_{port.Port}", "", [HandOver(port)]);
+                NftText.Chain(text, $"cl_mark_{name}_{port.Port}", "", [HandOver(port)]);
             foreach (MeshPort port in local)
-                NftText.Chain(text, $"here_{name}_{port.Port}", "", [NftText.Translate(name, NftText.OneOf(port.Here), port.TargetPort)]);
+                NftText.Chain(text, $"cl_here_{name}_{port.Port}", "", [NftText.Translate(name, NftText.OneOf(port.Here), port.TargetPort)]);
             NftText.Elements(
-                text, "map", $"{name}_marks", "inet_service : verdict", [.. remote.Select(port => $"{port.Port} : jump mark_{name}_{port.Port}")]);
+                text, "map", $"cl_{name}_marks", "inet_service : verdict", [
+                    .. remote.Select(port => $"{port.Port} : jump cl_mark_{name}_{port.Port}")]);
             NftText.Elements(
-                text, "map", $"{name}_here", "inet_service : verdict", [
-                    .. local.Select(port => $"{port.Port} : goto here_{name}_{port.Port}"),
+                text, "map", $"cl_{name}_here", "inet_service : verdict", [
+                    .. local.Select(port => $"{port.Port} : goto cl_here_{name}_{port.Port}"),
                     .. own.Except(spread).Select(port => $"{port.Port} : goto {MeshRuleset.ChainOf(name, port)}")]);
         }
 
-        NftText.Chain(text, "here", "type nat hook prerouting priority dstnat + 1; policy accept;", [
+        NftText.Chain(text, "cl_here", "type nat hook prerouting priority dstnat + 1; policy accept;", [
             .. NftText.SkipOwnSockets, "fib daddr type != local return", .. ruleset.Uncaught.Rules(IpVersion.V4),
-            $"iifname \"{ruleset.Bridge}\" goto published",
-            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_marks"),
-            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_here")]);
+            $"iifname \"{ruleset.Bridge}\" goto cl_published",
+            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @cl_{protocol.Name}_marks"),
+            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @cl_{protocol.Name}_here")]);
 
         // The node's firewall runs between these two chains, and must see the address that the client asked for. IPVS has priority 98.
         string isMarked = $"meta mark & 0x{MarkMask:x} == 0x{MarkBase:x} ct reply ip saddr {MeshTunnel.Own}";
         NftText.Chain(
-            text, "before_firewall", "type filter hook input priority -400; policy accept;", [$"{isMarked} ip daddr set ct original ip daddr"]);
-        NftText.Chain(text, "before_ipvs", "type filter hook input priority 97; policy accept;", [$"{isMarked} ip daddr set {MeshTunnel.Own}"]);
+            text, "cl_before_firewall", "type filter hook input priority -400; policy accept;", [$"{isMarked} ip daddr set ct original ip daddr"]);
+        NftText.Chain(text, "cl_before_ipvs", "type filter hook input priority 97; policy accept;", [$"{isMarked} ip daddr set {MeshTunnel.Own}"]);
     }
 
     public void Open(IReadOnlyList<MeshPort> ports)

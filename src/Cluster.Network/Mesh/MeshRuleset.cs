@@ -60,13 +60,13 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
     private void RenderTable(StringBuilder text, RoutingMesh state)
     {
         text.Append(Ip.Begin(Table));
-        NftText.Elements(text, "map", "nodes", "ether_addr : mark", [.. state.Nodes.Select(
+        NftText.Elements(text, "map", "cl_nodes", "ether_addr : mark", [.. state.Nodes.Select(
             node => $"{MeshTunnel.HardwareAddressText(node)} : {MeshTunnel.MarkOf(node)}")]);
-        NftText.Elements(text, "map", "open_ports", $"{Ip.AddressType} . inet_proto . inet_service : {Ip.AddressType}", [
+        NftText.Elements(text, "map", "cl_open_ports", $"{Ip.AddressType} . inet_proto . inet_service : {Ip.AddressType}", [
             .. state.OpenPorts.Select(port => $"{port.Ingress} . {NftText.NameOf(port.Protocol)} . {port.Port} : {port.Bridge}")]);
         if (Ip == IpVersion.V4)
         {
-            NftText.Elements(text, "set", "returning", "ipv4_addr . ipv4_addr", [
+            NftText.Elements(text, "set", "cl_returning", "ipv4_addr . ipv4_addr", [
                 .. state.Returning.Select(pair => $"{pair.Node} . {pair.Task}")]);
         }
 
@@ -86,19 +86,19 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
     private static void RenderTunnel(StringBuilder text, RoutingMesh state, RoutingMesh? ipv6)
     {
         NftText.Line(text, $"table netdev {Table}\ndelete table netdev {Table}\ntable netdev {Table} {{");
-        NftText.Elements(text, "map", "nodes", "mark : ether_addr", [.. state.Nodes.Select(
+        NftText.Elements(text, "map", "cl_nodes", "mark : ether_addr", [.. state.Nodes.Select(
             node => $"{MeshTunnel.MarkOf(node)} : {MeshTunnel.HardwareAddressText(node)}")]);
-        NftText.Elements(text, "map", "remote_tasks", "ipv4_addr : ether_addr", [.. state.RemoteTasks.Select(WayTo)]);
-        if (ipv6 is not null) NftText.Elements(text, "map", "remote_ipv6_tasks", "ipv6_addr : ether_addr", [.. ipv6.RemoteTasks.Select(WayTo)]);
-        NftText.Chain(text, "leave", $"type filter hook egress device \"{Tunnel}\" priority 0; policy accept;", [
+        NftText.Elements(text, "map", "cl_remote_tasks", "ipv4_addr : ether_addr", [.. state.RemoteTasks.Select(WayTo)]);
+        if (ipv6 is not null) NftText.Elements(text, "map", "cl_remote_ipv6_tasks", "ipv6_addr : ether_addr", [.. ipv6.RemoteTasks.Select(WayTo)]);
+        NftText.Chain(text, "cl_leave", $"type filter hook egress device \"{Tunnel}\" priority 0; policy accept;", [
             // Clear the mark, because the outer packet would inherit it and it would have a meaning there.
-            "ether daddr set ip daddr map @remote_tasks meta mark set 0 accept",
+            "ether daddr set ip daddr map @cl_remote_tasks meta mark set 0 accept",
             .. ipv6 is null
                 ? (string[])[]
                 : [
-                    "ether daddr set ip6 daddr map @remote_ipv6_tasks meta mark set 0 accept",
+                    "ether daddr set ip6 daddr map @cl_remote_ipv6_tasks meta mark set 0 accept",
                     $"ip6 daddr {{ 7c00::/7, a000::/3 }} ip6 daddr set ip6 daddr ^ {Disguise}"],
-            "ether daddr set meta mark map @nodes meta mark set 0"]);
+            "ether daddr set meta mark map @cl_nodes meta mark set 0"]);
         NftText.Line(text, "}");
 
         static string WayTo(RemoteTask task) => $"{task.Address} : {MeshTunnel.HardwareAddressText(task.Node)}";
@@ -108,10 +108,10 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
     private void RenderLoopback(StringBuilder text, IReadOnlyList<MeshPort> ports)
     {
         RenderPorts(text, ports, "loopback");
-        NftText.Chain(text, "loopback", "type nat hook output priority -98; policy accept;", [
+        NftText.Chain(text, "cl_loopback", "type nat hook output priority -98; policy accept;", [
             $"{Ip.Name} daddr != {Ip.Loopback} return",
             .. Uncaught.Rules(Ip),
-            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_loopback")]);
+            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @cl_{protocol.Name}_loopback")]);
     }
 
     private static void RenderPorts(StringBuilder text, IReadOnlyList<MeshPort> ports, string map)
@@ -121,20 +121,20 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             List<MeshPort> own = [.. ports.Where(port => port.Protocol == protocol && port.Active.Count > 0)];
             foreach (MeshPort port in own) NftText.Chain(text, ChainOf(name, port), "", [port.Translation(name)]);
             NftText.Elements(
-                text, "map", $"{name}_{map}", "inet_service : verdict",
+                text, "map", $"cl_{name}_{map}", "inet_service : verdict",
                 [.. own.Select(port => $"{port.Port} : goto {ChainOf(name, port)}")]);
         }
     }
 
     /// <summary>Returns the chain that sends a connection to one of the port's tasks.</summary>
-    public static string ChainOf(string protocol, MeshPort port) => $"{protocol}_{port.Port}";
+    public static string ChainOf(string protocol, MeshPort port) => $"cl_{protocol}_{port.Port}";
 
     private void RenderArrivals(StringBuilder text, string ingress)
     {
-        NftText.Chain(text, "published", "", [
+        NftText.Chain(text, "cl_published", "", [
             .. Uncaught.Rules(Ip),
-            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @{protocol.Name}_ports")]);
-        NftText.Chain(text, "zones", "type filter hook prerouting priority raw; policy accept;", [
+            .. NftText.Protocols.Select(protocol => $"{protocol.Name} dport vmap @cl_{protocol.Name}_ports")]);
+        NftText.Chain(text, "cl_zones", "type filter hook prerouting priority raw; policy accept;", [
             // The device accepts packets with local addresses, because replies for the node's loopback return through
             // it. No other node may use those addresses.
             $"iifname \"{Tunnel}\" {Ip.Name} saddr {Ip.Loopback} drop",
@@ -147,10 +147,10 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             .. Ip == IpVersion.V4
                 ? (string[])[]
                 : [$"iifname \"{Tunnel}\" ip6 daddr {ingress} fib saddr type local ip6 saddr set ip6 saddr ^ {Disguise}"]]);
-        NftText.Chain(text, "tunnel", "type nat hook prerouting priority dstnat; policy accept;", [
-            $"iifname \"{Tunnel}\" {Ip.Name} daddr {ingress} ct mark set ether saddr map @nodes",
-            $"iifname \"{Tunnel}\" dnat to {Ip.Name} daddr . meta l4proto . th dport map @open_ports"]);
-        NftText.Chain(text, "arrive", "type filter hook prerouting priority dstnat + 10; policy accept;", [
+        NftText.Chain(text, "cl_tunnel", "type nat hook prerouting priority dstnat; policy accept;", [
+            $"iifname \"{Tunnel}\" {Ip.Name} daddr {ingress} ct mark set ether saddr map @cl_nodes",
+            $"iifname \"{Tunnel}\" dnat to {Ip.Name} daddr . meta l4proto . th dport map @cl_open_ports"]);
+        NftText.Chain(text, "cl_arrive", "type filter hook prerouting priority dstnat + 10; policy accept;", [
             $"iifname \"{Bridge}\" ct direction reply ct original {Ip.Name} daddr {ingress} meta mark set 0x{ReplyMark:x}",
             // The tunnel carries replies, and connections to open ports. Nothing else from it may reach this node or
             // its tasks.
@@ -161,26 +161,25 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             "ct mark 0 drop",
             "ct status dnat accept",
             "drop"]);
-        NftText.Chain(text, "closed", "type filter hook forward priority filter; policy accept;", [
+        NftText.Chain(text, "cl_closed", "type filter hook forward priority filter; policy accept;", [
             // Only published ports lead into the tunnel, although a neighbouring host could route through this node to
             // other nodes' tasks.
             $"oifname \"{Tunnel}\" ct direction original ct status ! dnat reject with {Ip.Prohibited}"]);
-        NftText.Chain(text, "output", "type nat hook output priority -99; policy accept;", ["fib daddr type local jump published"]);
+        NftText.Chain(text, "cl_output", "type nat hook output priority -99; policy accept;", ["fib daddr type local jump cl_published"]);
     }
 
     private void RenderSources(StringBuilder text, RoutingMesh state)
     {
-        NftText.Chain(text, "departures", "type filter hook postrouting priority mangle; policy accept;", [
+        NftText.Chain(text, "cl_departures", "type filter hook postrouting priority mangle; policy accept;", [
             // The tunnel's MTU is smaller than the client and the task assume.
             $"oifname \"{Tunnel}\" tcp flags syn / syn,rst tcp option maxseg size set rt mtu",
             $"oifname \"{Tunnel}\" ct direction reply meta mark set ct mark"]);
-        NftText.Chain(text, "postrouting", "type nat hook postrouting priority srcnat - 1; policy accept;", [
+        NftText.Chain(text, "cl_postrouting", "type nat hook postrouting priority srcnat - 1; policy accept;", [
             $"oifname \"{Tunnel}\" {Ip.Name} saddr {{ {Ip.Loopback}, {Subnet} }} snat to {Node}",
             // The proxy's connections start from the device's address, which every node has.
-            .. Ip == IpVersion.V4
-            && state.HasRoutes ? (string[])[$"oifname \"{Tunnel}\" ip saddr {MeshTunnel.Own} snat to {Node}"] : [],
+            .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr {MeshTunnel.Own} snat to {Node}"] : [],
             // A node that reaches its own task through this one would deliver the reply locally and never send it back.
             // The nodes' IPv6 addresses are unknown, so for IPv6 that node handles the case itself.
-            .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr . ip daddr @returning snat to {Node}"] : []]);
+            .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr . ip daddr @cl_returning snat to {Node}"] : []]);
     }
 }

@@ -51,7 +51,11 @@ internal static class MeshTunnel
         if (state.OpenPorts.Count > 0) routes.AddRule(Rule(NetlinkFamily.Ipv4, bridge));
         SetNodes(device!, [.. state.Nodes.Select(node => Neighbour.At(NeighbourTable.Tunnel, HardwareAddress(node), node))], routes);
         if (underlay.CarriesIpv6(state.Network)) EnsureIpv6(device!, bridge, routes);
-        foreach (IPNetwork task in TasksOf(state).Except(routes.Destinations(device!))) routes.SetRoute(device!, Route(task));
+        // Without a source, the kernel takes the machine's first address, which other nodes may have too. The rules
+        // translate this one to the node's address. That cannot be the source itself: the kernel deletes a route when its
+        // source is gone for a moment, and behind a NAT no device has it.
+        foreach (IPNetwork task in TasksOf(state).Except(routes.Destinations(device!, Own)))
+            routes.SetRoute(device!, Route(task) with { Source = Own });
         if (isNew) routes.SetAlias(device!, settings.Alias); // the last: it says that all of this is there
         return isNew;
     }

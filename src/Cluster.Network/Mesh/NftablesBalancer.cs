@@ -9,8 +9,8 @@ namespace Cluster.Network.Mesh;
 internal sealed class NftablesBalancer : ILoadBalancer
 {
     public void Render(StringBuilder text, MeshRuleset ruleset, IReadOnlyList<MeshPort> ports) => NftText.Chain(
-        text, "elsewhere", "type nat hook prerouting priority dstnat + 1; policy accept;",
-        [.. NftText.SkipOwnSockets, "fib daddr type local jump published"]);
+        text, "cl_elsewhere", "type nat hook prerouting priority dstnat + 1; policy accept;",
+        [.. NftText.SkipOwnSockets, "fib daddr type local jump cl_published"]);
 
     public void Open(IReadOnlyList<MeshPort> ports)
     {

@@ -27,9 +27,6 @@ internal sealed record RoutingMesh
 
     public required IReadOnlyList<RemoteTask> RemoteTasks { get; init; }
 
-    /// <summary>Whether the node's proxy connects to tasks through the tunnel.</summary>
-    public bool HasRoutes { get; init; }
-
     /// <summary>Pairs of a node's possible source address and a task on that same node.</summary>
     public required IReadOnlyList<(IPAddress Node, IPAddress Task)> Returning { get; init; }
 
@@ -101,7 +98,6 @@ internal sealed record RoutingMesh
             OpenPorts = [.. open.Distinct()], // two published ports may lead to one
             Nodes = Underlay.OtherNodes(table),
             RemoteTasks = remote,
-            HasRoutes = !table.Routes.IsEmpty,
             Returning = [.. remote.SelectMany(task => sessions[NetworkAddress.From(task.Node)].Where(address => address.IsV4)
                 .Select(address => address.ToIPAddress()).Append(task.Node).Distinct().Select(node => (node, task.Address)))],
         };

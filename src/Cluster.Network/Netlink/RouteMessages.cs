@@ -126,12 +126,17 @@ internal static class RouteMessages
         return isWanted && destination.Length == 4 ? Ipv4Subnet.Containing(new IPAddress(destination), payload[1]) : null;
     }
 
+    /// <summary>Whether a listed route gives this source address to connections.</summary>
+    public static bool HasSource(ReadOnlySpan<byte> payload, IPAddress source) =>
+        NetlinkReader.Attribute(payload, RouteBytes, NetlinkAttribute.RouteSource).SequenceEqual(source.GetAddressBytes());
+
     private static byte[] Build(NetlinkWriter writer, int index, RouteSettings route)
     {
         const uint gatewayIsOnLink = 4; // RTNH_F_ONLINK
         writer.RouteHeader(NetlinkFamily.Of(route.Gateway), route.Destination.PrefixLength, route.IsOnLink ? gatewayIsOnLink : 0);
         if (route.Destination.PrefixLength > 0) writer.Bytes(NetlinkAttribute.RouteDestination, route.Destination.BaseAddress.GetAddressBytes());
         writer.Bytes(NetlinkAttribute.RouteGateway, route.Gateway.GetAddressBytes()).Number(NetlinkAttribute.RouteOutput, index);
+        if (route.Source is { } source) writer.Bytes(NetlinkAttribute.RouteSource, source.GetAddressBytes());
         if (route.Table is { } table) writer.Number(NetlinkAttribute.RouteTable, table);
         return writer.Build();
     }

@@ -175,11 +175,15 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     /// <summary>Returns the destinations of the IPv4 routes, except the default route.</summary>
     /// <param name="by">Limits the result to this device's routes in the main table. Null means all devices and
     /// tables.</param>
-    public IReadOnlyList<IPNetwork> Destinations(Link? by = null)
+    public IReadOnlyList<IPNetwork> Destinations(Link? by = null) => Destinations(by, source: null);
+
+    /// <param name="source">Limits the result to routes with this source address.</param>
+    public IReadOnlyList<IPNetwork> Destinations(Link? by, IPAddress? source)
     {
         List<IPNetwork> destinations = [];
         foreach (ReadOnlyMemory<byte> payload in Ask("list routes", RouteMessages.ListRoutes(NextSequence()), NetlinkType.NewRoute))
         {
+            if (source is not null && !RouteMessages.HasSource(payload.Span, source)) continue;
             if (RouteMessages.ParseDestination(payload.Span, by?.Index) is { } destination) destinations.Add(destination);
         }
 

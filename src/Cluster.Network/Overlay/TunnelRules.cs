@@ -24,13 +24,13 @@ internal static class TunnelRules
         string ofNetworks = $"udp dport {port} @th,96,24 {{ {string.Join(", ", table.Networks.Select(network => network.Vni).Order())} }}";
         StringBuilder text = new(Removal);
         NftText.Line(text, $"table ip {Table} {{");
-        NftText.Elements(text, "set", "nodes", "ipv4_addr", [.. nodes.Select(node => node.ToString())]);
+        NftText.Elements(text, "set", "cl_nodes", "ipv4_addr", [.. nodes.Select(node => node.ToString())]);
         NftText.Chain(
             text,
-            "arrive",
+            "cl_arrive",
             "type filter hook prerouting priority raw; policy accept;",
-            [$"{ofNetworks} ip saddr @nodes notrack accept", $"{ofNetworks} drop"]);
-        NftText.Chain(text, "leave", "type filter hook output priority raw; policy accept;", [$"{ofNetworks} notrack"]);
+            [$"{ofNetworks} ip saddr @cl_nodes notrack accept", $"{ofNetworks} drop"]);
+        NftText.Chain(text, "cl_leave", "type filter hook output priority raw; policy accept;", [$"{ofNetworks} notrack"]);
         return text.Append("}\n").ToString();
     }
 }

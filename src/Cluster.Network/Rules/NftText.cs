@@ -1,11 +1,19 @@
 using System.Globalization;
 using System.Text;
+using Cluster.Model;
+using Cluster.Network.Bridge;
 
 namespace Cluster.Network.Rules;
 
 /// <summary>Building blocks shared by all our nftables rulesets. Pure.</summary>
 internal static class NftText
 {
+    /// <summary>
+    /// Begins the name of each chain, set and map. nft refuses a name that is one of its keywords, and new versions add
+    /// keywords.
+    /// </summary>
+    public const string Prefix = "cl_";
+
     public static readonly (PortProtocol Protocol, string Name)[] Protocols =
         [(PortProtocol.Tcp, "tcp"), (PortProtocol.Udp, "udp"), (PortProtocol.Sctp, "sctp")];
 
@@ -29,7 +37,7 @@ internal static class NftText
     /// <param name="hook">The chain's kernel hook. Empty if only other chains call it.</param>
     public static void Chain(StringBuilder text, string name, string hook, IEnumerable<string> rules)
     {
-        Line(text, $"\tchain {name} {{");
+        Line(text, $"\tchain {Checked(name)} {{");
         if (hook.Length > 0) Line(text, "\t\t" + hook);
         foreach (string rule in rules) Line(text, "\t\t" + rule);
         Line(text, "\t}");
@@ -38,7 +46,7 @@ internal static class NftText
     /// <param name="kind"><c>map</c> or <c>set</c>.</param>
     public static void Elements(StringBuilder text, string kind, string name, string type, IReadOnlyCollection<string> elements)
     {
-        Line(text, $"\t{kind} {name} {{");
+        Line(text, $"\t{kind} {Checked(name)} {{");
         Line(text, $"\t\ttype {type}");
         if (elements.Count > 0) Line(text, $"\t\telements = {{ {string.Join(", ", elements)} }}");
         Line(text, "\t}");
@@ -90,4 +98,13 @@ internal static class NftText
     }
 
     public static void Line(StringBuilder text, string line) => text.Append(line).Append('\n');
+
+    /// <summary>The chains and sets of a veth pair begin with its name, which has a prefix of its own.</summary>
+    private static string Checked(string name)
+    {
+        string stem = name[..Math.Max(name.LastIndexOf('_'), 0)];
+        bool isSafe = name.StartsWith(Prefix, StringComparison.Ordinal) || TaskDevice.IsName(name) || TaskDevice.IsName(stem);
+        Invariant.Check(isSafe, $"the nftables name '{name}' must begin with {Prefix}");
+        return name;
+    }
 }

@@ -27,6 +27,15 @@ internal static class Nftables
         if (!isDone) throw new IOException($"nftables refused the rules of the containers' network: {errors.Trim()}");
     }
 
+    /// <summary>Deletes a chain with its rules. The command is JSON, in which no name is a keyword.</summary>
+    public static void DeleteChain(string family, string table, string name)
+    {
+        string chain = $$"""{ "chain": { "family": "{{family}}", "table": "{{table}}", "name": "{{name}}" } }""";
+        string commands = $$"""{ "nftables": [{ "flush": {{chain}} }, { "delete": {{chain}} }] }""";
+        (bool isDone, _, string errors) = Run(commands, Interop.NftablesJson);
+        if (!isDone) throw new IOException($"nftables cannot delete the chain {name} of table {family} {table}: {errors.Trim()}");
+    }
+
     /// <param name="what">Such as <c>chains</c>, or <c>table ip filter</c>.</param>
     public static string List(string what) => Ask($"list {what}", 0);
 

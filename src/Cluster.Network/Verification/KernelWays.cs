@@ -37,9 +37,9 @@ internal sealed partial class KernelWays(
         string name = NftText.NameOf(protocol), key = port.ToString(CultureInfo.InvariantCulture);
         PortWay way = new(protocol, port);
         double rest = FollowHostPorts(way, name, key) ? 0 : 1 - FollowIpvs(way, name, key);
-        bool hasIpvs = _statements.Contains($"{Mesh}: map {name}_here");
-        if (rest > 0 && !FollowChain(way, hasIpvs ? "here" : "published", $"{name}_{(hasIpvs ? "here" : "ports")}", key, rest)
-            && FollowChain(way, "loopback", $"{name}_loopback", key, rest))
+        bool hasIpvs = _statements.Contains($"{Mesh}: map cl_{name}_here");
+        if (rest > 0 && !FollowChain(way, hasIpvs ? "cl_here" : "cl_published", $"cl_{name}_{(hasIpvs ? "here" : "ports")}", key, rest)
+            && FollowChain(way, "cl_loopback", $"cl_{name}_loopback", key, rest))
             way.Kind = WayKind.Loopback;
         foreach (Listener own in listeners.Where(own => own.Port == port && own.Protocol == protocol).Take(1))
             way.Problems.Add(
@@ -50,7 +50,7 @@ internal sealed partial class KernelWays(
     /// <summary>Returns where packets from the tunnel to these ingress addresses go.</summary>
     public IEnumerable<(PortProtocol, WayTarget)> Arrivals(HashSet<string> addresses)
     {
-        const string place = Mesh + ": map open_ports";
+        const string place = Mesh + ": map cl_open_ports";
         foreach ((string key, string inner) in Map(place))
         {
             if (key.Split(" . ") is not [string address, string name, string port] || !addresses.Contains(address))
@@ -63,7 +63,7 @@ internal sealed partial class KernelWays(
     /// <summary>Returns the share of connections that IPVS gets.</summary>
     private double FollowIpvs(PortWay way, string name, string port)
     {
-        if (Enter(way, "here", $"{name}_marks", port) is not { } rule
+        if (Enter(way, "cl_here", $"cl_{name}_marks", port) is not { } rule
             || Mark().Match(rule) is not { Success: true } mark)
             return 0;
         way.Kind = WayKind.MeshIpvs;
@@ -85,12 +85,12 @@ internal sealed partial class KernelWays(
 
     private bool FollowHostPorts(PortWay way, string name, string port)
     {
-        foreach (string map in (string[])[$"{name}_bound", $"{name}_ports"])
+        foreach (string map in (string[])[$"cl_{name}_bound", $"cl_{name}_ports"])
         {
             foreach ((string key, string value) in Map($"{Host}: map {map}"))
             {
                 if (key.Split(" . ")[^1] != port || value.Split(" . ") is not [string address, string inner]) continue;
-                if (!LooksUp(way, $"{Host}: chain published", map)) continue;
+                if (!LooksUp(way, $"{Host}: chain cl_published", map)) continue;
                 way.Kind = WayKind.Host;
                 way.Rules.Add(Rule($"{Host}: map {map}", $"{key} : {value}"));
                 way.Targets.Add(Target(address, Number(inner), 1));
@@ -134,7 +134,7 @@ internal sealed partial class KernelWays(
     /// <summary>The hardware address of a task on another node ends with that node's IPv4 address.</summary>
     private WayTarget Target(string address, int port, double share)
     {
-        const string place = Tunnel + ": map remote_tasks";
+        const string place = Tunnel + ": map cl_remote_tasks";
         WayTarget target = new(address, port, share);
         if (Map(place).GetValueOrDefault(address) is not { } hardware) return EndAt(target, address);
         IPAddress node = new(Convert.FromHexString(string.Concat(hardware.Split(':')[2..])));

@@ -21,7 +21,8 @@ public sealed class LeftoversCheckTests(QuorumLabFixture fixture, ITestOutputHel
         : >"$0/networks/stray"
         ip netns add "$CONTAINERD_NAMESPACE-stray"
         ip link add stray type veth peer name stray-peer
-        nft 'add table ip stray; add map ip stray open_ports { type inet_service : ipv4_addr; }; add element ip stray open_ports { 80 : 10.9.9.9 }'
+        nft 'add table ip stray; add map ip stray cl_open_ports { type inet_service : ipv4_addr; }'
+        nft 'add element ip stray cl_open_ports { 80 : 10.9.9.9 }'
         """;
 
     private const string Remove = """

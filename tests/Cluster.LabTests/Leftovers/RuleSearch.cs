@@ -34,5 +34,5 @@ internal static class RuleSearch
 
     /// <summary>The address that an element of a map leads to; null: that is no matter of tasks.</summary>
     private static string? TargetOf(JsonNode map, JsonNode value) =>
-        $"{map["name"]}" == "open_ports" ? $"{value}" : $"{map["table"]}" == "cluster_nat" ? $"{value["concat"]![0]}" : null;
+        $"{map["name"]}" == "cl_open_ports" ? $"{value}" : $"{map["table"]}" == "cluster_nat" ? $"{value["concat"]![0]}" : null;
 }

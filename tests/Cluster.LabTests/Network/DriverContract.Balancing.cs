@@ -75,12 +75,12 @@ internal static partial class DriverContract
         await cluster.StartTaskAsync(web, cluster.Nodes[0], 11);
         TaskEndpoint asker = await cluster.StartTaskAsync(cluster.AddService("shop", 51), cluster.Nodes[0], 20);
         SafeFileHandle client = cluster.Client.Thread.Namespace, container = cluster.Nodes[0].PlaceOf(asker);
-        string translating = cluster.Nodes[0].Options.UsesIpvs ? "here" : "elsewhere";
+        string translating = cluster.Nodes[0].Options.UsesIpvs ? "cl_here" : "cl_elsewhere";
         await cluster.Nodes[0].Thread.RunAsync(
-            () => Nftables.Apply($"flush chain ip cluster_mesh {translating}\nflush chain ip6 cluster_mesh elsewhere\n"));
+            () => Nftables.Apply($"flush chain ip cluster_mesh {translating}\nflush chain ip6 cluster_mesh cl_elsewhere\n"));
         await Sockets.InPlaceAsync(container, () =>
         {
-            Nftables.Apply("flush chain ip cluster connect\n");
+            Nftables.Apply("flush chain ip cluster cl_connect\n");
             return true;
         });
         foreach (IPAddress address in AddressesOf(cluster.Nodes[0])) await HearsNothingAsync(client, address, TestCluster.PublishedPort);

@@ -90,7 +90,8 @@ internal static partial class KernelTables
         return found.Groups["other"].Success || keys.ContainsKey(text) || address.StartsWith("10.", StringComparison.Ordinal) ? address : null;
     }
 
-    [GeneratedRegex(@"^(==|table|\t(?:chain|set|map)) (.+?)(?: \{)?$")]
+    /// <summary>Omits the prefix of names, which nodes of older releases do not have.</summary>
+    [GeneratedRegex(@"^(==|table|\t(?:chain|set|map)) (?:cl_)?(.+?)(?: \{)?$")]
     private static partial Regex Heading();
 
     /// <summary>Not learned by the kernel, nor there for a device itself.</summary>

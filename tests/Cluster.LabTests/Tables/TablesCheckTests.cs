@@ -16,7 +16,7 @@ public sealed class TablesCheckTests(QuorumLabFixture fixture, ITestOutputHelper
         $inside bridge fdb delete "$($inside bridge fdb show dev tunnel | grep -m1 ' dst ' | cut -d' ' -f1)" dev tunnel self
         $inside ip neighbour replace 10.0.0.250 lladdr 02:42:0a:00:00:fa dev tunnel nud permanent
         ip route delete "$(ip route show dev cluster-mesh proto static | head -n1 | cut -d' ' -f1)"
-        nft add element ip cluster_tunnels nodes '{ 10.99.0.99 }'
+        nft add element ip cluster_tunnels cl_nodes '{ 10.99.0.99 }'
         """;
 
     [Fact]

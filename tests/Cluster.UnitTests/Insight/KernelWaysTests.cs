@@ -12,11 +12,11 @@ namespace Cluster.UnitTests.Insight;
 /// <summary>The listings have the form in which nft 1.0.6 prints the driver's tables.</summary>
 public sealed class KernelWaysTests
 {
-    private const string Lookup = "tcp dport vmap @tcp_ports";
+    private const string Lookup = "tcp dport vmap @cl_tcp_ports";
 
     private const string Tunnel = """
         table netdev cluster_mesh {
-            map remote_tasks {
+            map cl_remote_tasks {
                 type ipv4_addr : ether_addr
                 elements = { 10.0.0.5 : 02:43:c0:00:02:0b, 10.0.0.6 : 02:43:c0:00:02:0c }
             }
@@ -26,76 +26,76 @@ public sealed class KernelWaysTests
 
     private const string Mesh = Tunnel + """
         table ip cluster_mesh {
-            map open_ports {
+            map cl_open_ports {
                 type ipv4_addr . inet_proto . inet_service : ipv4_addr
                 elements = { 10.0.0.4 . tcp . 80 : 172.31.240.2,
                          10.0.0.9 . tcp . 80 : 172.31.240.9 }
             }
 
-            map tcp_ports {
+            map cl_tcp_ports {
                 type inet_service : verdict
-                elements = { 8080 : goto tcp_8080, 8081 : goto tcp_8081 }
+                elements = { 8080 : goto cl_tcp_8080, 8081 : goto cl_tcp_8081 }
             }
 
-            map tcp_loopback {
+            map cl_tcp_loopback {
                 type inet_service : verdict
-                elements = { 8082 : goto tcp_8082 }
+                elements = { 8082 : goto cl_tcp_8082 }
             }
 
-            chain tcp_8080 {
+            chain cl_tcp_8080 {
                 meta l4proto tcp dnat to numgen random mod 2 map { 0 : 172.31.240.2, 1 : 10.0.0.5 }:80
             }
 
-            chain tcp_8081 {
+            chain cl_tcp_8081 {
                 meta l4proto tcp dnat to jhash ip saddr mod 4 seed 0x1 map { 0 : 10.0.0.5, 1 : 10.0.0.6, 2 : 10.0.0.5,
                     3 : 10.0.0.5 }:80
             }
 
-            chain tcp_8082 {
+            chain cl_tcp_8082 {
                 meta l4proto tcp dnat to 172.31.240.77:80
             }
 
-            chain loopback {
-                tcp dport vmap @tcp_loopback
+            chain cl_loopback {
+                tcp dport vmap @cl_tcp_loopback
             }
 
-            chain published {
-                tcp dport vmap @tcp_ports
+            chain cl_published {
+                tcp dport vmap @cl_tcp_ports
             }
         }
         table ip cluster_nat {
-            map tcp_ports {
+            map cl_tcp_ports {
                 type inet_service : ipv4_addr . inet_service
                 elements = { 9000 : 172.31.240.2 . 90 }
             }
 
-            chain published {
-                dnat ip to tcp dport map @tcp_ports
+            chain cl_published {
+                dnat ip to tcp dport map @cl_tcp_ports
             }
         }
         """;
 
     private const string Ipvs = Tunnel + """
         table ip cluster_mesh {
-            map tcp_marks {
-                elements = { 8080 : jump mark_tcp_8080 }
+            map cl_tcp_marks {
+                elements = { 8080 : jump cl_mark_tcp_8080 }
             }
 
-            map tcp_here {
-                elements = { 8080 : goto here_tcp_8080 }
+            map cl_tcp_here {
+                elements = { 8080 : goto cl_here_tcp_8080 }
             }
 
-            chain mark_tcp_8080 {
+            chain cl_mark_tcp_8080 {
                 numgen random mod 2 < 1 meta mark set 0x69001f90 dnat to 169.254.77.2
             }
 
-            chain here_tcp_8080 {
+            chain cl_here_tcp_8080 {
                 meta l4proto tcp dnat to 172.31.240.2:80
             }
 
-            chain here {
-                tcp dport vmap @tcp_marks
-                tcp dport vmap @tcp_here
+            chain cl_here {
+                tcp dport vmap @cl_tcp_marks
+                tcp dport vmap @cl_tcp_here
             }
         }
         """;
@@ -135,7 +135,7 @@ public sealed class KernelWaysTests
         Assert.Equal(WayKind.Closed, way.Kind);
         Assert.Equal(
             [
-                "table ip cluster_mesh: chain published has lost its rule for the map tcp_ports",
+                "table ip cluster_mesh: chain cl_published has lost its rule for the map cl_tcp_ports",
                 "a program of the node listens on port 8080 at 0.0.0.0, and gets these connections",
             ],
             way.Problems);

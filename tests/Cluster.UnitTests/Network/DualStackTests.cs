@@ -48,11 +48,11 @@ public sealed class DualStackTests
     public void Connections_to_services_are_sent_to_tasks_for_each_family()
     {
         string rules = TaskRuleset.Render(40001, 40002, Names[NetworkTables.App].Services, [0, 2], isDualStack: true);
-        Assert.Contains("elements = { 10.0.1.2 : goto one_of_2, 10.0.1.3 : goto one_of_0 }", rules, StringComparison.Ordinal);
-        Assert.Contains("elements = { fd00:1::a00:102 : goto one_of_2, fd00:1::a00:103 : goto one_of_0 }", rules, StringComparison.Ordinal);
+        Assert.Contains("elements = { 10.0.1.2 : goto cl_one_of_2, 10.0.1.3 : goto cl_one_of_0 }", rules, StringComparison.Ordinal);
+        Assert.Contains("elements = { fd00:1::a00:102 : goto cl_one_of_2, fd00:1::a00:103 : goto cl_one_of_0 }", rules, StringComparison.Ordinal);
         Assert.Contains(
             "elements = { fd00:1::a00:102 . 0 : fd00:1::a00:10b, fd00:1::a00:102 . 1 : fd00:1::a00:10c }", rules, StringComparison.Ordinal);
-        Assert.Contains("dnat to ip6 daddr . ct mark map @tasks", rules, StringComparison.Ordinal);
+        Assert.Contains("dnat to ip6 daddr . ct mark map @cl_tasks", rules, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -80,8 +80,8 @@ public sealed class MeshTests
         string rules = ruleset.Render(state, null);
         Assert.Empty(state.Ports);
         Assert.Equal(2, rules.Split("8080 :").Length);
-        Assert.Matches(@"map tcp_loopback \{[^}]*8080 : goto tcp_8080", rules);
-        Assert.Matches(@"chain loopback \{\s+type nat hook output [^\n]*\s+ip daddr != 127\.0\.0\.0/8 return", rules);
+        Assert.Matches(@"map cl_tcp_loopback \{[^}]*8080 : goto cl_tcp_8080", rules);
+        Assert.Matches(@"chain cl_loopback \{\s+type nat hook output [^\n]*\s+ip daddr != 127\.0\.0\.0/8 return", rules);
     }
 
     [Fact]

@@ -17,19 +17,19 @@ public sealed class ServiceChangeTests
     [Fact]
     public void A_new_service_and_one_that_is_gone_have_rows_in_both_maps()
     {
-        string[] rows = ["services 0a000103 one_of_1", "tasks 0a00010300000000 0a000115"];
+        string[] rows = ["cl_services 0a000103 cl_one_of_1", "cl_tasks 0a00010300000000 0a000115"];
         AssertRows([], rows, ServiceMapChange.Between([Web], [Web, Shop]));
         AssertRows(rows, [], ServiceMapChange.Between([Web, Shop], [Web]));
     }
 
     [Fact]
     public void One_task_more_leaves_the_others_where_they_are() => AssertRows(
-        ["services 0a000102 one_of_2"], ["services 0a000102 one_of_3", "tasks 0a00010202000000 0a00010d"],
+        ["cl_services 0a000102 cl_one_of_2"], ["cl_services 0a000102 cl_one_of_3", "cl_tasks 0a00010202000000 0a00010d"],
         ServiceMapChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.12", "10.0.1.13")]));
 
     [Fact]
     public void A_task_in_another_ones_place_takes_its_number() => AssertRows(
-        ["tasks 0a00010201000000 0a00010c"], ["tasks 0a00010201000000 0a00010d"],
+        ["cl_tasks 0a00010201000000 0a00010c"], ["cl_tasks 0a00010201000000 0a00010d"],
         ServiceMapChange.Between([Web], [Service("10.0.1.2", "10.0.1.11", "10.0.1.13")]));
 
     [Theory]

@@ -108,8 +108,8 @@ layers_of() {
     done
 }
 
-# clusterd, containerd, the proxy and the processes of encrypted networks belong to the system, this script's own commands are of the moment; a
-# shim must be a task's, and what runs in a container is below its shim. A process with another parent has lost its shim.
+# clusterd, containerd, the proxy, the name server and the processes of encrypted networks belong to the system, this script's own commands are
+# of the moment; a shim must be a task's, and what runs in a container is below its shim. A process with another parent has lost its shim.
 list_processes() {
     local pids
     pids=$(node_processes | tr '\n' ' ')
@@ -123,7 +123,7 @@ list_processes() {
         END {
             for (pid in on_node) {
                 if (!(pid in args) || pid == clusterd || below(pid, self) || below(pid, clusterd)) continue
-                if (args[pid] ~ /^([^ ]*\/)?(containerd( |$)|clusterd --serve-routes |wireguard-go cluster-w)/) continue
+                if (args[pid] ~ /^([^ ]*\/)?(containerd( |$)|clusterd --serve-(routes|dns) |wireguard-go cluster-w)/) continue
                 if (args[pid] ~ /^([^ ]*\/)?containerd-shim/) print "shim", pid, args[pid]
                 else if (!below(pid, "containerd-shim")) print "process", pid, args[pid]
             }

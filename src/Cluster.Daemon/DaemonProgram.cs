@@ -12,6 +12,7 @@ using Cluster.Daemon.Metrics;
 using Cluster.Daemon.Wiring;
 using Cluster.Manager.EventLoop;
 using Cluster.Network;
+using Cluster.Network.NameServer;
 using Cluster.Node;
 using Cluster.Proxy.Hosting;
 using Cluster.Rpc.Server.Listening;
@@ -93,10 +94,12 @@ internal static partial class DaemonProgram
             time,
             loggers);
         using VolumeEngine volumes = new(engine, time, loggers);
+        NameServerSupervisor names = new(options.RunDirectory, Environment.ProcessPath!, time, loggers.CreateLogger<NameServerSupervisor>());
         using NetworkDriver network = new(
             new NetworkOptions
             {
                 RunDirectory = options.RunDirectory,
+                NameServer = names,
                 BridgeSubnet = options.BridgeSubnet,
                 UsesIpvs = options.UsesIpvs,
                 UsesFastPath = options.UsesFastPath,
@@ -155,7 +158,7 @@ internal static partial class DaemonProgram
         Task[] engines = [engine.RunAsync(last.Token), volumes.RunAsync(last.Token)];
         Task[] parts =
         [
-            host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token),
+            host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token), names.RunAsync(ending.Token),
             RunContainersAsync(engine, containers, ending.Token), heap.RunAsync(ending.Token), buildFiles.RunAsync(ending.Token),
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
@@ -174,6 +177,7 @@ internal static partial class DaemonProgram
         await EndAsync(isShutdown ? TimeoutAtShutdown : WaitTimeout, parts);
         if (isShutdown) proxy.Dismiss();
         if (isShutdown) await engine.StopAllAsync(CancellationToken.None); // behind the parts: nobody notes that they end, or starts others
+        if (isShutdown) names.Dismiss(); // containers resolve names until they have stopped
         await last.CancelAsync(); // until then somebody keeps the logs: containers write on
         await EndAsync(WaitTimeout, engines);
         await first;

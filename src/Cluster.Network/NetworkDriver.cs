@@ -8,6 +8,7 @@ using Cluster.Network.Encryption;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Ipvs;
 using Cluster.Network.Mesh;
+using Cluster.Network.NameServer;
 using Cluster.Network.Namespaces;
 using Cluster.Network.Overlay;
 using Cluster.Network.Rules;
@@ -60,14 +61,13 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         if (options.BridgeSubnet is { } subnet) BridgeSubnets.Parse(subnet);
         (_options, _logger) = (options, logger);
-        _namespaces = new NamespaceStore(Path.Combine(options.RunDirectory, "netns"));
+        _namespaces = new NamespaceStore(options.TaskNamespaceDirectory);
         _keys = new WireGuardKeys(options.RunDirectory, () => _options.TunnelPort + 1, options.TimeProvider);
         _encryption = new WireGuardTunnel(_keys, () => Underlay.EncryptedPort(_options.TunnelPort), _routes);
         _overlays = new OverlayNetworks(Path.Combine(options.RunDirectory, "networks"), _routes, _encryption);
         _bridges = new OverlayNetworks(Path.Combine(options.RunDirectory, "bridges"), _routes, _encryption);
         _nameservers = new Nameservers(options.ResolverFiles);
-        _naming = new ServiceDiscovery(
-            _namespaces, _nameservers, new Dns.DnsQuota(options.TimeProvider, logger), options.TimeProvider);
+        _naming = new ServiceDiscovery(_namespaces, (INameServer?)options.NameServer ?? new InProcessNameServer(options, logger));
         _routed = new RoutedSubnets(options);
         _listeners = new ListenerWatch(logger);
         (_bridge, _mesh) = MakeParts();
@@ -254,7 +254,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         _attached.Remove(taskId);
         _internal.Remove(taskId);
-        _naming.Detach(taskId);
+        await _naming.DetachAsync(taskId);
         await _overlays.UnplugAsync(taskId);
         await _bridges.UnplugAsync(taskId);
         _bridge.Unplug(taskId);

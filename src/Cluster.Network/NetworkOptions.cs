@@ -1,5 +1,6 @@
 using Cluster.Model.Addresses;
 using Cluster.Network.Bridge;
+using Cluster.Network.NameServer;
 
 namespace Cluster.Network;
 
@@ -11,6 +12,11 @@ public sealed record NetworkOptions
     /// overlay networks (<c>networks/</c>).
     /// </summary>
     public required string RunDirectory { get; init; }
+
+    /// <summary>Answers DNS queries in a process that outlives this one. If null, the driver answers them itself.</summary>
+    public NameServerSupervisor? NameServer { get; init; }
+
+    internal string TaskNamespaceDirectory => Path.Combine(RunDirectory, "netns");
 
     public string BridgeName { get; init; } = "cluster0";
 

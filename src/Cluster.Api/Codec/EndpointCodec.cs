@@ -74,12 +74,13 @@ internal static class EndpointCodec
         Hostname = model.Hostname,
     };
 
-    public static TaskEndpoint ToModel(this V1.TaskEndpoint proto, TaskId id) => new()
+    /// <param name="needsNode">False if the task may be a standalone container on a local network, which names no node.</param>
+    public static TaskEndpoint ToModel(this V1.TaskEndpoint proto, TaskId id, bool needsNode = true) => new()
     {
         Id = id,
         ServiceId = FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"),
         Slot = proto.Slot,
-        NodeId = FieldReader.RequiredId<NodeId>(proto.NodeId, "node_id"),
+        NodeId = needsNode ? FieldReader.RequiredId<NodeId>(proto.NodeId, "node_id") : FieldReader.OptionalId<NodeId>(proto.NodeId, "node_id"),
         NodeAddress = FieldReader.OptionalAddress(proto.NodeAddress, "node_address"),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         TakesConnections = proto.Active,

@@ -1,32 +1,32 @@
 using Cluster.Agent.Networking;
 using Cluster.Network.Dns;
+using Cluster.Network.NameServer;
 using Cluster.Network.Namespaces;
 using Cluster.Network.Rules;
 
 namespace Cluster.Network.Discovery;
 
 /// <summary>
-/// Provides service discovery to this node's tasks. Changed under the network driver's lock; name servers read it
-/// concurrently.
+/// Provides service discovery to this node's tasks: the rules in their namespaces, and what the name server needs to
+/// answer them. Changed under the network driver's lock. Owns the name server.
 /// </summary>
-internal sealed class ServiceDiscovery(
-    NamespaceStore namespaces, Nameservers nameservers, DnsQuota quota, TimeProvider timeProvider) : IDisposable
+internal sealed class ServiceDiscovery(NamespaceStore namespaces, INameServer nameServer) : IDisposable
 {
     private readonly SortedDictionary<TaskId, (ValueList<NetworkId> Networks, TaskServices Services)> _tasks = [];
-    private IReadOnlyDictionary<NetworkId, DnsRecords> _ofCluster = DnsRecords.Read(NetworkTable.Empty);
-    private IReadOnlyDictionary<NetworkId, DnsRecords> _ofMachine = DnsRecords.Read(NetworkTable.Empty);
-    private volatile IReadOnlyDictionary<NetworkId, DnsRecords> _names = DnsRecords.Read(NetworkTable.Empty);
+    private readonly NodeNames _names = new();
 
     public Task ApplyAsync(NetworkTable table)
     {
-        _ofCluster = DnsRecords.Read(table);
+        _names.UseCluster(table);
+        nameServer.UseClusterNames(table);
         return UseAsync();
     }
 
     /// <summary>Like <see cref="ApplyAsync"/>, for networks that exist only on this machine.</summary>
     public Task ApplyLocalAsync(NetworkTable table)
     {
-        _ofMachine = DnsRecords.Read(table);
+        _names.UseLocal(table);
+        nameServer.UseLocalNames(table);
         return UseAsync();
     }
 
@@ -36,17 +36,11 @@ internal sealed class ServiceDiscovery(
     /// out.</param>
     public async Task AttachAsync(TaskId taskId, ValueList<NetworkId> networks, ValueList<IPAddress> others, bool isInternal)
     {
-        if (_tasks.TryGetValue(taskId, out (ValueList<NetworkId> Networks, TaskServices Services) task) && task.Networks != networks) Detach(taskId);
-        if (!_tasks.ContainsKey(taskId))
+        if (IsElsewhere(taskId, networks)) await DetachAsync(taskId);
+        if (!_tasks.TryGetValue(taskId, out (ValueList<NetworkId> Networks, TaskServices Services) task))
         {
-            string name = taskId.ToString();
-            SocketOpener opener = new(work => namespaces.RunAsync(name, work));
-            TaskNameServer server = others.IsEmpty
-                ? new(taskId, networks, nameservers.OfNode, () => _names,
-                    isInternal ? null : new DnsForwarder(taskId, quota, timeProvider))
-                : new(taskId, networks, () => others, () => _names,
-                    new DnsForwarder(taskId, quota, timeProvider, inPlace: opener.OpenAsync));
-            task = (networks, await TaskServices.StartAsync(namespaces, name, server, timeProvider));
+            DnsListener listener = await ServeAsync(taskId, networks, others, isInternal);
+            task = (networks, await TaskServices.StartAsync(namespaces, taskId.ToString(), listener.UdpPort, listener.TcpPort));
             _tasks.Add(taskId, task);
         }
 
@@ -63,8 +57,10 @@ internal sealed class ServiceDiscovery(
     public bool IsElsewhere(TaskId taskId, ValueList<NetworkId> networks) =>
         _tasks.TryGetValue(taskId, out (ValueList<NetworkId> Networks, TaskServices Services) task) && task.Networks != networks;
 
-    public void Detach(TaskId taskId)
+    public async Task DetachAsync(TaskId taskId)
     {
+        await nameServer.Ready;
+        nameServer.Remove(taskId);
         if (_tasks.Remove(taskId, out (ValueList<NetworkId>, TaskServices Services) task)) task.Services.Dispose();
     }
 
@@ -85,19 +81,33 @@ internal sealed class ServiceDiscovery(
     {
         foreach ((_, TaskServices services) in _tasks.Values) services.Dispose();
         _tasks.Clear();
+        nameServer.Dispose();
+    }
+
+    /// <summary>A task keeps the sockets that an earlier daemon opened for it, so that no query is lost.</summary>
+    private async Task<DnsListener> ServeAsync(TaskId taskId, ValueList<NetworkId> networks, ValueList<IPAddress> others, bool isInternal)
+    {
+        await nameServer.Ready;
+        ServedTask? adopted = nameServer.Find(taskId);
+        ServedTask task = await namespaces.RunAsync(taskId.ToString(), () =>
+        {
+            string identity = new FileInfo("/proc/thread-self/ns/net").LinkTarget!;
+            bool isUnchanged = adopted?.Namespace == identity && adopted.Networks == networks;
+            return isUnchanged ? adopted! : new ServedTask(taskId, networks, others, isInternal, identity, new DnsListener());
+        });
+        if (task != adopted) nameServer.Add(task);
+        return task.Listener;
     }
 
     private Task UseAsync()
     {
-        _names = _ofCluster.Concat(_ofMachine).ToDictionary();
-
         // A container with network privileges can block our rules. That must affect only itself, not its neighbours.
         return Steps.DoAllAsync(_tasks.Values.Select(task => (Func<Task>)(() => SetAsync(task.Services, task.Networks))), CancellationToken.None);
     }
 
     private Task SetAsync(TaskServices task, ValueList<NetworkId> networks)
     {
-        List<DnsRecords> names = [.. networks.Where(_names.ContainsKey).Select(network => _names[network])];
+        List<DnsRecords> names = [.. networks.Where(_names.All.ContainsKey).Select(network => _names.All[network])];
         return task.SetAsync([.. names.SelectMany(network => network.Services)], names.Exists(network => network.IsDualStack));
     }
 }

@@ -29,9 +29,8 @@ internal static class TaskRuleset
         StringBuilder text = new();
         Render(text, IpVersion.V4, services, sizes, [
             $"ip daddr {DnsListener.Address} udp dport {DnsListener.Port} dnat to {DnsListener.Address}:{udpPort}",
-            $"ip daddr {DnsListener.Address} tcp dport {DnsListener.Port} dnat to {DnsListener.Address}:{tcpPort}"],
-            [$"ip daddr {DnsListener.Address} meta l4proto {{ tcp, udp }} th dport {DnsListener.Port} drop"]);
-        if (isDualStack) Render(text, IpVersion.V6, services, sizes, [], []);
+            $"ip daddr {DnsListener.Address} tcp dport {DnsListener.Port} dnat to {DnsListener.Address}:{tcpPort}"]);
+        if (isDualStack) Render(text, IpVersion.V6, services, sizes, []);
         RenderRefusals(text);
         return text.ToString();
     }
@@ -40,7 +39,7 @@ internal static class TaskRuleset
     public static string ChainFor(int tasks) => string.Create(CultureInfo.InvariantCulture, $"cl_one_of_{tasks}");
 
     /// <summary>
-    /// Drops refusals of DNS queries, because no name server listens while this process restarts. A refused client
+    /// Drops refusals of DNS queries, because no socket listens after both this process and the name server died. A refused client
     /// gives up, but one that gets no reply retries. The rules are on the loopback device, so that network traffic does
     /// not pass through them.
     /// </summary>
@@ -55,10 +54,8 @@ internal static class TaskRuleset
     }
 
     /// <param name="names">The rules that redirect queries to the name server.</param>
-    /// <param name="missed">The rules for queries that were not redirected.</param>
     private static void Render(
-        StringBuilder text, IpVersion ip, IReadOnlyList<VirtualService> services, IEnumerable<int> sizes, IEnumerable<string> names,
-        IEnumerable<string> missed)
+        StringBuilder text, IpVersion ip, IReadOnlyList<VirtualService> services, IEnumerable<int> sizes, IEnumerable<string> names)
     {
         List<VirtualService> own = [.. services.Where(service => IpVersion.Of(service.Address) == ip)];
         string toService = $"{ip.Name} daddr vmap @{Services}";
@@ -70,7 +67,7 @@ internal static class TaskRuleset
         foreach (int size in sizes) NftText.Chain(text, ChainFor(size), "", size == 0 ? Refuse : Choose(ip, size));
         NftText.Chain(text, "cl_connect", "type nat hook output priority -100; policy accept;", [.. names, toService]);
         // A packet in flight during a rule change may have matched neither the old rules nor the new ones.
-        NftText.Chain(text, "cl_missed", "type nat hook output priority -90; policy accept;", [toService, .. missed]);
+        NftText.Chain(text, "cl_missed", "type nat hook output priority -90; policy accept;", [toService, .. names]);
         text.Append("}\n");
     }
 

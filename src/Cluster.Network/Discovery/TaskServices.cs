@@ -5,8 +5,8 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Discovery;
 
 /// <summary>
-/// One task's service discovery: its name server and the rules in its namespace. They end with this process and are
-/// recreated by the next.
+/// The rules in one task's namespace, which lead to its name server and to the tasks of services. They stay when this
+/// process ends, and the next one writes them again.
 /// </summary>
 internal sealed class TaskServices : IDisposable
 {
@@ -15,8 +15,7 @@ internal sealed class TaskServices : IDisposable
 
     private readonly NamespaceStore _namespaces;
     private readonly string _name;
-    private readonly DnsListener _listener;
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly int _udpPort, _tcpPort;
     private readonly NetfilterSocket _kernel;
     private readonly SortedSet<int> _sizes = [.. Enumerable.Range(0, UsualSizes)];
 
@@ -25,19 +24,16 @@ internal sealed class TaskServices : IDisposable
     private bool _isDualStack;
     private uint _version;
 
-    private TaskServices(NamespaceStore namespaces, string name, (DnsListener Listener, NetfilterSocket Kernel) inside) =>
-        (_namespaces, _name, _listener, _kernel) = (namespaces, name, inside.Listener, inside.Kernel);
+    private TaskServices(NamespaceStore namespaces, string name, int udpPort, int tcpPort, NetfilterSocket kernel) =>
+        (_namespaces, _name, _udpPort, _tcpPort, _kernel) = (namespaces, name, udpPort, tcpPort, kernel);
 
     /// <summary>Whether another program has changed the rules since they were applied.</summary>
     public bool AreRulesChanged => _kernel.Version != _version;
 
     /// <param name="name">The name of the task's namespace.</param>
-    public static async Task<TaskServices> StartAsync(NamespaceStore namespaces, string name, TaskNameServer server, TimeProvider timeProvider)
-    {
-        TaskServices services = new(namespaces, name, await namespaces.RunAsync(name, () => (new DnsListener(), new NetfilterSocket())));
-        _ = services._listener.RunAsync(server.AnswerAsync, timeProvider, services._stopping.Token); // deals with every failure itself
-        return services;
-    }
+    /// <param name="udpPort">Where the task's name server listens, like <paramref name="tcpPort"/>.</param>
+    public static async Task<TaskServices> StartAsync(NamespaceStore namespaces, string name, int udpPort, int tcpPort) =>
+        new(namespaces, name, udpPort, tcpPort, await namespaces.RunAsync(name, () => new NetfilterSocket()));
 
     /// <summary>Sets the services that new connections go to.</summary>
     /// <param name="isDualStack">Whether the task has IPv6 on any network.</param>
@@ -84,7 +80,7 @@ internal sealed class TaskServices : IDisposable
     private async Task ReplaceAsync(IReadOnlyList<VirtualService> services, bool isDualStack)
     {
         (_services, _version) = (null, 0); // unknown until the kernel has taken all
-        string rules = TaskRuleset.Render(_listener.UdpPort, _listener.TcpPort, services, _sizes, isDualStack);
+        string rules = TaskRuleset.Render(_udpPort, _tcpPort, services, _sizes, isDualStack);
         await _namespaces.RunAsync(_name, () =>
         {
             Nftables.Apply(rules);
@@ -102,16 +98,10 @@ internal sealed class TaskServices : IDisposable
     {
         HashSet<IPAddress> addresses = [.. services.Select(service => service.Address)], active = [.. services.SelectMany(service => service.Tasks)];
         _kernel.ForgetStuck(hasDatagrams: true, flow => flow.Destination.Equals(DnsListener.Address)
-            ? flow.Port == DnsListener.Port && flow.AnswersFromPort != _listener.UdpPort && flow.AnswersFromPort != _listener.TcpPort
+            ? flow.Port == DnsListener.Port && flow.AnswersFromPort != _udpPort && flow.AnswersFromPort != _tcpPort
             : addresses.Contains(flow.Destination) && !active.Contains(flow.AnswersFrom));
     }
 
-    /// <summary>Closes the sockets, which would otherwise keep the namespace alive.</summary>
-    public void Dispose()
-    {
-        _stopping.Cancel();
-        _listener.Dispose();
-        _kernel.Dispose();
-        _stopping.Dispose();
-    }
+    /// <summary>Closes the socket, which would otherwise keep the namespace alive.</summary>
+    public void Dispose() => _kernel.Dispose();
 }

@@ -15,7 +15,7 @@ internal sealed class DnsListener : IDisposable
     public const int Port = 53;
 
     /// <summary>
-    /// The maximum number of concurrent TCP connections. Each uses one of the daemon's file descriptors.
+    /// The maximum number of concurrent TCP connections. Each uses one of the name server's file descriptors.
     /// </summary>
     public const int MaxConnections = 32;
 
@@ -23,8 +23,9 @@ internal sealed class DnsListener : IDisposable
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10), AfterFailure = TimeSpan.FromSeconds(1);
     private static readonly IPEndPoint Anybody = new(IPAddress.Any, 0);
 
-    private readonly Socket _udp = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-    private readonly Socket _tcp = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly Socket _udp;
+    private readonly Socket _tcp;
+    private readonly CancellationTokenSource _receiving = new();
     private readonly byte[] _query = new byte[MaxQueryBytes];
     private int _connections;
 
@@ -33,10 +34,21 @@ internal sealed class DnsListener : IDisposable
     /// </summary>
     public DnsListener()
     {
+        _udp = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        _tcp = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _udp.Bind(new IPEndPoint(Address, 0));
         MakeRoomForBursts();
         _tcp.Bind(new IPEndPoint(Address, 0));
         _tcp.Listen(TcpBacklog);
+    }
+
+    /// <summary>Takes ownership of sockets that a listener in another process opened.</summary>
+    public DnsListener(SafeSocketHandle udp, SafeSocketHandle tcp)
+    {
+        _udp = new Socket(udp);
+
+        // Accepted sockets inherit this setting, and a NetworkStream needs it. It does not affect the other process.
+        _tcp = new Socket(tcp) { Blocking = true };
     }
 
     /// <param name="query">The query as received.</param>
@@ -48,10 +60,21 @@ internal sealed class DnsListener : IDisposable
 
     public int TcpPort => ((IPEndPoint)_tcp.LocalEndPoint!).Port;
 
-    /// <summary>Runs until it is cancelled or disposed.</summary>
-    public Task RunAsync(AnswerAsync answer, TimeProvider timeProvider, CancellationToken ct) => Task.WhenAll(
-        RepeatAsync(() => TakeDatagramAsync(answer, ct), timeProvider, ct),
-        RepeatAsync(() => TakeConnectionAsync(answer, timeProvider, ct), timeProvider, ct));
+    public SafeSocketHandle UdpHandle => _udp.SafeHandle;
+
+    public SafeSocketHandle TcpHandle => _tcp.SafeHandle;
+
+    /// <summary>Runs until it is cancelled or disposed, or stops receiving.</summary>
+    public async Task RunAsync(AnswerAsync answer, TimeProvider timeProvider, CancellationToken ct)
+    {
+        await using CancellationTokenRegistration stopping = ct.Register(StopReceiving);
+        await Task.WhenAll(
+            RepeatAsync(() => TakeDatagramAsync(answer, ct), timeProvider, ct),
+            RepeatAsync(() => TakeConnectionAsync(answer, timeProvider, ct), timeProvider, ct));
+    }
+
+    /// <summary>Leaves further queries and connections in the sockets. Those already received are still answered.</summary>
+    public void StopReceiving() => _receiving.Cancel();
 
     public void Dispose()
     {
@@ -100,7 +123,7 @@ internal sealed class DnsListener : IDisposable
 
     private async Task TakeDatagramAsync(AnswerAsync answer, CancellationToken ct)
     {
-        SocketReceiveFromResult received = await _udp.ReceiveFromAsync(_query, SocketFlags.None, Anybody, ct);
+        SocketReceiveFromResult received = await _udp.ReceiveFromAsync(_query, SocketFlags.None, Anybody, _receiving.Token);
         // handles all of its failures
         _ = AnswerDatagramAsync(answer, _query.AsSpan(0, received.ReceivedBytes).ToArray(), received.RemoteEndPoint, ct);
     }
@@ -119,7 +142,7 @@ internal sealed class DnsListener : IDisposable
 
     private async Task TakeConnectionAsync(AnswerAsync answer, TimeProvider timeProvider, CancellationToken ct)
     {
-        Socket connection = await _tcp.AcceptAsync(ct);
+        Socket connection = await _tcp.AcceptAsync(_receiving.Token);
         if (Interlocked.Increment(ref _connections) > MaxConnections)
         {
             Interlocked.Decrement(ref _connections);

@@ -53,7 +53,8 @@ internal sealed class BenchmarkLab : IAsyncDisposable
         string run = Path.GetDirectoryName(SocketOf(host))!;
         return Process.GetProcesses().First(process =>
             process.ProcessName == "clusterd"
-                && File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{process.Id}/cmdline")).Split('\0').Contains(run));
+                && File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{process.Id}/cmdline"))
+                    .Contains($"--run-dir\0{run}\0", StringComparison.Ordinal));
     }
 
     public static Task<BenchmarkLab> StartAsync(int managers, CancellationToken ct) => StartAsync(managers, workers: 0, ct);

@@ -27,7 +27,8 @@ internal sealed record HostProcess(string Host, string Program, int ProcessId, i
         {
             var arguments = File.ReadAllText(Path.Combine(process, "cmdline")).Split('\0');
             var program = Path.GetFileName(arguments[0]);
-            if (!Programs.Contains(program, StringComparer.Ordinal) || !arguments.Any(argument => IsBelow(argument, runDirectory)))
+            bool isNameServer = arguments is [_, "--serve-dns", ..];
+            if (isNameServer || !Programs.Contains(program, StringComparer.Ordinal) || !arguments.Any(argument => IsBelow(argument, runDirectory)))
             {
                 return null;
             }

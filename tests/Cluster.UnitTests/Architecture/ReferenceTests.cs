@@ -23,7 +23,7 @@ public sealed class ReferenceTests
         ["Containers"] = ["Agent", "Model", "Rpc"],
         ["Volumes"] = ["Containers", "Agent", "Model"],
         ["Build"] = ["Containers", "Agent", "Model"],
-        ["Network"] = ["Agent", "Model"],
+        ["Network"] = ["Agent", "Model", "Api"],
         ["Proxy"] = ["Agent", "Model", "Api", "Rpc.Server", "Metrics"],
         ["Manager"] = ["Model", "Rpc", "Rpc.Server", "Api", "Raft", "Store", "Control", "Metrics"],
         ["Node"] = ["Model", "Rpc", "Rpc.Server", "Api", "Metrics"],

@@ -8,6 +8,7 @@ using Cluster.Agent.Standalone;
 using Cluster.Agent.Volumes;
 using Cluster.Build;
 using Cluster.Containers;
+using Cluster.Containers.Mounts;
 using Cluster.Daemon.Metrics;
 using Cluster.Daemon.Wiring;
 using Cluster.Manager.EventLoop;
@@ -93,6 +94,7 @@ internal static partial class DaemonProgram
             },
             time,
             loggers);
+        MountedSockets mounted = new(engine, time, loggers.CreateLogger<MountedSockets>());
         using VolumeEngine volumes = new(engine, time, loggers);
         NameServerSupervisor names = new(options.RunDirectory, Environment.ProcessPath!, time, loggers.CreateLogger<NameServerSupervisor>());
         using NetworkDriver network = new(
@@ -134,7 +136,7 @@ internal static partial class DaemonProgram
             BuildServices.BindArchives(engine.Images, containers, buildFiles),
         ];
         NodeHost host = new(
-            node,
+            node with { SocketCreated = mounted.Renew },
             roles,
             [
                 .. roles.ImageServices, VolumeServices.Bind(volumes.Store, containers, volumes.Services),
@@ -146,7 +148,7 @@ internal static partial class DaemonProgram
         volumes.Services.IsInCluster = () => host.IsInCluster;
         engine.NeededImages.IsInCluster = () => host.IsInCluster;
 
-        DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket, roles, time, loggers);
+        DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket + mounted.Renew, roles, time, loggers);
         DashboardServers dashboard = new(node.LocalSocketPath, roles, time, loggers);
         using NodeMetrics metrics =
             new(host, roles, containers, docker.Connections, Version, time, loggers.CreateLogger<NodeMetrics>())
@@ -160,6 +162,7 @@ internal static partial class DaemonProgram
         [
             host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token), names.RunAsync(ending.Token),
             RunContainersAsync(engine, containers, ending.Token), heap.RunAsync(ending.Token), buildFiles.RunAsync(ending.Token),
+            mounted.RunAsync(ending.Token),
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),

@@ -67,6 +67,7 @@ public sealed partial class NodeHost
             await using (_local)
             {
                 await _local.StartAsync(ct);
+                _options.SocketCreated?.Invoke(_options.LocalSocketPath);
                 LogListening(_logger, _options.LocalSocketPath);
                 await _lifecycle.ResumeAsync(ct);
                 TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);

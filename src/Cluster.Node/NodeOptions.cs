@@ -30,6 +30,9 @@ public sealed record NodeOptions
     /// </summary>
     public Action<string>? GiveSocket { get; init; }
 
+    /// <summary>Called with the path of the local socket once it exists.</summary>
+    public Action<string>? SocketCreated { get; init; }
+
     public string LocalSocketPath => Path.Combine(RunDirectory, "clusterd.sock");
 
     public string KeysDirectory => Path.Combine(StateDirectory, "node");

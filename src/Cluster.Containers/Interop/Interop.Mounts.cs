@@ -54,13 +54,7 @@ internal static partial class Interop
     /// </summary>
     public static void ReplaceMount(SafeFileHandle mountNamespace, string source, string target)
     {
-        long result = open_tree(OpenTree, CurrentDirectory, source, CloneTree | OpenCloseOnExec);
-        if (result < 0) throw Failure($"clone the mount of {source}");
-        using SafeFileHandle file = new((nint)result, ownsHandle: true);
-        MountAttributes attributes = new() { Set = MsReadOnly | MsNoSetId | MsNoDevices, Propagation = MsPrivate };
-        if (mount_setattr(SetMountAttributes, file, "", EmptyPath, ref attributes, (nuint)Marshal.SizeOf<MountAttributes>()) != 0)
-            throw Failure($"make the mount of {source} read-only");
-
+        using SafeFileHandle file = CloneMount(source, MsReadOnly | MsNoSetId | MsNoDevices);
         (uint, uint) memory = FileSystemOf(source);
         LeaveWorkingDirectory();
         if (setns(mountNamespace, CloneNewMounts) != 0) throw Failure("enter a container's mount namespace");

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Daemon.Wiring;
 
 /// <summary>Serves Docker's API: on a unix socket for root and the socket's group, and over TLS for users.</summary>
+/// <param name="giveSocket">Called with the path of the unix socket when it has been created.</param>
 internal sealed class DockerServers(
     string nodeSocket, string stateDirectory, Action<string>? giveSocket, DaemonRoles roles, TimeProvider time,
     ILoggerFactory loggers)

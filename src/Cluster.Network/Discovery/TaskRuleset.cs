@@ -39,9 +39,9 @@ internal static class TaskRuleset
     public static string ChainFor(int tasks) => string.Create(CultureInfo.InvariantCulture, $"cl_one_of_{tasks}");
 
     /// <summary>
-    /// Drops refusals of DNS queries, because no socket listens after both this process and the name server died. A refused client
-    /// gives up, but one that gets no reply retries. The rules are on the loopback device, so that network traffic does
-    /// not pass through them.
+    /// Drops refusals of DNS queries, because no socket listens if both the daemon and the name server have died. A
+    /// refused client gives up, but one that gets no reply retries. The rules are on the loopback device, so that
+    /// network traffic does not pass through them.
     /// </summary>
     private static void RenderRefusals(StringBuilder text)
     {

@@ -63,6 +63,7 @@ internal sealed class ExplainCommand : CliCommand
             await Output.WriteLineAsync("  " + line);
         foreach (string line in await Images.ImageCopyReport.DescribeAsync(daemon, service.Spec, ct)) await Output.WriteLineAsync("  " + line);
         await WriteAsync(daemon, troubles, ct);
+        foreach (string line in await PlatformText.ExplainAsync(daemon, service.Spec, troubles, ct)) await Output.WriteLineAsync("  " + line);
 
         // Placement reasons do not explain a task that has a node and fails there.
         if (!flags.GetValue(_nodes) && (troubles.Count > 0 || !isAlone) && !troubles.Any(static trouble => trouble.WaitsForNode)) return;

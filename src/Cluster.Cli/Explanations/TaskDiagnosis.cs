@@ -72,6 +72,8 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
         if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' shows details";
         if (HasStartedSince) return null;
         if (Ended is null) return AdviceForStart();
+        if (Ended.Status.Error.Contains(ImageErrors.NoVariant, StringComparison.Ordinal))
+            return $"build the image for that platform too; 'cluster service update --image IMAGE {service}' looks up its platforms again";
         if (Ended.Status.Error.StartsWith(ImageErrors.NoImage, StringComparison.Ordinal))
             return $"'cluster service update --image IMAGE {service}' sets another image, 'cluster image load' loads this one";
         if (Ended.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal))

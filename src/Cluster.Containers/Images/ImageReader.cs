@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Cluster.Model.Objects;
 
 namespace Cluster.Containers.Images;
 
@@ -32,7 +33,7 @@ internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
         if (document.Manifests is not { } manifests) return null;
         if (depth == deepestNesting) throw new ImageFormatException("the image's indexes are nested too deeply");
         DescriptorDocument picked = Platform.Pick(manifests, architecture)
-            ?? throw new ImageFormatException($"the image has no variant for linux/{Platform.ArchitectureName(architecture)}");
+            ?? throw new ImageFormatException($"{ImageErrors.NoVariant}linux/{Platform.ArchitectureName(architecture)}");
         return Checked(picked, "a manifest");
     }
 

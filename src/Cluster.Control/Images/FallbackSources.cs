@@ -33,10 +33,14 @@ public static class FallbackSources
         ];
         NodeRecord[] nodes = [.. view.Nodes.Where(node => node.Id != asker && node.Status.State == NodeState.Ready)];
         random.Shuffle(nodes);
+
+        // A node stores only its own platform of an image.
+        string? architecture = view.GetNode(asker)?.Description.Architecture;
         return
         [
             .. nodes
                 .OrderByDescending(node => likely.Contains(node.Id) || node.Description.Images.Contains(digest))
+                .ThenByDescending(node => node.Description.Architecture == architecture)
                 .ThenBy(static node => node.Spec.Role != NodeRole.Manager)
                 .Take(MaxNodes),
         ];

@@ -35,6 +35,12 @@ internal sealed class ImageResolver(
         if (ImageReference.Parse(image.Reference) is { IsOk: true, Value: { Digest: not null } exact })
             image.Platforms.Add((await platforms.FindAsync(view, exact, either.Token)).Select(PolicyCodec.ToProto));
         ct.ThrowIfCancellationRequested();
+        if (image.Platforms.Count == 0 && NodeArchitectures.DescribeIfMixed(view.Nodes) is { } architectures)
+        {
+            string start = image.Warning.Length > 0 ? $"{image.Warning}; " : $"{text}: ";
+            image.Warning = $"{start}its platforms are unknown, so tasks may go to nodes that cannot run it (the cluster has {architectures})";
+        }
+
         return image;
     }
 
@@ -81,6 +87,7 @@ internal sealed class ImagePlatformFinder(Func<string, CancellationToken, Task<V
             [.. view.Nodes.Where(node => node.Spec.Role == NodeRole.Manager && node.Description.Images.Contains(image.Digest!))];
         if (holders.Length == 0 && FindKnown(view, image) is { } known) return known;
         ValueList<ImagePlatform> all = await ReadAsync(image, ct);
+        if (all.IsEmpty) return FindKnown(view, image) ?? []; // a failed lookup must not lift a service's restriction
 
         // An image loaded from an archive exists on a node only for that node's platform, and other nodes fetch it from
         // there.

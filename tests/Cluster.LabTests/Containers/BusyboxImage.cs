@@ -119,7 +119,7 @@ internal sealed class BusyboxImage
                 ["size"] = 6,
                 ["platform"] = new JsonObject { ["os"] = "linux", ["architecture"] = "mips" },
             };
-            target["platform"] = new JsonObject { ["os"] = "linux", ["architecture"] = Architecture };
+            target["platform"] = new JsonObject { ["os"] = "linux", ["architecture"] = BuiltFor };
             byte[] nested = Json(new JsonObject
             {
                 ["schemaVersion"] = 2,

@@ -51,6 +51,32 @@ public sealed class RegistryTests(SmallLabFixture fixture, ITestOutputHelper out
         (await lab.ClusterAsync(["image", "prune", "--force"], ct)).OrThrow();
     });
 
+    [Fact]
+    public async Task Learns_the_platforms_of_an_index_when_it_is_resolved() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        using var host = await NamespaceThread.StartAsync("registry", lab.NamespaceOf(Host));
+        await using var registry = await host.RunAsync(() => Task.FromResult(new TestRegistry()));
+        var name = $"{registry.Address}/lab/index:1";
+        registry.Push("lab/index", "1", Image("foreign", "s390x", isMultiPlatform: true));
+        string[] create = ["service", "create", "--detach", "--no-resolve-image", "--name", Service, "--constraint", "node.role==manager", name];
+        (await lab.ClusterAsync(create, ct)).OrThrow();
+        await Eventually.HoldsAsync("explain names the missing variant", Eventually.Patience, async token =>
+        {
+            var explained = (await lab.ClusterAsync(["explain", Service], token)).OrThrow().Output;
+            var isNamed = explained.Contains($"the image has no variant for linux/{BusyboxImage.Architecture}", StringComparison.Ordinal)
+                && explained.Contains("build the image for that platform too", StringComparison.Ordinal);
+            return isNamed ? null : explained;
+        }, ct);
+
+        var digest = registry.Push("lab/index", "1", Image("own", isMultiPlatform: true));
+        (await lab.ClusterAsync(["service", "update", "--image", name, Service], ct)).OrThrow();
+        await RunsAsync(lab, "own", digest, ct);
+        var inspected = (await lab.ClusterAsync(["service", "inspect", "--pretty", Service], ct)).OrThrow().Output;
+        Assert.Contains($"linux/mips, linux/{BusyboxImage.Architecture}", inspected, StringComparison.Ordinal);
+        (await lab.ClusterAsync(["service", "rm", "--wait", Service], ct)).OrThrow();
+        await lab.PruneImageAsync(Host, name, ct);
+    });
+
     private static async Task RunsAsync(Lab lab, string text, string digest, CancellationToken ct)
     {
         Assert.Equal(text, (await lab.ClusterAsync(["task", "exec", Service + ".1", "cat", "/text"], ct)).OrThrow().Output);
@@ -58,8 +84,9 @@ public sealed class RegistryTests(SmallLabFixture fixture, ITestOutputHelper out
         Assert.Contains(digest, (await lab.ClusterAsync(inspect, ct)).OrThrow().Output, StringComparison.Ordinal);
     }
 
-    private static BusyboxImage Image(string text, string? architecture = null) => new()
+    private static BusyboxImage Image(string text, string? architecture = null, bool isMultiPlatform = false) => new()
     {
+        IsMultiPlatform = isMultiPlatform,
         BuiltFor = architecture ?? BusyboxImage.Architecture,
         Process = BusyboxImage.Idle,
         Files = new Dictionary<string, string>(StringComparer.Ordinal) { ["text"] = text + "\n" },

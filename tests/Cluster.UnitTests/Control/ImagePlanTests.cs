@@ -174,6 +174,18 @@ public sealed class ImagePlanTests
         Assert.DoesNotContain(sources, node => node.Id == others[0]);
     }
 
+    [Fact]
+    public void Asks_nodes_of_the_same_architecture_before_others()
+    {
+        NodeId[] nodes = [.. Enumerable.Range(0, 100).Select(i => _scene.AddNode($"node{i}"))];
+        foreach (NodeId id in nodes[..2])
+        {
+            _scene.SetNode(id, node => node with { Description = node.Description with { Architecture = "arm64" } });
+        }
+
+        Assert.Equal(nodes[1], FallbackSources.Of(_scene.State, nodes[0], Digest(1), new Random(1))[0].Id);
+    }
+
     private static string Digest(int build) => $"sha256:{build:x64}";
 
     private static string Pinned(int build) => $"app:latest@{Digest(build)}";

@@ -50,6 +50,19 @@ public sealed class ImagePlatformFinderTests
     public async Task Knows_none_when_nobody_answers_in_time() => Assert.Empty(await new ImagePlatformFinder(
         (_, ct) => Task.FromCanceled<ValueList<ImagePlatform>>(ct)).FindAsync(_scene.State, Parsed, new CancellationToken(canceled: true)));
 
+    [Fact]
+    public async Task Keeps_the_platforms_of_a_service_when_a_loaded_image_cannot_be_read()
+    {
+        _scene.SetNode(_scene.AddNode("m1"), node => node with
+        {
+            Spec = node.Spec with { Role = NodeRole.Manager },
+            Description = node.Description with { Images = [Digest] },
+        });
+        _scene.AddService("web", 1, spec => spec.WithImages(new Dictionary<string, PinnedImage> { ["lab/web:1"] = new(Image, [Amd]) }));
+        ImagePlatformFinder finder = new((_, _) => Task.FromResult<ValueList<ImagePlatform>>([]));
+        Assert.Equal([Amd], await finder.FindAsync(_scene.State, Parsed, CancellationToken.None));
+    }
+
     private static ImageReference Parsed => ImageReference.Parse(Image).Value;
 
     private Task<ValueList<ImagePlatform>> FindAsync() => new ImagePlatformFinder((reference, _) =>

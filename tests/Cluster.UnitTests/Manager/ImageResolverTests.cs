@@ -53,6 +53,23 @@ public sealed class ImageResolverTests
             await ResolveAsync("nginx:2"));
     }
 
+    [Fact]
+    public async Task Warns_in_a_mixed_cluster_when_the_platforms_are_unknown()
+    {
+        const string Unknown = "its platforms are unknown, so tasks may go to nodes that cannot run it (the cluster has amd64 and arm64)";
+        _scene.AddNode("amd");
+        Assert.Empty((await ResolveAsync("nginx")).Warning);
+
+        _scene.SetNode(_scene.AddNode("arm"), node => node with { Description = node.Description with { Architecture = "aarch64" } });
+        Assert.Equal($"nginx: {Unknown}", (await ResolveAsync("nginx")).Warning);
+
+        _platforms = [new("linux", "arm64")];
+        Assert.Empty((await ResolveAsync("nginx")).Warning);
+
+        _refusal = ClusterError.NotFound("away");
+        Assert.Equal($"nginx: away; each node will try to pull it when needed; {Unknown}", (await ResolveAsync("nginx")).Warning);
+    }
+
     private Task<ResolvedImage> ResolveAsync(string name, bool preferKnown = false) =>
         new ImageResolver(
             (reference, _) => Task.FromResult(_refusal is null ? reference + New : (Result<string>)_refusal),

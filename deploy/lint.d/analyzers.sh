@@ -6,8 +6,9 @@ rules_for_new_files() {
     local sdk configs
     sdk=$(dotnet_as_caller --version)
     configs=$DOTNET_ROOT/sdk/$sdk/Sdks/Microsoft.NET.Sdk/analyzers/build/config
+    # .editorconfig applies CA1416 (platform support) to some projects only.
     grep -hE '^dotnet_[^ ]*\.severity' "$configs/analysislevel_${sdk%%.*}_recommended.globalconfig" \
-        .editorconfig deploy/lint.d/new-files.rules
+        .editorconfig deploy/lint.d/new-files.rules | grep -vF .CA1416.
 }
 
 # analyzer_config PROJECT_DIRECTORY RULES FILE...: a configuration with a section for each of the files in that project.

@@ -1,2 +1,3 @@
-Cluster.Cli.Interop.IgnoreSystemRoots();
+if (OperatingSystem.IsLinux()) Cluster.Cli.Interop.IgnoreSystemRoots();
+using IDisposable? console = OperatingSystem.IsWindows() ? new Cluster.Cli.Terminals.WindowsConsole() : null;
 return await CliProgram.RunAsync(args, CliContext.ForProcess(), CancellationToken.None);

@@ -21,7 +21,7 @@ internal static class StackEditor
     /// <summary>
     /// The directory in which the sent files appear. It is deep, so that paths with <c>..</c> stay recognizable.
     /// </summary>
-    private const string Root = "/(editor)", Directory = Root + "/1/2/3/4/5/6/7/8";
+    private static readonly string Root = Path.GetFullPath("/(editor)"), Directory = Path.Join(Root, "1/2/3/4/5/6/7/8");
 
     /// <summary>A large file needs much memory while it is parsed, so files take turns.</summary>
     private static readonly SemaphoreSlim ParserTurn = new(1, 1);
@@ -133,7 +133,7 @@ internal static class StackEditor
             Directory = Directory,
 
             // A browser tells only a file's name, so the name counts in any directory.
-            ReadFile = path => path.StartsWith(Root + "/", StringComparison.Ordinal)
+            ReadFile = path => path.StartsWith(Root + Path.DirectorySeparatorChar, StringComparison.Ordinal)
                 ? files.GetValueOrDefault(Path.GetFileName(path))
                 : throw new IOException("the editor reads only the files that you add to it: use a relative path"),
         };

@@ -15,6 +15,7 @@ public static class JsonText
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         WriteIndented = true,
         IndentSize = 4,
+        NewLine = "\n",
     };
 
     public static string Compact(JsonNode? node) => node?.ToJsonString(CompactOptions) ?? "null";

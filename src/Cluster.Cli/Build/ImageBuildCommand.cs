@@ -107,8 +107,8 @@ internal sealed class ImageBuildCommand : CliCommand
 
     private static string FileIn(string directory, string file)
     {
-        string path = Path.GetRelativePath(directory, Path.GetFullPath(file));
-        return !path.StartsWith("..", StringComparison.Ordinal) ? path
+        string path = SlashPath.FromLocal(Path.GetRelativePath(directory, Path.GetFullPath(file)));
+        return !path.StartsWith("..", StringComparison.Ordinal) && !Path.IsPathRooted(path) ? path
             : throw new CliException($"'{file}' is not in {directory}: it must be inside the build context");
     }
 }

@@ -129,9 +129,10 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
     /// </summary>
     private static (string Dockerfile, BuildContext Files) ContextOf(ComposeBuild build)
     {
-        string path =
-            build.InlineDockerfile is null ? Path.GetRelativePath(build.Context, build.Dockerfile) : AddedDockerfile;
-        if (build.InlineDockerfile is null && !path.StartsWith("../", StringComparison.Ordinal))
+        string path = build.InlineDockerfile is null
+            ? SlashPath.FromLocal(Path.GetRelativePath(build.Context, build.Dockerfile))
+            : AddedDockerfile;
+        if (build.InlineDockerfile is null && !path.StartsWith("../", StringComparison.Ordinal) && !Path.IsPathRooted(path))
             return (path, new BuildContext(build.Context, path));
         string? file =
             IgnoreRules.FilesFor(path).Select(name => Path.Combine(build.Context, name)).FirstOrDefault(File.Exists);

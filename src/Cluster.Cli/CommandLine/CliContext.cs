@@ -15,6 +15,9 @@ internal sealed class CliContext
     /// <summary>The daemon's path in the package. In a build it is next to the CLI.</summary>
     private const string InstalledDaemon = "/usr/bin/clusterd";
 
+    /// <summary>The same on every system: the carriage return of Windows would be escaped as a control character.</summary>
+    private const string LineEnd = "\n";
+
     private const int DefaultWidth = 80, DefaultHeight = 25;
 
     /// <summary>The writer for results. It escapes terminal control characters.</summary>
@@ -27,14 +30,14 @@ internal sealed class CliContext
     public required TextWriter RawOutput
     {
         get;
-        init => (field, Output) = (value, new VisibleWriter(value));
+        init => (field, Output) = (value, new VisibleWriter(value) { NewLine = LineEnd });
     }
 
     /// <summary>The writer for container output and cursor movement.</summary>
     public required TextWriter RawError
     {
         get;
-        init => (field, Error) = (value, new VisibleWriter(value));
+        init => (field, Error) = (value, new VisibleWriter(value) { NewLine = LineEnd });
     }
 
     /// <summary>Whether <see cref="RawError"/>, where progress goes, can move its cursor.</summary>
@@ -91,11 +94,14 @@ internal sealed class CliContext
     public static CliContext ForProcess() => new()
     {
         // Console.Out would pass a long text on in pieces of 256 characters.
-        RawOutput = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput(), Console.OutputEncoding, 16 << 10) { AutoFlush = true }),
+        RawOutput = TextWriter.Synchronized(
+            new StreamWriter(Console.OpenStandardOutput(), Console.OutputEncoding, 16 << 10) { AutoFlush = true, NewLine = LineEnd }),
         RawError = Console.Error,
-        IsTerminal = !Console.IsErrorRedirected && System.Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"),
-        Width = static () => Console.WindowWidth,
-        Height = static () => Console.WindowHeight,
+        IsTerminal = OperatingSystem.IsWindows()
+            ? WindowsConsole.ObeysEscapes
+            : !Console.IsErrorRedirected && System.Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"),
+        Width = static () => ConsoleSize.Read().Columns,
+        Height = static () => ConsoleSize.Read().Rows,
         IsInputTerminal = !Console.IsInputRedirected,
         IsOutputTerminal = !Console.IsOutputRedirected,
         WhenUnread = ClosedPipe.WhenGone,
@@ -104,13 +110,17 @@ internal sealed class CliContext
         OpenInput = Console.OpenStandardInput,
         OpenOutput = Console.OpenStandardOutput,
         OpenError = Console.OpenStandardError,
-        TakeTerminal = static resized => new RawTerminal(resized),
+        TakeTerminal = static resized => OperatingSystem.IsWindows() ? new WindowsTerminal(resized) : new RawTerminal(resized),
         IsDaemonInstalled = static () => File.Exists(InstalledDaemon) || File.Exists(Path.Combine(AppContext.BaseDirectory, "clusterd")),
     };
 
-    /// <summary>sudo does not pass PWD on, and without it <c>${PWD}/data</c> would be another directory.</summary>
-    private static string? VariableOf(string name) =>
-        System.Environment.GetEnvironmentVariable(name) ?? (name == "PWD" ? Directory.GetCurrentDirectory() : null);
+    private static string? VariableOf(string name) => System.Environment.GetEnvironmentVariable(name) ?? name switch
+    {
+        // sudo does not pass PWD on, and without it ${PWD}/data would be another directory.
+        "PWD" => Directory.GetCurrentDirectory(),
+        "HOME" when OperatingSystem.IsWindows() => System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile),
+        _ => null,
+    };
 
     private sealed class RandomIds : IIdSource
     {
@@ -136,7 +146,7 @@ internal static class ClosedPipe
         CancellationTokenSource gone = new();
         new Thread(() =>
         {
-            if (Interop.WaitForReaderToGo(Interop.StandardOutput)) gone.Cancel();
+            if (!OperatingSystem.IsWindows() && Interop.WaitForReaderToGo(Interop.StandardOutput)) gone.Cancel();
         }) { IsBackground = true, Name = "output reader" }.Start();
         return gone.Token;
     }

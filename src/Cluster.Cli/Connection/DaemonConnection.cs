@@ -182,7 +182,7 @@ internal sealed class DaemonConnection : ClusterConnection
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AccessDenied)
         {
-            return Interop.GroupOf(_socket) is { } group
+            return OperatingSystem.IsLinux() && Interop.GroupOf(_socket) is { } group
                 ? $"permission denied at {_socket}: use sudo, or 'sudo usermod -aG {group} $USER' and log in again"
                 : $"permission denied at {_socket}: the daemon's socket is for root; use sudo";
         }

@@ -59,7 +59,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
     {
         string path = PathOf(name);
         if (File.Exists(path)) throw new CliException($"context {name} already exists: run 'cluster context rm {name}' first");
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        PrivateFiles.CreateDirectory(Path.GetDirectoryName(path)!);
         await bundle.WriteAsync(path);
     }
 

@@ -73,7 +73,7 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
     /// <param name="refused">Called with the reason why a server was rejected.</param>
     public RpcClientTls ToTls(TimeProvider time, Action<string> refused)
     {
-        X509Certificate2 certificate = X509Certificate2.CreateFromPem(CertificatePem, KeyPem);
+        X509Certificate2 certificate = ClientCertificate.Load(CertificatePem, KeyPem);
         TrustedRoots roots = new(
             RootsPem.Select(pem => ImmutableArray.Create(X509Certificate2.CreateFromPem(pem).RawDataMemory.Span)), [], generation: 0);
         ClusterTrust trust = new(roots, Person.ClusterId, time);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Cluster.Cli;
 
@@ -9,6 +10,7 @@ internal static partial class Interop
     /// Hides the machine's root certificates from OpenSSL. The command line trusts only its cluster's root, but .NET
     /// would parse all of them before the first connection. Must be called before other threads start.
     /// </summary>
+    [SupportedOSPlatform("linux")]
     public static void IgnoreSystemRoots()
     {
         foreach (string name in (string[])["SSL_CERT_FILE", "SSL_CERT_DIR"])
@@ -20,5 +22,6 @@ internal static partial class Interop
     }
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    [SupportedOSPlatform("linux")]
     private static partial int setenv(string name, string value, int overwrite);
 }

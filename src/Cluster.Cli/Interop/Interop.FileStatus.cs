@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Cluster.Cli;
 
@@ -9,6 +10,7 @@ internal static partial class Interop
     private const int NoSuchFile = 2;
 
     /// <summary>Returns null if there is no such file. Does not follow symbolic links.</summary>
+    [SupportedOSPlatform("linux")]
     public static FileStatus? StatusOf(string path)
     {
         if (ReadStatus(CurrentDirectory, path, NotTheTarget, BasicStatusWanted, out FileStatus status) == 0)
@@ -22,6 +24,7 @@ internal static partial class Interop
     }
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    [SupportedOSPlatform("linux")]
     private static partial int ReadStatus(int directory, string path, int flags, uint wanted, out FileStatus status);
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Cluster.Cli;
 
@@ -6,6 +7,7 @@ namespace Cluster.Cli;
 internal static partial class Interop
 {
     /// <summary>Returns the name of a file's group, or null if it is root's or unknown.</summary>
+    [SupportedOSPlatform("linux")]
     public static string? GroupOf(string path)
     {
         if (statx(CurrentDirectory, path, 0, OwnerWanted, out FileFacts facts) != 0 || facts.Group == 0) return null;
@@ -14,5 +16,6 @@ internal static partial class Interop
     }
 
     [LibraryImport("libc")]
+    [SupportedOSPlatform("linux")]
     private static partial nint getgrgid(uint number);
 }

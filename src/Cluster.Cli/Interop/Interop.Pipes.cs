@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Cluster.Cli;
 
@@ -12,11 +13,13 @@ internal static partial class Interop
 
     /// <summary>Blocks until a pipe has no reader. For a file it blocks forever.</summary>
     /// <returns>False if the kernel cannot report this.</returns>
+    [UnsupportedOSPlatform("windows")]
     public static bool WaitForReaderToGo(int file)
     {
         while (true)
         {
-            PollFile polled = new() { File = file };
+            // Linux always reports a hang-up, and macOS only on request.
+            PollFile polled = new() { File = file, Wanted = PollHangUp };
             int count = poll(ref polled, 1, Endless);
             if (count < 0 && Marshal.GetLastPInvokeError() == Interrupted) continue;
             return count > 0 && (polled.Found & (PollError | PollHangUp)) != 0;
@@ -31,5 +34,6 @@ internal static partial class Interop
     }
 
     [LibraryImport("libc", SetLastError = true)]
+    [UnsupportedOSPlatform("windows")]
     private static partial int poll(ref PollFile files, nuint count, int milliseconds);
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Cluster.Cli;
 
@@ -14,6 +15,7 @@ internal static partial class Interop
     private const int SettingsBytes = 256;
 
     /// <summary>Returns the settings, or null if standard input is not a terminal.</summary>
+    [UnsupportedOSPlatform("windows")]
     public static byte[]? ReadTerminal()
     {
         byte[] settings = new byte[SettingsBytes];
@@ -21,6 +23,7 @@ internal static partial class Interop
     }
 
     /// <summary>Returns the settings in raw mode: each key arrives unchanged, immediately and without echo.</summary>
+    [UnsupportedOSPlatform("windows")]
     public static byte[] Raw(byte[] settings)
     {
         byte[] raw = [.. settings];
@@ -28,9 +31,11 @@ internal static partial class Interop
         return raw;
     }
 
+    [UnsupportedOSPlatform("windows")]
     public static void SetTerminal(byte[] settings) => _ = tcsetattr(StandardInput, AtOnce, settings);
 
     /// <summary>Avoids the runtime's console, which would apply its own settings to the terminal.</summary>
+    [SupportedOSPlatform("linux")]
     public static (int Columns, int Rows) TerminalSize()
     {
         WindowSize size = default;
@@ -47,14 +52,18 @@ internal static partial class Interop
     }
 
     [LibraryImport("libc")]
+    [SupportedOSPlatform("linux")]
     private static partial int ioctl(int file, nuint request, ref WindowSize size);
 
     [LibraryImport("libc")]
+    [UnsupportedOSPlatform("windows")]
     private static partial int tcgetattr(int file, Span<byte> settings);
 
     [LibraryImport("libc")]
+    [UnsupportedOSPlatform("windows")]
     private static partial int tcsetattr(int file, int when, ReadOnlySpan<byte> settings);
 
     [LibraryImport("libc")]
+    [UnsupportedOSPlatform("windows")]
     private static partial void cfmakeraw(Span<byte> settings);
 }

@@ -19,8 +19,7 @@ internal static class WholeFile
         try
         {
             // Always create a new file, because an existing one may be readable by other users.
-            FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode };
-            await using (FileStream file = new(partial, options))
+            await using (FileStream file = mode is { } own ? PrivateFiles.Create(partial, own) : new(partial, FileMode.CreateNew, FileAccess.Write))
             {
                 await writeAsync(file);
                 file.Flush(flushToDisk: true);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Cli.Terminals;
@@ -7,6 +8,7 @@ namespace Cluster.Cli.Terminals;
 /// The terminal on standard input, in raw mode. It avoids the runtime's console, which edits lines and has its own
 /// settings.
 /// </summary>
+[UnsupportedOSPlatform("windows")]
 internal sealed class RawTerminal : ITerminal
 {
     /// <summary>Restores the normal arrow key codes, which the runtime changes at startup.</summary>
@@ -23,7 +25,8 @@ internal sealed class RawTerminal : ITerminal
         Interop.SetTerminal(Interop.Raw(_before));
     }
 
-    public (int Columns, int Rows) Size => Interop.TerminalSize();
+    /// <summary>On macOS, ioctl has other numbers and a calling convention that .NET lacks.</summary>
+    public (int Columns, int Rows) Size => OperatingSystem.IsLinux() ? Interop.TerminalSize() : ConsoleSize.Read();
 
     public Stream Input { get; }
 

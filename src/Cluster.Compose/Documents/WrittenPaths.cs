@@ -42,6 +42,7 @@ internal sealed class WrittenPaths(string directory, SourceFiles files, Interpol
     {
         string plain = Plain(text);
         if (path is ValueForms.Build or BuildContext && BuildSection.IsRemote(plain)) return text;
+        if (path == VolumeSource && OperatingSystem.IsWindows()) return text; // a path on the nodes must not get a drive
         int start = path == Security && SecurityOptionSyntax.FileOf(plain) is { } profile ? plain.Length - profile.Length : 0;
         bool isContext = path.StartsWith(ValueForms.BuildContexts + ".", StringComparison.Ordinal)
             && BuildSection.IsDirectory(plain);

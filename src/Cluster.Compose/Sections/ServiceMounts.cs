@@ -145,7 +145,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
     {
         if (!isPath) return declared.Declared.Use(field, source)?.Name ?? names.Scoped(source);
         if (source.Contains("{{", StringComparison.Ordinal)) return source;
-        string path = files.Resolve(field, source);
+        string path = files.ResolveOnNodes(field, source);
         if (path is "/var/run/docker.sock" or "/run/docker.sock" && !files.IsFile(path))
             field.Warn($"only nodes with a Docker engine, or with clusterd --docker-socket {path}, have this socket: tasks fail on others");
         if (path.StartsWith(DockersFiles, StringComparison.Ordinal))

@@ -30,6 +30,15 @@ internal sealed class SourceFiles(ComposeInput input)
             : System.IO.Path.GetFullPath(path, System.IO.Path.GetFullPath(directory));
     }
 
+    /// <summary>Returns the absolute path on the nodes, which have no paths of Windows.</summary>
+    public string ResolveOnNodes(Field field, string path)
+    {
+        if (!OperatingSystem.IsWindows()) return Resolve(field, path);
+        if (!path.StartsWith('/'))
+            field.Error($"'{path}' is a path on this Windows machine: use a volume, a config, or an absolute path on the nodes");
+        return "/" + SlashPath.Clean(path);
+    }
+
     public bool IsFile(string path) => input.HasFile(path);
 
     /// <summary>Like <see cref="Read"/>, for text files.</summary>

@@ -26,7 +26,7 @@ public sealed class IgnoreRules
         List<string> patterns = [];
         foreach (string line in TextFileDecoder.Lines(text).Select(static line => line.Trim()).Where(static line => line is not ['#', ..]))
         {
-            string path = Path.GetFullPath(line.TrimStart('!').Trim(), "/").Trim('/');
+            string path = SlashPath.Clean(line.TrimStart('!').Trim());
             if (path.Length == 0) continue;
             Result<Regex> pattern = PathPattern.Parse(path, withContent: true);
             if (pattern.Error is { } wrong) return wrong;

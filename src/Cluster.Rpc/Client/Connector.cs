@@ -18,7 +18,7 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
     private ImmutableList<Socket> _sockets = [];
 
     /// <inheritdoc cref="RpcChannel.BytesReceived"/>
-    public long? BytesReceived => address.UnixPath is null ? _sockets.Sum(BytesReceivedBy) : null;
+    public long? BytesReceived => address.UnixPath is null && OperatingSystem.IsLinux() ? _sockets.Sum(BytesReceivedBy) : null;
 
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
@@ -77,7 +77,8 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
     {
         TargetHost = source.ServerName ?? address.Host,
         ApplicationProtocols = [SslApplicationProtocol.Http2],
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        // Some versions of macOS and Windows lack TLS 1.3. Servers accept nothing before 1.2, whatever a client offers.
+        EnabledSslProtocols = OperatingSystem.IsLinux() ? SslProtocols.Tls12 | SslProtocols.Tls13 : SslProtocols.None,
         ClientCertificateContext = source.Certificate?.Invoke(),
         CertificateChainPolicy = HandshakeChainPolicy.Create(source.TrustedRoots?.Invoke() ?? []),
         RemoteCertificateValidationCallback = source.ValidateServer,

@@ -37,6 +37,12 @@ internal sealed class LocalRepository : IDisposable
         IReadOnlyDictionary<Credential, byte[]> credentials
     )
     {
+        // Other systems have no directory in memory for the credentials.
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new CliException($"only a Linux machine can read {address} directly: run this command on a node");
+        }
+
         _context = context;
         _address = address;
         _directory = Path.Combine(Memory, $"cluster-backup-{context.Ids.Next():x}");

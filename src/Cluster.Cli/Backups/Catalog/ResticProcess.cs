@@ -106,7 +106,11 @@ internal static class ResticProcess
             return;
         }
 
-        Interop.Interrupt(restic.Id);
+        if (!OperatingSystem.IsWindows())
+        {
+            Interop.Interrupt(restic.Id);
+        }
+
         if (!await ExitsSoonAsync(restic, time))
         {
             restic.Kill(entireProcessTree: true);

@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Api.V1;
+using Cluster.Cli.Containers.Copying;
 
 namespace Cluster.Cli.Build.Transfer;
 
@@ -30,7 +31,7 @@ internal static class ContextReader
 
     private static IEnumerable<ContentPart> Read(ContextEntry entry)
     {
-        if (Interop.StatusOf(entry.FullPath) is not { } status)
+        if (LocalFiles.StatusOf(entry.FullPath) is not { } status)
         {
             // .NET replaces the bytes of a name that are not UTF-8, and then cannot find the file.
             if (entry.Name.Contains('\uFFFD'))
@@ -72,7 +73,7 @@ internal static class ContextReader
         }
 
         // An image must not get a mixture of two versions of a file.
-        if (readBytes != file.Size || Interop.StatusOf(entry.FullPath) != status)
+        if (readBytes != file.Size || LocalFiles.StatusOf(entry.FullPath) != status)
         {
             throw new CliException(
                 $"{entry.FullPath} changed while it was read: run the command again, or list the file in .dockerignore"
@@ -89,7 +90,8 @@ internal static class ContextReader
             ModifiedAt = status.ModifiedAtSeconds,
             User = status.User,
             Group = status.Group,
-            LinkTarget = type == FileTypes.SymbolicLink ? new FileInfo(entry.FullPath).LinkTarget ?? "" : "",
+            LinkTarget =
+                type == FileTypes.SymbolicLink ? LocalFiles.LinkTargetOf(new FileInfo(entry.FullPath)) ?? "" : "",
             DeviceMajor = status.DeviceMajor,
             DeviceMinor = status.DeviceMinor,
         };

@@ -20,6 +20,7 @@ internal sealed class ArchiveReceiver(string root, int skipped, bool keepsOwners
 
     public async Task UnpackAsync(Stream archive, CancellationToken ct)
     {
+        if (keepsOwners && !OperatingSystem.IsLinux()) throw LocalFiles.NoOwners();
         await using TarReader reader = new(archive, leaveOpen: true);
         while (await reader.GetNextEntryAsync(copyData: false, ct) is { } entry)
         {
@@ -43,13 +44,13 @@ internal sealed class ArchiveReceiver(string root, int skipped, bool keepsOwners
                     throw new CliException($"{entry.Name} is a {entry.EntryType}: only files, directories and links can be copied");
             }
 
-            if (keepsOwners && File.Exists(path)) Interop.ChangeOwner(path, entry.Uid, entry.Gid);
+            if (keepsOwners && File.Exists(path)) LocalFiles.SetOwner(path, entry.Uid, entry.Gid);
         }
 
         foreach ((string path, TarEntry entry) in _links) Link(path, entry);
 
         // Set directory modes last, because read-only directories must receive their files first.
-        foreach ((string path, UnixFileMode mode) in _directories.AsEnumerable().Reverse()) File.SetUnixFileMode(path, mode);
+        foreach ((string path, UnixFileMode mode) in _directories.AsEnumerable().Reverse()) LocalFiles.SetMode(path, mode);
     }
 
     private void Link(string path, TarEntry entry)
@@ -57,13 +58,17 @@ internal sealed class ArchiveReceiver(string root, int skipped, bool keepsOwners
         if (new FileInfo(path) is { } present && (present.Exists || present.LinkTarget is not null)) File.Delete(path);
         if (entry.EntryType == TarEntryType.SymbolicLink) File.CreateSymbolicLink(path, entry.LinkName);
         else File.Copy(PathOf(entry.LinkName), path);
-        if (keepsOwners) Interop.ChangeOwner(path, entry.Uid, entry.Gid);
+        if (keepsOwners) LocalFiles.SetOwner(path, entry.Uid, entry.Gid);
     }
 
     private string PathOf(string name)
     {
         string[] parts = [.. name.Split('/').Where(static part => part is not ("" or "."))];
         if (parts.Contains("..", StringComparer.Ordinal)) throw new CliException($"'{name}' in the archive points outside the directory");
+
+        // On Windows, a backslash or a drive could lead out of the directory too.
+        if (parts.Skip(skipped).Any(static part => part.AsSpan().ContainsAny(Path.GetInvalidFileNameChars())))
+            throw new CliException($"'{name}' in the archive is not a valid file name on this system");
         return parts.Length <= skipped ? root : Path.Combine(root, Path.Combine(parts[skipped..]));
     }
 }

@@ -15,15 +15,16 @@ internal readonly record struct CopyPlace(string Container, string Path)
     /// <summary>Whether the path means the directory's contents rather than the directory itself.</summary>
     public bool IsContent => Path is "." || Path.EndsWith("/.", StringComparison.Ordinal) || Path.All(static c => c == '/');
 
-    public string Name => System.IO.Path.GetFileName(System.IO.Path.GetFullPath(Path, "/").TrimEnd('/'));
+    public string Name => SlashPath.Clean(IsLocal ? SlashPath.FromLocal(Path) : Path).Split('/')[^1];
 
     /// <summary>
-    /// Parses as Docker does: text that begins with a dot or a slash is a local path, even if it contains a colon.
+    /// Parses as Docker does: text that begins with a dot, a slash or a drive is a local path, even if it contains a colon.
     /// </summary>
     public static CopyPlace Parse(string text)
     {
         int colon = text.IndexOf(':', StringComparison.Ordinal);
-        return colon <= 0 || text[0] is '/' or '.' ? new("", text) : new(text[..colon], text[(colon + 1)..]);
+        bool isLocal = colon <= 0 || text[0] is '/' or '.' || System.IO.Path.IsPathFullyQualified(text);
+        return isLocal ? new("", SlashPath.FromLocal(text)) : new(text[..colon], text[(colon + 1)..]);
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ internal static class LocalArchive
     private static async Task AddAsync(TarWriter writer, string path, string name, bool keepsOwners, CancellationToken ct)
     {
         FileInfo file = new(path);
-        if (file.LinkTarget is { } target)
+        if (LocalFiles.LinkTargetOf(file) is { } target)
         {
             await writer.WriteEntryAsync(Entry(TarEntryType.SymbolicLink, file, name, keepsOwners, target), ct);
         }
@@ -52,11 +52,11 @@ internal static class LocalArchive
     {
         PaxTarEntry entry = new(type, name)
         {
-            Mode = type == TarEntryType.SymbolicLink ? (UnixFileMode)0b111_111_111 : file.UnixFileMode,
+            Mode = LocalFiles.ModeOf(file),
             ModificationTime = file.LastWriteTimeUtc,
         };
         if (target is not null) entry.LinkName = target;
-        if (keepsOwners) (entry.Uid, entry.Gid) = Interop.OwnerOf(file.FullName);
+        if (keepsOwners) (entry.Uid, entry.Gid) = LocalFiles.OwnerOf(file.FullName);
         return entry;
     }
 }

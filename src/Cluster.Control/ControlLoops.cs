@@ -151,8 +151,8 @@ public sealed class ControlLoops
     }
 
     /// <summary>Says why a service with a range of replicas has its count.</summary>
-    public ScalingExplanation ExplainScaling(StoreView view, ServiceRecord service, ClusterTime now) =>
-        _scaling.Explain(view, service, _load, now);
+    public ScalingExplanation ExplainScaling(StoreView view, ServiceRecord service, ClusterTime now, ClusterTime? scheduleNow = null) =>
+        _scaling.Explain(view, service, _load, now, scheduleNow ?? now);
 
     /// <summary>
     /// Runs one pass. All decisions use the transaction's time. The result says whether to run again at once (the

@@ -43,6 +43,22 @@ public sealed class WorkingTransaction : StoreView
     /// <summary>The cluster time of the transaction.</summary>
     public ClusterTime Now { get; }
 
+    /// <summary>The leader's wall clock, or none if it is unknown.</summary>
+    public ClusterTime WallClock { get; init; }
+
+    /// <summary>The time that schedules follow. It differs from <see cref="Now"/> only after a large clock correction.</summary>
+    public ClusterTime ScheduleNow => Sequencing.ClusterClock.ForSchedules(Now, WallClock);
+
+    /// <summary>Returns a cluster time that is reached no later than this time of a schedule.</summary>
+    public ClusterTime WakeFor(ClusterTime scheduled)
+    {
+        if (ScheduleNow == Now) return scheduled;
+
+        // Cluster time runs slow while it is ahead.
+        TimeSpan left = scheduled - ScheduleNow;
+        return Now + (left - left / Sequencing.ClusterClock.SlewDivisor);
+    }
+
     public bool IsEmpty
     {
         get

@@ -380,6 +380,9 @@ internal abstract record LoopInput
 /// </summary>
 internal sealed class AgentClock(TimeProvider timeProvider)
 {
+    /// <summary>Catching up with a larger correction would double every interval and timeout for days.</summary>
+    private static readonly TimeSpan MaxCatchUp = TimeSpan.FromHours(3);
+
     private long _stamp = timeProvider.GetTimestamp();
     private ClusterTime _last = ClusterTime.FromUtc(timeProvider.GetUtcNow());
 
@@ -389,7 +392,7 @@ internal sealed class AgentClock(TimeProvider timeProvider)
         TimeSpan elapsed = timeProvider.GetElapsedTime(_stamp, stamp);
         ClusterTime wall = ClusterTime.FromUtc(timeProvider.GetUtcNow());
         _stamp = stamp;
-        ClusterTime slow = _last + elapsed / 2;
+        ClusterTime slow = _last + (_last - wall > MaxCatchUp ? elapsed : elapsed / 2);
         return _last = wall > slow ? wall : slow;
     }
 }

@@ -57,6 +57,9 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
     /// <summary>The cluster time of this iteration.</summary>
     public ClusterTime Now => _clock.Now(_monotonic, _wall);
 
+    /// <inheritdoc cref="WorkingTransaction.ScheduleNow"/>
+    public ClusterTime ScheduleNow => ClusterClock.ForSchedules(Now, ClusterTime.FromUtc(_wall));
+
     /// <summary>
     /// The machine's monotonic time in this iteration, for durations that a manager measures locally.
     /// </summary>
@@ -210,6 +213,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
             Actor = "kernel",
             IsInternal = true,
             Now = Now,
+            WallClock = ClusterTime.FromUtc(_wall),
             Body = transaction =>
             {
                 _passIsOut = false;
@@ -271,6 +275,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
             RequestId = request,
             Operation = kind?.Operation ?? "",
             Now = Now,
+            WallClock = ClusterTime.FromUtc(_wall),
             Body = transaction => (value = command(transaction)).Error,
             Object = () => kind is null ? UInt128.Zero : kind.ObjectOf(value.Value),
             Completion = outcome => _answers.Add(
@@ -287,6 +292,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         Actor = actor,
         IsInternal = true,
         Now = Now,
+        WallClock = ClusterTime.FromUtc(_wall),
         Body = transaction =>
         {
             command(transaction);
@@ -311,7 +317,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
         return found.Error is { } error ? error
             : found.Value.Spec.Scaling is null
                 ? ClusterError.FailedPrecondition($"service {service} has no range of replicas")
-            : Loops.ExplainScaling(Sequencer.Head, found.Value, Now);
+            : Loops.ExplainScaling(Sequencer.Head, found.Value, Now, ScheduleNow);
     }
 
     /// <summary>

@@ -43,7 +43,7 @@ internal static class CronTimes
     {
         JobSchedule schedule = job.Schedule!;
         TimeZoneInfo zone = TimeZoneInfo.TryFindSystemTimeZoneById(ZoneOf(schedule), out TimeZoneInfo? known) ? known : TimeZoneInfo.Utc;
-        return Earliest(Parse(view, job), view.Now, zone) is { } next ? new ClusterTime(next.Ticks) : default;
+        return Earliest(Parse(view, job), view.ScheduleNow, zone) is { } next ? new ClusterTime(next.Ticks) : default;
     }
 
     /// <summary>Returns the last time up to now and the first one after it, as far as they exist.</summary>

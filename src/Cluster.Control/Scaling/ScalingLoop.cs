@@ -29,7 +29,7 @@ internal sealed class ScalingLoop : IControlLoop
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
-        while (_times.Count > 0 && _times.Min is var due && due.At <= context.Now)
+        while (_times.Count > 0 && _times.Min is var due && due.At <= transaction.ScheduleNow)
         {
             _times.Remove(due);
             queue.Services.Add(due.Id);
@@ -44,13 +44,13 @@ internal sealed class ScalingLoop : IControlLoop
             queue.Services.Remove(id);
         }
 
-        return new(!queue.IsEmpty, _times.Count > 0 ? _times.Min.At : null, []);
+        return new(!queue.IsEmpty, _times.Count > 0 ? transaction.WakeFor(_times.Min.At) : null, []);
     }
 
     /// <summary>Returns the figures and the decision of this moment, and changes nothing.</summary>
-    public ScalingExplanation Explain(StoreView view, ServiceRecord service, ClusterLoad load, ClusterTime now)
+    public ScalingExplanation Explain(StoreView view, ServiceRecord service, ClusterLoad load, ClusterTime now, ClusterTime scheduleNow)
     {
-        ScalingClock clock = ScalingClock.Of(view, service.Spec, now);
+        ScalingClock clock = ScalingClock.Of(view, service.Spec, scheduleNow);
         if (!ScalingPolicy.FollowsLoad(service.Spec))
         {
             string reason = clock.Entry is { } entry && entry.Replicas == service.Spec.Replicas
@@ -78,10 +78,12 @@ internal sealed class ScalingLoop : IControlLoop
         (ScalingPolicy policy, int count, ClusterTime now) =
             (service.Spec.Scaling!, service.Spec.Replicas, context.Now);
         if (!_scaled.TryGetValue(service.Id, out Scaled? scaled)) _scaled[service.Id] = scaled = new();
-        if (scaled.Policy != policy || (!scaled.Clock.NextAt.IsNone && scaled.Clock.NextAt <= now))
+        ClusterTime scheduleNow = transaction.ScheduleNow;
+        bool wasSetBack = scheduleNow != now && scheduleNow < scaled.Clock.Since;
+        if (scaled.Policy != policy || wasSetBack || (!scaled.Clock.NextAt.IsNone && scaled.Clock.NextAt <= scheduleNow))
         {
             _times.Remove((scaled.Clock.NextAt, service.Id));
-            scaled.Clock = ScalingClock.Of(transaction, service.Spec, now);
+            scaled.Clock = ScalingClock.Of(transaction, service.Spec, scheduleNow);
             if (!scaled.Clock.NextAt.IsNone) _times.Add((scaled.Clock.NextAt, service.Id));
         }
 

@@ -9,7 +9,7 @@ namespace Cluster.Manager.Metrics;
 /// <summary>Metrics of scheduled jobs, backups among them. They come from the store, so they outlast a leader.</summary>
 internal static class JobMetrics
 {
-    public static void Write(MetricsText text, StoreView committed, ClusterTime now)
+    public static void Write(MetricsText text, StoreView committed, ClusterTime now, TimeSpan lead = default)
     {
         ServiceRecord[] jobs =
         [
@@ -40,7 +40,7 @@ internal static class JobMetrics
         text.Gauge(
             "cluster_job_overdue_seconds",
             "Time since the first run that was due after the last successful one; 0 if none was due.",
-            jobs.Select(job => new Sample(job.Job!.Overdue(now).TotalSeconds, LabelsOf(job)))
+            jobs.Select(job => new Sample(job.Job!.Overdue(now, lead).TotalSeconds, LabelsOf(job)))
         );
     }
 

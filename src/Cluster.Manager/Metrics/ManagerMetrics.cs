@@ -42,8 +42,9 @@ internal sealed class ManagerMetrics(
         text.Counter("cluster_assignment_bytes_sent_total",
             "Bytes of assignment messages that this manager has sent to nodes.", assignments.Sent.Bytes);
         ClusterMetrics.Write(text, committed, counts, failed);
-        (ClusterTime time, VolumeHealth[] volumes) = await control.AskAsync(() => (control.Core.Now, JudgeVolumes(committed)), ct);
-        JobMetrics.Write(text, committed, time);
+        (ClusterTime time, ClusterTime scheduleTime, VolumeHealth[] volumes) =
+            await control.AskAsync(() => (control.Core.Now, control.Core.ScheduleNow, JudgeVolumes(committed)), ct);
+        JobMetrics.Write(text, committed, time, time - scheduleTime);
         GitMetrics.Write(text, committed);
         VolumeMetrics.WriteReplicas(text, volumes);
         VolumeMetrics.WriteFailovers(text, committed, failovers);

@@ -32,9 +32,12 @@ public static class JobOutcomes
     }
 
     /// <summary>Returns how long the schedule has been waiting for a successful run. Zero if none is due.</summary>
-    public static TimeSpan Overdue(this JobStatus job, ClusterTime now)
+    /// <param name="job">The job's status.</param>
+    /// <param name="now">The cluster time.</param>
+    /// <param name="lead">How far that is ahead of the time that schedules follow.</param>
+    public static TimeSpan Overdue(this JobStatus job, ClusterTime now, TimeSpan lead = default)
     {
-        ClusterTime dueAt = job.FirstUnmet()?.DueAt ?? job.NextAt;
+        ClusterTime dueAt = job.FirstUnmet()?.DueAt ?? (job.NextAt.IsNone ? default : job.NextAt + lead);
         return dueAt.IsNone || dueAt > now ? TimeSpan.Zero : now - dueAt;
     }
 

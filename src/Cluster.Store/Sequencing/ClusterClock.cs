@@ -22,6 +22,9 @@ public sealed class ClusterClock
     /// </summary>
     public static readonly TimeSpan MaxStep = TimeSpan.FromDays(1000);
 
+    /// <summary>As for cron, a difference of more than this is a correction of the clock, and not drift.</summary>
+    public static readonly TimeSpan CorrectionThreshold = TimeSpan.FromHours(3);
+
     private ClusterTime _time;
     private TimeSpan _at;
 
@@ -43,6 +46,16 @@ public sealed class ClusterClock
         Observe(committed, monotonic);
         if (_time.IsNone || (Behind(monotonic, wall) is var behind && behind > StepThreshold && behind <= MaxStep)) _time = ClusterTime.FromUtc(wall);
         return _time;
+    }
+
+    /// <summary>
+    /// Returns the time that schedules follow: cluster time, unless a leader with a wrong clock has moved that far
+    /// ahead. It then needs ten times as long to return, and meanwhile only the wall clock knows the time of day.
+    /// </summary>
+    public static ClusterTime ForSchedules(ClusterTime now, ClusterTime wall)
+    {
+        TimeSpan lead = now - wall;
+        return !wall.IsNone && lead > CorrectionThreshold && lead <= MaxStep ? wall : now;
     }
 
     /// <summary>Returns how far cluster time is behind the wall clock.</summary>

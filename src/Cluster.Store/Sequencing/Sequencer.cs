@@ -98,6 +98,7 @@ public sealed class Sequencer
         WorkingTransaction transaction = new(head, submission.Now < head.Time ? head.Time : submission.Now, _lastVersion + 1)
         {
             Actor = submission.Actor,
+            WallClock = submission.WallClock,
         };
         SubmitOutcome outcome = Run(submission, transaction);
         if (transaction.IsEmpty || outcome.Status != SubmitStatus.Committed)

@@ -23,6 +23,9 @@ public sealed record Submission
     /// </summary>
     public required ClusterTime Now { get; init; }
 
+    /// <inheritdoc cref="WorkingTransaction.WallClock"/>
+    public ClusterTime WallClock { get; init; }
+
     /// <summary>
     /// Writes to the transaction, or returns an error, which discards its writes. It runs at most once, on the
     /// sequencer's thread and possibly after the call returns. It does not run if the request already has a response.

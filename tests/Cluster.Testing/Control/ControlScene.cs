@@ -41,6 +41,9 @@ public sealed class ControlScene
 
     public ClusterTime Now { get; private set; } = Start;
 
+    /// <summary>How far <see cref="Now"/> is ahead of the leader's wall clock.</summary>
+    public TimeSpan ClockLead { get; set; }
+
     public ControlLoops Loops { get; }
 
     public CountingIds Ids { get; } = new();
@@ -55,7 +58,7 @@ public sealed class ControlScene
     /// <summary>A transaction of somebody else.</summary>
     public void Change(Action<WorkingTransaction> body)
     {
-        WorkingTransaction transaction = new(State, Now);
+        WorkingTransaction transaction = new(State, Now) { WallClock = Now + -ClockLead };
         body(transaction);
         Seal(transaction);
     }
@@ -74,7 +77,7 @@ public sealed class ControlScene
     /// <summary>A command that must be refused, without having written anything.</summary>
     public ClusterError Refuses<T>(Func<WorkingTransaction, Result<T>> command)
     {
-        WorkingTransaction transaction = new(State, Now);
+        WorkingTransaction transaction = new(State, Now) { WallClock = Now + -ClockLead };
         ClusterError? error = command(transaction).Error;
         return error is not null && transaction.IsEmpty ? error : throw new InvalidOperationException(
             error is null ? "the command was carried out" : $"refused, but something was written: {error.Message}");
@@ -83,7 +86,7 @@ public sealed class ControlScene
     /// <summary>One pass; whether it wrote something.</summary>
     public bool Pass()
     {
-        WorkingTransaction transaction = new(State, Now);
+        WorkingTransaction transaction = new(State, Now) { WallClock = Now + -ClockLead };
         LastDecision = Loops.Run(transaction, Ids, Random);
         if (transaction.IsEmpty) return false;
         LastPass = transaction.Changes;

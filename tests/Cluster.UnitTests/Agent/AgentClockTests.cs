@@ -31,6 +31,16 @@ public sealed class AgentClockTests
         Assert.Equal(ClusterTime.FromUtc(_time.GetUtcNow()), clock.Now());
     }
 
+    [Fact]
+    public void Keeps_its_speed_when_the_wall_clock_was_set_back_by_days()
+    {
+        AgentClock clock = new(_time);
+        ClusterTime before = clock.Now();
+        _time.Wall -= TimeSpan.FromDays(100);
+        _time.Advance(TimeSpan.FromSeconds(8));
+        Assert.Equal(before + TimeSpan.FromSeconds(8), clock.Now());
+    }
+
     [Theory]
     [InlineData("MemTotal:       16303224 kB\nMemFree: 1 kB\n", 16303224L * 1024)]
     [InlineData("MemFree: 1 kB\nMemTotal: 5 kB", 5L * 1024)]

@@ -33,6 +33,24 @@ public sealed class ScheduleTests
     }
 
     [Fact]
+    public void Follows_the_wall_clock_after_it_was_set_back_by_days()
+    {
+        ServiceId job = Create(new JobSchedule { Cron = "0 3 * * *" });
+        _scene.ClockLead = TimeSpan.FromDays(100.5);
+        _scene.Advance(TimeSpan.FromMinutes(10));
+        Assert.Equal(Hours(3 - 100 * 24), Job(job).NextAt);
+
+        _scene.Advance(TimeSpan.FromHours(14));
+        Assert.Empty(_scene.TasksOf(job));
+        Assert.Equal(TimeSpan.Zero, Job(job).Overdue(_scene.Now, _scene.ClockLead));
+
+        _scene.Advance(TimeSpan.FromHours(1));
+        Assert.Single(_scene.TasksOf(job));
+        Assert.Equal(Hours(15), Job(job).Present!.DueAt);
+        Assert.Equal(Hours(27 - 100 * 24), Job(job).NextAt);
+    }
+
+    [Fact]
     public void Leaves_a_run_out_while_the_one_before_goes_on()
     {
         ServiceId job = Create(new JobSchedule { Cron = "0 * * * *" });

@@ -20,7 +20,7 @@ internal sealed class DaemonConnection : ClusterConnection
     private readonly string _contextName;
     private readonly Func<RpcChannel> _open;
     private Lazy<RpcChannel> _channel;
-    private volatile string? _distrust;
+    private volatile ManagerDistrust? _distrust;
     private string? _avoided;
 
     /// <summary>Selects the daemon on this machine.</summary>
@@ -166,9 +166,10 @@ internal sealed class DaemonConnection : ClusterConnection
 
     private string? WhyNobodyListens()
     {
-        if (_distrust is { } reason)
+        if (_distrust is { } distrust)
         {
-            return $"the manager that responded is not trusted: {reason}. If the cluster's root CA was rotated, "
+            if (distrust.IsAboutTime) return distrust.Message;
+            return $"{distrust.Message}. If the cluster's root CA was rotated, "
                 + $"context {_contextName} needs a new identity: 'cluster cert issue' on a manager, "
                 + "then 'cluster context rm' and 'cluster context create' here";
         }

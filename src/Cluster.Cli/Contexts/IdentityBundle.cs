@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Cluster.Model.Certificates;
-using Cluster.Model.States;
 using Cluster.Rpc;
 
 namespace Cluster.Cli.Contexts;
@@ -71,7 +70,7 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
     /// </summary>
     /// <param name="time">The clock.</param>
     /// <param name="refused">Called with the reason why a server was rejected.</param>
-    public RpcClientTls ToTls(TimeProvider time, Action<string> refused)
+    public RpcClientTls ToTls(TimeProvider time, Action<ManagerDistrust> refused)
     {
         X509Certificate2 certificate = ClientCertificate.Load(CertificatePem, KeyPem);
         TrustedRoots roots = new(
@@ -84,9 +83,8 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
             Certificate = () => context,
             ValidateServer = (_, server, chain, _) =>
             {
-                if (trust.Verify(server as X509Certificate2, chain?.ChainPolicy.ExtraStore ?? [], out string error) is { Role: NodeRole.Manager })
-                    return true;
-                refused(error.Length > 0 ? error : "it is not a manager certificate");
+                if (trust.CheckManager(server, chain) is not { } distrust) return true;
+                refused(distrust);
                 return false;
             },
         };

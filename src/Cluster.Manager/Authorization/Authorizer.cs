@@ -105,13 +105,17 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
 
     private Proof ProofOf(RpcPeer peer)
     {
-        if (_proofs.TryGetValue(peer, out Proof? known) && ReferenceEquals(known.Roots, trust.Roots)
+        if (_proofs.TryGetValue(peer, out Proof? known) && ReferenceEquals(known.Roots, trust.Roots) && !HasBecomeValid(peer, known)
             && (known.Validation == CertificateValidation.None || trust.UtcNow <= EndOf(known)))
             return known;
-        Proof proof = Prove(peer, known);
+        bool isUntimely = peer.Certificate is { } certificate && !trust.IsValidNow(certificate);
+        Proof proof = Prove(peer, known) with { WasUntimely = isUntimely };
         _proofs.AddOrUpdate(peer, proof);
         return proof;
     }
+
+    /// <summary>Whether the certificate has begun since it was validated, or this machine's clock was corrected.</summary>
+    private bool HasBecomeValid(RpcPeer peer, Proof known) => known.WasUntimely && trust.IsValidNow(peer.Certificate!);
 
     /// <summary>Returns the time until which the validation result stays the same.</summary>
     private static DateTime EndOf(Proof proof) =>
@@ -165,7 +169,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     {
         if (proof.Validation != CertificateValidation.Direct)
         {
-            string reason = proof.Validation == CertificateValidation.Former || HasEnded(proof)
+            string reason = proof.Validation == CertificateValidation.Former || proof.WasUntimely || HasEnded(proof)
                 ? proof.Error
                 : "the certificate was not issued by this cluster's root";
             return new Status(
@@ -250,5 +254,9 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     /// <param name="NotAfterUtc">The certificate's expiry time.</param>
     private sealed record Proof(
         TrustedRoots Roots, CertificateValidation Validation, bool WasGood, CertificateIdentity? Identity, UserIdentity? User, string Error,
-        byte[] KeyDigest, DateTime NotAfterUtc);
+        byte[] KeyDigest, DateTime NotAfterUtc)
+    {
+        /// <summary>Whether it was validated outside its validity period.</summary>
+        public bool WasUntimely { get; init; }
+    }
 }

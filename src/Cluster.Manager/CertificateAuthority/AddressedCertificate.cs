@@ -60,7 +60,7 @@ internal sealed class AddressedCertificate(
     /// Returns a valid certificate even if it is due for renewal, which may be impossible while an external CA is down.
     /// </summary>
     private SslStreamCertificateContext? FindGood(IReadOnlyCollection<string> addresses) =>
-        _made is { } made && Now < made.EndUtc && committed().Cluster is { } cluster
+        _made is { } made && Now >= made.BeginUtc && Now < made.EndUtc && committed().Cluster is { } cluster
             && made.IssuerDer.AsSpan().SequenceEqual(RootChain.Issuing(cluster).CertificateDer.AsSpan()) && addresses.All(made.Addresses.Contains)
             ? made.Context
             : null;
@@ -99,5 +99,9 @@ internal sealed class AddressedCertificate(
     /// <param name="Context">The TLS context to present.</param>
     private sealed record Made(
         SslStreamCertificateContext Own, ImmutableArray<byte> IssuerDer, ImmutableSortedSet<string> Addresses, DateTime RenewUtc, DateTime EndUtc,
-        SslStreamCertificateContext Context);
+        SslStreamCertificateContext Context)
+    {
+        /// <summary>The time is before this only after the clock was set back.</summary>
+        public DateTime BeginUtc { get; } = Context.TargetCertificate.NotBefore.ToUniversalTime();
+    }
 }

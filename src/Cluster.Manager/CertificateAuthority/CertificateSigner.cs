@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography.X509Certificates;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -43,7 +44,20 @@ internal sealed class CertificateSigner(ExternalSigner external, TimeProvider ti
     {
         RootAuthority root = RootChain.Issuing(cluster);
         if (External(cluster, root) is { Count: > 0 } authorities) return await external.SignAsync(authorities, order, ct);
-        return root.HasKey ? issue(root) : NoKey;
+        if (!root.HasKey) return NoKey;
+        return CheckClock(root) is { } error ? error : issue(root);
+    }
+
+    /// <summary>A certificate that is dated outside its root's validity would replace a good one with one that is never valid.</summary>
+    private ClusterError? CheckClock(RootAuthority root)
+    {
+        using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(root.CertificateDer.AsSpan());
+        DateTime now = timeProvider.GetUtcNow().UtcDateTime;
+        DateTime begin = certificate.NotBefore.ToUniversalTime();
+        DateTime end = certificate.NotAfter.ToUniversalTime();
+        if (now >= begin && now <= end) return null;
+        return ClusterError.FailedPrecondition(
+            $"the cluster's root certificate is valid from {begin:u} to {end:u}, but the manager's time is {now:u}: check its clock ('timedatectl')");
     }
 
     private static ClusterError NoKey => ClusterError.FailedPrecondition(

@@ -11,10 +11,10 @@ using Cluster.Store;
 namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// Issues a short-lived certificate to this manager itself if its own expired while it was off. No manager trusts an
-/// expired certificate, not even its owner, so if all had been off, none could renew. This admits no outsider: it needs
-/// the root key, which any holder of the log has anyway; it is for the node, key and role in the record; and other
-/// managers check it against their newer records.
+/// Issues a short-lived certificate to this manager itself if its own expired while it was off, or has not begun
+/// because the clock was ahead. No manager trusts such a certificate, not even its owner, so if all had been off, none
+/// could renew. This admits no outsider: it needs the root key, which any holder of the log has anyway; it is for the
+/// node, key and role in the record; and other managers check it against their newer records.
 /// </summary>
 /// <param name="node">This manager's node id.</param>
 /// <param name="own">Returns the certificate that it presents.</param>

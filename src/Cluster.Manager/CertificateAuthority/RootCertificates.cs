@@ -8,11 +8,13 @@ using Cluster.Model.Validation;
 namespace Cluster.Manager.CertificateAuthority;
 
 /// <summary>
-/// Creates and imports a cluster's root CAs. A created root uses ECDSA P-256, lasts 20 years, and is backdated by an
-/// hour for clock skew (Swarm's values).
+/// Creates and imports a cluster's root CAs. A created root uses ECDSA P-256 and lasts 20 years (Swarm's values).
 /// </summary>
 internal static class RootCertificates
 {
+    /// <summary>A root cannot be renewed, so one that is created by a clock that is ahead must stay valid after the correction.</summary>
+    public static readonly TimeSpan Backdating = Model.Certificates.ClusterTrust.RenewalGrace;
+
     private const int Years = 20;
     private const int MinRsaBits = 2048;
 
@@ -32,7 +34,7 @@ internal static class RootCertificates
         CertificateRequest request = new(subject.Build(), key, HashAlgorithmName.SHA256);
         AddAuthorityExtensions(request);
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using X509Certificate2 root = request.CreateSelfSigned(now - RootAuthorityIssuer.Backdating, now.AddYears(Years));
+        using X509Certificate2 root = request.CreateSelfSigned(now - Backdating, now.AddYears(Years));
         return new RootAuthority([.. root.RawData], [.. key.ExportPkcs8PrivateKey()]);
     }
 
@@ -47,7 +49,7 @@ internal static class RootCertificates
         AddAuthorityExtensions(request);
         request.CertificateExtensions.Add(newRoot.Extensions.OfType<X509SubjectKeyIdentifierExtension>().First());
         return RootAuthorityIssuer.Sign(
-            old, request, now - RootAuthorityIssuer.Backdating, new DateTimeOffset(newRoot.NotAfter.ToUniversalTime(), TimeSpan.Zero));
+            old, request, now - Backdating, new DateTimeOffset(newRoot.NotAfter.ToUniversalTime(), TimeSpan.Zero));
     }
 
     /// <summary>Imports a root that was created elsewhere.</summary>

@@ -26,7 +26,7 @@ internal static class PeerChannels
         {
             ServerName = CertificateIdentity.ManagerUnit,
             Certificate = options.Certificate,
-            ValidateServer = (_, certificate, chain, _) => options.Trust.IsManager(certificate, chain),
+            ValidateServer = (_, certificate, chain, _) => options.Trust.RequireManager(certificate, chain),
         },
         ConnectTimeout = ConnectTimeout,
         KeepAlivePingDelay = PingDelay,

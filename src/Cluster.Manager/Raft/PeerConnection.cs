@@ -119,7 +119,7 @@ internal sealed class PeerConnection : IAsyncDisposable
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         ClientCertificateContext = options.Certificate(),
         CertificateChainPolicy = HandshakeChainPolicy.Create(roots: []),
-        RemoteCertificateValidationCallback = (_, certificate, chain, _) => options.Trust.IsManager(certificate, chain),
+        RemoteCertificateValidationCallback = (_, certificate, chain, _) => options.Trust.RequireManager(certificate, chain),
 
         // A resumed session would present the previous connection's certificate.
         AllowTlsResume = false,

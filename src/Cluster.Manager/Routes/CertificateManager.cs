@@ -96,7 +96,7 @@ internal sealed partial class CertificateManager(
         {
             SecretRecord? secret = view.FindSecretByName(SecretKind.Secret, SiteFile.NameOf(host));
             SiteValidity? present = SiteValidity.Of(secret);
-            if (present is null || now >= (present.Issuer.Length > 0 ? present.NotAfter : present.RenewAt))
+            if (present is null || present.NeedsReplacement(now))
             {
                 string pem = SiteRoot.Issue(settings, host, now);
                 await SubmitAsync(transaction =>
@@ -120,7 +120,7 @@ internal sealed partial class CertificateManager(
         settings.AcmeServer.Length > 0 && host != RouteSpec.AnyHost && !IPAddress.TryParse(host, out _)
             && (present.Issuer != settings.AcmeServer || now >= present.RenewAt)
             && !(_failures.TryGetValue(host, out Failure? failure) && failure.Settings == settings
-                && now < failure.RetryAt);
+                && failure.IsWaiting(now));
 
     /// <summary>
     /// An ordered certificate stays until it expires: its route may return, and servers limit repeated orders.
@@ -205,7 +205,11 @@ internal sealed partial class CertificateManager(
     }
 
     /// <param name="Settings">A change of the settings ends the wait.</param>
-    private sealed record Failure(RouteSettings Settings, int Count, DateTimeOffset RetryAt, string Message);
+    private sealed record Failure(RouteSettings Settings, int Count, DateTimeOffset RetryAt, string Message)
+    {
+        /// <summary>A longer wait than any pause means that the clock was set back.</summary>
+        public bool IsWaiting(DateTimeOffset now) => now < RetryAt && RetryAt - now <= LongestRetry;
+    }
 
     [LoggerMessage(LogLevel.Information, "Site {Host} has a new certificate from {Server}")]
     private partial void LogIssued(string host, string server);

@@ -25,7 +25,7 @@ internal static class SiteRoot
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using X509Certificate2 root = request.CreateSelfSigned(now - (2 * Skew), now + RootLife);
+        using X509Certificate2 root = request.CreateSelfSigned(now - CertificateAuthority.RootCertificates.Backdating, now + RootLife);
         return new()
         {
             SiteRoot = root.ExportCertificatePem(),
@@ -71,6 +71,12 @@ internal sealed record SiteValidity(string Issuer, DateTimeOffset NotBefore, Dat
 
     /// <summary>A third of its life is left then, which gives a failing order many more attempts.</summary>
     public DateTimeOffset RenewAt => NotAfter - ((NotAfter - NotBefore) / 3);
+
+    /// <summary>
+    /// Whether the cluster's own root must issue one in its place. An ordered certificate was dated by its server, so if
+    /// it has not begun, this machine's clock is at fault.
+    /// </summary>
+    public bool NeedsReplacement(DateTimeOffset now) => Issuer.Length > 0 ? now >= NotAfter : now < NotBefore || now >= RenewAt;
 
     /// <summary>Returns null if there is no secret, or no certificate in it.</summary>
     public static SiteValidity? Of(SecretRecord? secret) => secret is null ? null : Known.GetValue(secret, Read);

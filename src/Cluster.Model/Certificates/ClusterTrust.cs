@@ -12,7 +12,11 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
     /// <summary>Limits the work caused by a peer that sends more certificates than a valid chain can have.</summary>
     private const int MaxIntermediates = 8;
 
-    /// <summary>How long after its certificate expired a node that was switched off can still renew it.</summary>
+    /// <summary>
+    /// How long after its certificate expired a node that was switched off can still renew it, and how long before it
+    /// begins, if a wrong clock dated it. The second limit keeps a manager whose clock is years behind from replacing
+    /// good certificates with ones that are too old to be renewed after the correction.
+    /// </summary>
     public static readonly TimeSpan RenewalGrace = TimeSpan.FromDays(365);
 
     private readonly Lock _lock = new();
@@ -65,8 +69,27 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
         Validate(certificate, intermediates, _roots, out error) >= CertificateValidation.Indirect ? NodeOf(certificate!, out error) : null;
 
     /// <summary>Whether the TLS peer is a manager of this cluster. Used to validate a server certificate.</summary>
-    public bool IsManager(X509Certificate? certificate, X509Chain? chain) =>
-        Verify(certificate as X509Certificate2, chain?.ChainPolicy.ExtraStore ?? [], out _) is { Role: NodeRole.Manager };
+    public bool IsManager(X509Certificate? certificate, X509Chain? chain) => CheckManager(certificate, chain) is null;
+
+    /// <summary>
+    /// Like <see cref="IsManager"/>, for a TLS callback whose failure a user reads: .NET reports a result of false
+    /// without the reason.
+    /// </summary>
+    /// <exception cref="UntrustedManagerException">The peer is not trusted.</exception>
+    public bool RequireManager(X509Certificate? certificate, X509Chain? chain) =>
+        CheckManager(certificate, chain) is { } distrust ? throw new UntrustedManagerException(distrust.Message) : true;
+
+    /// <summary>Returns why the TLS peer is not trusted as a manager of this cluster, or null if it is.</summary>
+    public ManagerDistrust? CheckManager(X509Certificate? certificate, X509Chain? chain)
+    {
+        X509Certificate2? presented = certificate as X509Certificate2;
+        if (Verify(presented, chain?.ChainPolicy.ExtraStore ?? [], out string error) is { Role: NodeRole.Manager }) return null;
+        if (presented is not null && !IsValidNow(presented)) return ManagerDistrust.OutsideValidity(presented, UtcNow);
+        return new ManagerDistrust(error.Length > 0 ? error : "it is not a manager certificate", IsAboutTime: false);
+    }
+
+    /// <summary>Whether this machine's time is within the certificate's validity period. Does not verify the chain.</summary>
+    public bool IsValidNow(X509Certificate2 certificate) => CheckTime(certificate).Length == 0;
 
     /// <summary>
     /// Returns the node named in the subject if it belongs to this cluster. Does not verify the chain.
@@ -100,8 +123,12 @@ public sealed class ClusterTrust(TrustedRoots roots, ClusterId clusterId, TimePr
             : CertificateValidation.None;
     }
 
-    private bool IsRenewable(X509Certificate2? certificate) =>
-        certificate?.NotAfter.ToUniversalTime() is { } end && UtcNow > end && UtcNow < end + RenewalGrace;
+    private bool IsRenewable(X509Certificate2? certificate)
+    {
+        if (certificate is null) return false;
+        DateTime now = UtcNow;
+        return certificate.NotBefore.ToUniversalTime() - now < RenewalGrace && now - certificate.NotAfter.ToUniversalTime() < RenewalGrace;
+    }
 
     private static DateTime LastSecondOf(X509Certificate2 certificate) => certificate.NotAfter.ToUniversalTime() - TimeSpan.FromSeconds(1);
 
@@ -162,7 +189,8 @@ public enum CertificateValidation
     None,
 
     /// <summary>
-    /// The certificate has expired, but until then it chained to a current or former root. Its holder may renew it.
+    /// The certificate has expired or has not begun, but within its validity period it chains to a current or former
+    /// root. Its holder may renew it.
     /// </summary>
     Ended,
 

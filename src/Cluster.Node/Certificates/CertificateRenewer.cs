@@ -20,7 +20,10 @@ internal sealed class CertificateRenewer(RoleHost host, ChangeGate gate, RoleFil
     private static readonly TimeSpan LongestRetryDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>The longest timer interval, so that a clock correction is noticed.</summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+
+    /// <summary>A clock that is far ahead of the leader's makes every new certificate due at once.</summary>
+    private static readonly TimeSpan ShortestRenewalPeriod = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// Runs until the node stops. Retries with back-off, which is reset when the desired identity changes.
@@ -34,6 +37,9 @@ internal sealed class CertificateRenewer(RoleHost host, ChangeGate gate, RoleFil
         while (!ct.IsCancellationRequested)
         {
             if (wanted.IsCompleted) wanted = active.IdentityWantedAsync(ct);
+
+            // The renewal stays due until it succeeds, also after a manager has issued itself a short certificate.
+            if (!active.Credentials.IsValidNow) due = DateTime.MinValue;
             TimeSpan wait = active.WantsRenewal ? TimeSpan.Zero : due - timeProvider.GetUtcNow().UtcDateTime;
             if (wait > TimeSpan.Zero)
             {
@@ -43,7 +49,9 @@ internal sealed class CertificateRenewer(RoleHost host, ChangeGate gate, RoleFil
 
             if (await TryRenewAsync(active, ct))
             {
+                DateTime earliest = timeProvider.GetUtcNow().UtcDateTime + ShortestRenewalPeriod;
                 (due, delay) = (NextRenewal(active), ShortestRetryDelay);
+                if (due < earliest) due = earliest;
                 continue;
             }
 
@@ -63,8 +71,12 @@ internal sealed class CertificateRenewer(RoleHost host, ChangeGate gate, RoleFil
         {
             // The request may be slow and changes nothing yet, so it runs outside the gate and does not block a leave.
             object? wish = active.Wanted;
-            if (active.Manager is { } manager && timeProvider.GetUtcNow().UtcDateTime > active.Credentials.NotAfterUtc)
-                await ReplaceEndedAsync(active, manager, ct);
+            if (!active.Credentials.IsValidNow)
+            {
+                logger.LogNotValidNow(active.Credentials.NotBeforeUtc, active.Credentials.NotAfterUtc, timeProvider.GetUtcNow().UtcDateTime);
+                if (active.Manager is { } manager) await ReplaceEndedAsync(active, manager, ct);
+            }
+
             Result<IssuedIdentity> issued = await new RenewalClient(timeProvider)
                 .RenewAsync(active.Keys, active.Credentials, active.Agent?.ConnectedManager, ct);
             if (issued.Error is { } error)
@@ -95,8 +107,8 @@ internal sealed class CertificateRenewer(RoleHost host, ChangeGate gate, RoleFil
     }
 
     /// <summary>
-    /// No node trusts a manager whose certificate expired while it was down, so it cannot even request a renewal from
-    /// itself. It issues itself a certificate for that request.
+    /// No node trusts a manager whose certificate expired while it was down, or was dated by a clock that was ahead, so
+    /// it cannot even request a renewal from itself. It issues itself a certificate for that request.
     /// </summary>
     private async Task ReplaceEndedAsync(ActiveNode active, IManagerRole manager, CancellationToken ct)
     {

@@ -22,7 +22,7 @@ internal sealed class NodeCredentials
         ClientTls = new RpcClientTls
         {
             Certificate = () => _current.Context,
-            ValidateServer = (_, certificate, chain, _) => Trust.IsManager(certificate, chain),
+            ValidateServer = (_, certificate, chain, _) => Trust.RequireManager(certificate, chain),
         };
     }
 
@@ -36,6 +36,9 @@ internal sealed class NodeCredentials
     public DateTime NotBeforeUtc => _current.Certificate.NotBefore.ToUniversalTime();
 
     public DateTime NotAfterUtc => _current.Certificate.NotAfter.ToUniversalTime();
+
+    /// <summary>Whether this machine's time is within the validity period of its own certificate.</summary>
+    public bool IsValidNow => Trust.IsValidNow(_current.Certificate);
 
     /// <summary>Open connections keep the certificate that they started with.</summary>
     public void Replace(NodeKeys keys)

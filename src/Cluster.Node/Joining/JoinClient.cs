@@ -29,6 +29,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
         JoinToken token, IReadOnlyList<string> managers, ECDsa key, JoinDetails details, CancellationToken ct)
     {
         List<string> failures = [];
+        bool isAnyUnreachable = false;
         foreach (string manager in managers)
         {
             try
@@ -38,6 +39,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
             catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
             {
                 failures.Add(e.At(manager));
+                isAnyUnreachable |= e.Status.DebugException?.GetBaseException() is not UntrustedManagerException;
             }
             catch (RpcException e) when (e.StatusCode is not StatusCode.Cancelled)
             {
@@ -47,6 +49,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
             }
         }
 
+        if (failures.Count > 0 && !isAnyUnreachable) return ClusterError.FailedPrecondition(string.Join("; ", failures));
         return ClusterError.FailedPrecondition(
             $"no manager responded ({string.Join("; ", failures)}): check the address and that port {ClusterPorts.Managers}/tcp is open");
     }
@@ -70,7 +73,7 @@ internal sealed class JoinClient(TimeProvider timeProvider)
         await using RpcChannel channel = new(new RpcChannelOptions
         {
             Address = address,
-            Tls = new RpcClientTls { ValidateServer = (_, certificate, chain, _) => IsIssuedBy(root, certificate as X509Certificate2, chain) },
+            Tls = new RpcClientTls { ValidateServer = (_, certificate, chain, _) => RequireIssuedBy(root, certificate as X509Certificate2, chain) },
         });
         CertificateAuthority.CertificateAuthorityClient client = new(channel);
         IssueNodeCertificateResponse answer = await client.IssueNodeCertificateAsync(
@@ -98,10 +101,10 @@ internal sealed class JoinClient(TimeProvider timeProvider)
     }
 
     /// <summary>The cluster id is not known yet, so only the chain can be checked.</summary>
-    private bool IsIssuedBy(X509Certificate2 root, X509Certificate2? certificate, X509Chain? chain)
+    private bool RequireIssuedBy(X509Certificate2 root, X509Certificate2? certificate, X509Chain? chain)
     {
-        if (certificate is null || CertificateIdentity.TryRead(certificate) is not { Role: Model.States.NodeRole.Manager } identity) return false;
-        return new ClusterTrust(root, identity.ClusterId, timeProvider).Verify(certificate, chain?.ChainPolicy.ExtraStore ?? [], out _) is not null;
+        CertificateIdentity? identity = certificate is null ? null : CertificateIdentity.TryRead(certificate);
+        return new ClusterTrust(root, identity?.ClusterId ?? default, timeProvider).RequireManager(certificate, chain);
     }
 
     private DateTime Deadline() => timeProvider.GetUtcNow().UtcDateTime + CallTimeout;

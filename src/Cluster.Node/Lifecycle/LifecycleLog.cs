@@ -66,7 +66,13 @@ internal static partial class LifecycleLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "This manager's certificate had expired: it issued itself one that is valid until {NotAfter:u}, to request the next")]
+        Message = "This node's certificate is valid from {NotBefore:u} to {NotAfter:u}, but this machine's time is {Now:u}: "
+            + "the node requests a new one; if that time is wrong, correct the clock")]
+    public static partial void LogNotValidNow(this ILogger logger, DateTime notBefore, DateTime notAfter, DateTime now);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This manager issued itself a certificate that is valid until {NotAfter:u}, to request the next")]
     public static partial void LogEndedReplaced(this ILogger logger, DateTime notAfter);
 
     [LoggerMessage(

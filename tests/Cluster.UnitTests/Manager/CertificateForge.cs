@@ -21,8 +21,8 @@ internal sealed class CertificateForge(RunningManager manager) : IDisposable
 
     public X509Certificate2 Make(string flaw) => flaw switch
     {
-        "ended" => Node(Manager, _key, Now.AddDays(-10)),
-        "not begun" => Node(Manager, _key, Now.AddDays(10)),
+        "ended" => Node(Manager, _key, Now - ClusterTrust.RenewalGrace - TimeSpan.FromDays(10)),
+        "not begun" => Node(Manager, _key, Now + ClusterTrust.RenewalGrace + TimeSpan.FromDays(10)),
         "another key" => Node(Manager, _other, Now),
         "worker" => Node(Manager with { Role = NodeRole.Worker }, _key, Now),
         "no such node" => Node(Manager with { NodeId = new NodeId(4711) }, _key, Now),

@@ -129,6 +129,28 @@ public sealed class CertificateRefusalTests
     }
 
     [Fact]
+    public async Task Renews_a_certificate_that_has_not_begun_only_for_a_member_with_its_key()
+    {
+        SetClock clock = new();
+        await using RunningManager manager = await RunningManager.StartAsync(clock);
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256), otherKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        clock.Ahead = TimeSpan.FromDays(60);
+        X509Certificate2 early = await manager.JoinWorkerAsync(key), removed = await manager.JoinWorkerAsync(otherKey);
+        clock.Ahead = TimeSpan.Zero;
+        await RemoveAsync(manager, CertificateIdentity.TryRead(removed)!.NodeId);
+        await using RpcChannel node = manager.Connect(early), former = manager.Connect(removed);
+
+        await RefusesAsync(StatusCode.FailedPrecondition, "has to renew it before anything else", () => RunningManager.CallAsNodeAsync(node));
+        await RefusesAsync(Denied, "renewed only with the key registered for node", () => RenewAsync(node, removed));
+        await RefusesAsync(Unproved, "only a node of this cluster can get a certificate", () => RenewAsync(former, removed));
+        await RenewAsync(node, early);
+
+        // The same connection counts as soon as its certificate is valid.
+        clock.Ahead = TimeSpan.FromDays(60);
+        await RunningManager.CallAsNodeAsync(node);
+    }
+
+    [Fact]
     public async Task Refuses_a_removed_node_its_renewal()
     {
         await using RunningManager manager = await RunningManager.StartAsync();

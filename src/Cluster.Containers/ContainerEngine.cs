@@ -47,6 +47,7 @@ public sealed class ContainerEngine : IDisposable
     private readonly StrayShims _strays;
     private readonly OutputRescue _rescue;
     private readonly ContainerStreams _streams;
+    private readonly AppArmor _appArmor;
 
     /// <exception cref="ArgumentException">A path is not absolute, or too long for a socket.</exception>
     public ContainerEngine(ContainerEngineOptions options, TimeProvider timeProvider, ILoggerFactory loggers)
@@ -98,12 +99,13 @@ public sealed class ContainerEngine : IDisposable
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
         ShimProcesses shims = new(_paths, options.Namespace);
         _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
+        _appArmor = new AppArmor(new AppArmorKernel("/sys"), DefaultAppArmorProfile.LoadAsync, timeProvider, loggers.CreateLogger<AppArmor>());
         ContainerMaker maker = new(
-            _paths, _client, _images, snapshots, _mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays, timeProvider,
-            loggers.CreateLogger<ContainerMaker>());
+            _paths, _client, _images, snapshots, _mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays,
+            _supervisor.Upgrades, _appArmor, timeProvider, loggers.CreateLogger<ContainerMaker>());
         int parallelStarts = options.ParallelStarts > 0 ? options.ParallelStarts : 2 * Environment.ProcessorCount;
-        _checker = new HealthCheckRunner(_client, tasks, files, cgroups, parallelStarts, timeProvider);
-        CommandRunner commands = new(_client, tasks, files, cgroups, timeProvider);
+        _checker = new HealthCheckRunner(_client, tasks, files, cgroups, _appArmor, parallelStarts, timeProvider);
+        CommandRunner commands = new(_client, tasks, files, cgroups, _appArmor, timeProvider);
         _rescue = new OutputRescue(shims, tasks, _streams, _logs, timeProvider, loggers.CreateLogger<OutputRescue>());
         _runtime = new ContainerdRuntime(
             _client, _images, maker, _mounts, tasks, _checker, commands, inventory, _volumes, files, secrets, _logs, _forwarders, _streams, _rescue,
@@ -238,6 +240,7 @@ public sealed class ContainerEngine : IDisposable
         _logs.Dispose();
         _runtime.Dispose();
         _checker.Dispose();
+        _appArmor.Dispose();
         _images.Dispose();
         _records.Dispose();
         _unpacker.Dispose();
@@ -262,6 +265,7 @@ public sealed class ContainerEngine : IDisposable
     {
         Task keeping = _logs.RunAsync(ct); // containers write, whether containerd answers or not
         await AdoptAsync(ct);
+        await _appArmor.StartAsync(ct);
         await keeping;
     }
 

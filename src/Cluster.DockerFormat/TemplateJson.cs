@@ -102,7 +102,8 @@ public static class TemplateJson
         if (privileges.IsUnconfined) json["Seccomp"] = new JsonObject { ["Mode"] = "unconfined" };
         if (privileges.SeccompProfile is { Length: > 0 } profile)
             json["Seccomp"] = new JsonObject { ["Mode"] = "custom", ["Profile"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(profile)) };
-        Text(json, "AppArmorProfile", privileges.AppArmorProfile);
+        if (privileges.AppArmorProfile == Privileges.NoAppArmorProfile) json["AppArmor"] = new JsonObject { ["Mode"] = "disabled" };
+        else Text(json, "AppArmorProfile", privileges.AppArmorProfile);
         if (privileges.HasHostProcesses) json["PidMode"] = "host";
         if (privileges.HasHostIpc) json["IpcMode"] = "host";
         List(json, "Devices", privileges.Devices);

@@ -91,7 +91,8 @@ public static class ContainerCodec
         HostIpc = model.HasHostIpc,
         Devices = { model.Devices },
         SeccompProfile = model.SeccompProfile,
-        AppArmorProfile = model.AppArmorProfile,
+        AppArmorProfile = model.AppArmorProfile == Privileges.NoAppArmorProfile ? "" : model.AppArmorProfile,
+        AppArmorUnconfined = model.AppArmorProfile == Privileges.NoAppArmorProfile,
     };
 
     public static Privileges ToModel(this V1.Privileges proto) => new()
@@ -103,7 +104,7 @@ public static class ContainerCodec
         HasHostIpc = proto.HostIpc,
         Devices = FieldReader.Texts(proto.Devices),
         SeccompProfile = proto.SeccompProfile,
-        AppArmorProfile = proto.AppArmorProfile,
+        AppArmorProfile = proto is { AppArmorUnconfined: true, AppArmorProfile: "" } ? Privileges.NoAppArmorProfile : proto.AppArmorProfile,
     };
 
     public static V1.Mount ToProto(this Mount model)

@@ -3,6 +3,7 @@ using Cluster.Containers.Wire.Snapshots;
 using Cluster.Containers.Wire.Tasks;
 using Cluster.Rpc;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using ContainersClient = Cluster.Containers.Wire.Containers.Containers.ContainersClient;
 using ContentClient = Cluster.Containers.Wire.Content.Content.ContentClient;
 using DiffClient = Cluster.Containers.Wire.Diff.Diff.DiffClient;
@@ -33,7 +34,7 @@ internal sealed class ContainerdClient : IDisposable
         };
         _channel = new RpcChannel(options with { ServerStart = () => Start });
         _probes = new RpcChannel(options);
-        CallInvoker calls = _channel.CreateCallInvoker();
+        CallInvoker calls = _channel.CreateCallInvoker().Intercept(Pending);
         Containers = new ContainersClient(calls);
         Content = new ContentClient(calls);
         Diff = new DiffClient(calls);
@@ -53,6 +54,8 @@ internal sealed class ContainerdClient : IDisposable
 
     /// <summary>All calls but those of <see cref="Version"/> wait until this task has completed. It must not fail.</summary>
     public Task Start { private get; set; } = Task.CompletedTask;
+
+    public PendingCalls Pending { get; } = new();
 
     public ContainersClient Containers { get; }
 

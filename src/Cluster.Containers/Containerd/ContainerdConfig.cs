@@ -25,6 +25,7 @@ internal static class ContainerdConfig
         "io.containerd.snapshotter.v1.devmapper",
         "io.containerd.snapshotter.v1.zfs",
         "io.containerd.monitor.v1.cgroups",
+        "io.containerd.nri.v1.nri",
     ];
 
     public static string Render(ContainerdPaths paths)

@@ -39,6 +39,9 @@ internal sealed class ContainerdPaths
 
     public string ConfigFile => Path.Combine(Run, "containerd", "config.toml");
 
+    /// <summary>Identifies the files from which the running containerd was started.</summary>
+    public string ProgramsFile => Path.Combine(Run, "containerd", "programs");
+
     public string ContainerdLog => Path.Combine(State, "logs", "containerd.log");
 
     /// <summary>

@@ -13,6 +13,9 @@ internal sealed partial class ContainerdSupervisor
     [LoggerMessage(LogLevel.Warning, "clusterd lost its connection to containerd on {Socket} and is reconnecting; containers keep running")]
     private partial void LogLost(string socket);
 
+    [LoggerMessage(LogLevel.Information, "containerd's files have changed: clusterd restarts it (pid {Pid}); containers keep running")]
+    private partial void LogUpgrading(int pid);
+
     [LoggerMessage(LogLevel.Error, "containerd exited with code {ExitCode} while it started; see {LogFile}")]
     private partial void LogDiedAtStart(int exitCode, string logFile);
 

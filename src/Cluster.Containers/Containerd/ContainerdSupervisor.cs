@@ -11,9 +11,9 @@ namespace Cluster.Containers.Containerd;
 
 /// <summary>
 /// Keeps a containerd responding on the node's socket: adopts a running one, or starts one, and restarts it when it
-/// dies. containerd runs in its own session with its output in a file, so that it and the containers outlive this
-/// process; only <see cref="ShutDownAsync"/> stops it. With an external socket, containerd is only watched, never
-/// started or stopped.
+/// dies or is upgraded. containerd runs in its own session with its output in a file, so that it and the containers
+/// outlive this process; only <see cref="ShutDownAsync"/> stops it. With an external socket, containerd is only
+/// watched, never started or stopped.
 /// </summary>
 internal sealed partial class ContainerdSupervisor(
     ContainerEngineOptions options, ContainerdPaths paths, ContainerdClient client, TimeProvider timeProvider, ILogger<ContainerdSupervisor> logger)
@@ -28,11 +28,16 @@ internal sealed partial class ContainerdSupervisor(
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(20);
 
-    private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>How long an upgrade waits for a moment without calls.</summary>
+    private static readonly TimeSpan QuietTimeout = TimeSpan.FromSeconds(30);
+
+    private volatile TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private volatile TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private volatile bool _isShutDown;
+
+    public ContainerdUpgrades Upgrades { get; } = new(options.ContainerdBinary, paths, timeProvider, logger);
 
     private bool IsExternal => options.ExternalSocket is not null;
 
@@ -60,9 +65,15 @@ internal sealed partial class ContainerdSupervisor(
             if (answers)
             {
                 _ready.TrySetResult();
-                await WatchAsync(ct);
+                bool isUpgraded = await WatchUntilUpgradeAsync(ct);
                 _ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 if (_isShutDown) return;
+                if (isUpgraded)
+                {
+                    await EndForUpgradeAsync(ct);
+                    continue;
+                }
+
                 LogLost(paths.Socket);
                 if (timeProvider.GetElapsedTime(startedAt) > HealthyAfter) backOff = FirstBackOff;
             }
@@ -95,7 +106,9 @@ internal sealed partial class ContainerdSupervisor(
     {
         if (await AskVersionAsync(ct) is { } adopted)
         {
-            LogAdopted(adopted, paths.Socket, PeerProcess.Listening(paths.Socket));
+            int pid = PeerProcess.Listening(paths.Socket);
+            LogAdopted(adopted, paths.Socket, pid);
+            if (!IsExternal) Upgrades.NoteAdoption(pid);
             return true;
         }
 
@@ -167,6 +180,7 @@ internal sealed partial class ContainerdSupervisor(
         Directory.CreateDirectory(Path.GetDirectoryName(paths.ContainerdLog)!);
         File.SetUnixFileMode(Path.Combine(paths.Run, "containerd"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         File.WriteAllText(paths.ConfigFile, ContainerdConfig.Render(paths));
+        Upgrades.NoteStart();
         CutLog();
         DetachedProcess containerd = new(options.ContainerdBinary, "--config", paths.ConfigFile)
         {
@@ -174,6 +188,32 @@ internal sealed partial class ContainerdSupervisor(
             AllowsCoreDumps = true,
         };
         return containerd.Start();
+    }
+
+    /// <summary>Returns true if containerd is to be restarted with new files, and false if it is lost.</summary>
+    private async Task<bool> WatchUntilUpgradeAsync(CancellationToken ct)
+    {
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        Task lost = WatchAsync(ending.Token);
+        Task upgraded = IsExternal ? Task.Delay(Timeout.InfiniteTimeSpan, timeProvider, ending.Token) : Upgrades.WaitForUpgradeAsync(ending.Token);
+        Task first = await Task.WhenAny(lost, upgraded);
+        await ending.CancelAsync();
+        await Task.WhenAll(lost, upgraded).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first;
+        return first == upgraded;
+    }
+
+    /// <summary>Ends containerd between two calls if possible. Later calls wait for its successor, instead of failing.</summary>
+    private async Task EndForUpgradeAsync(CancellationToken ct)
+    {
+        long since = timeProvider.GetTimestamp();
+        while (!client.Pending.IsEmpty && timeProvider.GetElapsedTime(since) < QuietTimeout) await Task.Delay(PollPeriod, timeProvider, ct);
+        _tried = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        HoldCalls(ct);
+        int pid = PeerProcess.Listening(paths.Socket);
+        if (pid <= 0) return;
+        LogUpgrading(pid);
+        await EndAsync(pid, ct);
     }
 
     /// <summary>

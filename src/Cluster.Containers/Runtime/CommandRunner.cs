@@ -13,7 +13,8 @@ using Status = Cluster.Containers.Wire.Tasks.Status;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>Runs users' exec commands in running containers.</summary>
-internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, TimeProvider timeProvider)
+internal sealed class CommandRunner(
+    ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, AppArmor appArmor, TimeProvider timeProvider)
 {
     private const uint HangUp = 1;
     private const int PartBytes = 32 * 1024;
@@ -42,6 +43,7 @@ internal sealed class CommandRunner(ContainerdClient client, TaskCalls tasks, Et
         }
 
         OciProcess command = CommandOf(plan, first.Process, first.Groups, (int)container.Pid);
+        await appArmor.RestoreAsync(command.ApparmorProfile, ct);
         using ProcessPipes pipes = new(files.Pipes(taskId, name), plan.IsInteractive, hasErrors: plan.Terminal is null);
         int pid;
         try

@@ -28,7 +28,7 @@ namespace Cluster.Containers.Runtime;
 internal sealed partial class ContainerMaker(
     ContainerdPaths paths, ContainerdClient client, ImageStore images, TaskSnapshots snapshots, MountMaker mountMaker, EtcFiles files,
     SecretsTmpfs secrets, LogCollector logs, LogForwarders forwarders, ContainerStreams streams, Cgroups cgroups, HostFacts host,
-    StrayShims strays, TimeProvider timeProvider, ILogger<ContainerMaker> logger)
+    StrayShims strays, ContainerdUpgrades upgrades, AppArmor appArmor, TimeProvider timeProvider, ILogger<ContainerMaker> logger)
 {
     private const string SpecType = "types.containerd.io/opencontainers/runtime-spec/1/Spec", Nowhere = "/dev/null";
 
@@ -41,7 +41,7 @@ internal sealed partial class ContainerMaker(
     {
         LogPolicy? logPolicy = LogPolicy.Of(plan.LogDriver);
         forwarders.Check(plan);
-        AppArmor.Check(plan.Container.Privileges.AppArmorProfile);
+        string? appArmorProfile = await appArmor.ChooseAsync(plan.Container, ct);
         ImageLayers image = await images.FindAsync(plan.Container.Image, ct);
         HealthCheckConfig? health = HealthCheckConfig.Of(plan.Container.HealthCheck, image.Config.HealthCheck, image.Config.Shell);
         MountPlan mountPlan = await PlanMountsAsync(plan, image.Config, ct);
@@ -55,6 +55,7 @@ internal sealed partial class ContainerMaker(
             Image = image.Config,
             User = await UserAsync(plan, image, overlay),
             Host = host,
+            AppArmorProfile = appArmorProfile,
             CgroupsPath = cgroups.PathOf(plan.TaskId),
             Mounts = [],
             Devices = plan.BlockVolumes.Aggregate(DeviceFinder.Find(plan.Container.Privileges), DeviceFinder.Add),
@@ -78,6 +79,7 @@ internal sealed partial class ContainerMaker(
         ReportClamped(plan);
         await CreateContainerAsync(plan, image, logPolicy, health, spec, mountPlan.Volumes, ct);
         if (logPolicy is not null) logs.Describe(plan.TaskId, LogDetails.Of(plan.LogDriver, plan.Container.Labels, spec.Process.Env));
+        await upgrades.WaitUntilCurrentAsync(ct);
         await ContainerTimeout.MakeAsync(mounts, token => CreateTaskAsync(plan, logPolicy, spec.Process.Env, root, token), timeProvider, ct);
         mountMaker.Finish(plan.TaskId);
         return health;

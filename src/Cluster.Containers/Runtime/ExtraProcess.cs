@@ -20,6 +20,8 @@ internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgr
     /// <summary>The shim waits up to 10 s for other processes that hold the output open.</summary>
     private static readonly TimeSpan EndingTimeout = TimeSpan.FromSeconds(15);
 
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(250);
+
     private readonly string _containerId = taskId.ToString();
 
     /// <summary>
@@ -75,9 +77,22 @@ internal sealed class ExtraProcess(ContainerdClient client, TaskCalls tasks, Cgr
             lingering.Token)).Pid;
     }
 
-    /// <summary>Waits for the process to exit, and returns its exit code.</summary>
-    public async Task<int> WaitAsync(CancellationToken ct) =>
-        (int)(await client.Tasks.WaitAsync(new WaitRequest { ContainerId = _containerId, ExecId = name }, cancellationToken: ct)).ExitStatus;
+    /// <summary>Waits for the process to exit, also across a restart of containerd, and returns its exit code.</summary>
+    public async Task<int> WaitAsync(CancellationToken ct)
+    {
+        WaitRequest request = new() { ContainerId = _containerId, ExecId = name };
+        while (true)
+        {
+            try
+            {
+                return (int)(await client.Tasks.WaitAsync(request, cancellationToken: ct)).ExitStatus;
+            }
+            catch (RpcException e) when (!ct.IsCancellationRequested && ContainerdFailure.IsUnavailable(e))
+            {
+                await Task.Delay(RetryPeriod, timeProvider, ct);
+            }
+        }
+    }
 
     public async Task ResizeAsync(TerminalSize size, CancellationToken ct)
     {

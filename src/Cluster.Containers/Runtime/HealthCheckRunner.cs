@@ -12,7 +12,7 @@ namespace Cluster.Containers.Runtime;
 /// leave at most one per container, which the next check finds and terminates.
 /// </summary>
 internal sealed class HealthCheckRunner(
-    ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, int parallelStarts, TimeProvider timeProvider)
+    ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, AppArmor appArmor, int parallelStarts, TimeProvider timeProvider)
     : IDisposable
 {
     private const string Name = "health";
@@ -32,6 +32,7 @@ internal sealed class HealthCheckRunner(
     {
         ExtraProcess process = new(client, tasks, cgroups, timeProvider, taskId, Name);
         (OciProcess first, _) = await process.FirstAsync(ct) ?? throw NotRunning(taskId);
+        await appArmor.RestoreAsync(first.ApparmorProfile, ct);
         using CheckOutput output = new(files.CheckOutput(taskId));
         int pid;
         try

@@ -1,28 +1,120 @@
+using Cluster.Model.SystemCalls;
+using Microsoft.Extensions.Logging;
+
 namespace Cluster.Containers.Spec;
 
 /// <summary>
-/// Checks that this machine can apply the AppArmor profile that a service requests. Without a profile there is nothing
-/// to check.
+/// Chooses each container's AppArmor profile, and keeps the default profile loaded. A node that cannot load it runs
+/// containers without, and warns; once it was loaded, no container that should have it starts without. Thread-safe.
 /// </summary>
-internal static class AppArmor
+/// <param name="kernel">Shows what is loaded.</param>
+/// <param name="loadAsync">Loads the default profile, or throws an IOException.</param>
+/// <param name="timeProvider">The clock.</param>
+/// <param name="logger">Gets the warning.</param>
+internal sealed partial class AppArmor(
+    AppArmorKernel kernel, Func<CancellationToken, Task> loadAsync, TimeProvider timeProvider, ILogger<AppArmor> logger) : IDisposable
 {
-    /// <param name="profile">The profile's name. Empty if there is none.</param>
-    /// <param name="system">The directory /sys.</param>
-    public static void Check(string profile, string system = "/sys")
+    private const string Enforce = "enforce";
+
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(1);
+
+    private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>The kernel's hash of the profile as this process loaded it. Null until then.</summary>
+    private string? _loadedHash;
+    private string? _problem;
+    private long _failedAt;
+
+    /// <summary>Gives the containers of an earlier clusterd this version's profile, and warns early if that is impossible.</summary>
+    public async Task StartAsync(CancellationToken ct)
     {
-        if (profile.Length > 0 && Problem(profile, system) is { } problem)
-            throw new RuntimeException($"the AppArmor profile '{profile}' cannot be used: {problem}", IsTemporary: false);
+        if (kernel.IsEnabled) await EnsureLoadedAsync(ct);
     }
 
-    private static string? Problem(string profile, string system)
+    /// <summary>Returns the profile, which is loaded, or null to run the container unconfined.</summary>
+    /// <exception cref="RuntimeException">The container must have a profile that cannot be used.</exception>
+    public async Task<string?> ChooseAsync(ContainerSpec container, CancellationToken ct)
     {
-        string enabled = Path.Combine(system, "module/apparmor/parameters/enabled"), list = Path.Combine(system, "kernel/security/apparmor/profiles");
-        if (!File.Exists(enabled) || !File.ReadAllText(enabled).StartsWith('Y')) return "this node's kernel runs without AppArmor";
-        if (!File.Exists(list)) return "this node's profiles cannot be read: mount securityfs at /sys/kernel/security";
+        string requested = container.Privileges.AppArmorProfile;
+        if (requested == Privileges.NoAppArmorProfile) return null;
+        if (requested.Length > 0)
+        {
+            if (await FindProblemAsync(requested, ct) is { } obstacle) throw Unusable(requested, obstacle, isTemporary: false);
+            return requested;
+        }
 
-        // Each line is a name and its mode, such as "docker-default (enforce)".
-        return File.ReadLines(list).Any(line => line.LastIndexOf(" (", StringComparison.Ordinal) is > 0 and var end && line[..end] == profile)
-            ? null
-            : "this node has not loaded it: do so with apparmor_parser";
+        if (ReachesHost(container) || !kernel.IsEnabled) return null;
+        if (await EnsureLoadedAsync(ct) is not { } problem) return DefaultAppArmorProfile.Name;
+        return _loadedHash is null ? null : throw Unusable(DefaultAppArmorProfile.Name, problem, isTemporary: true);
     }
+
+    /// <summary>Call it before another process starts in a container with this profile, which may have been unloaded.</summary>
+    public async Task RestoreAsync(string? profile, CancellationToken ct)
+    {
+        // If this fails, runc refuses to start the process.
+        if (profile == DefaultAppArmorProfile.Name) await EnsureLoadedAsync(ct);
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    /// <summary>
+    /// These containers have asked to mount or to inspect the node's processes, which the profile would deny. Releases
+    /// did not store <c>apparmor=unconfined</c>, so the services that need it cannot be told apart from the others.
+    /// </summary>
+    private static bool ReachesHost(ContainerSpec container) =>
+        container.Privileges.HasAll || container.Privileges.HasHostProcesses || ContainerCapabilities.Of(container).Contains("CAP_SYS_ADMIN");
+
+    private static RuntimeException Unusable(string profile, string problem, bool isTemporary) =>
+        new($"the AppArmor profile '{profile}' cannot be used: {problem}", isTemporary);
+
+    private async Task<string?> FindProblemAsync(string profile, CancellationToken ct)
+    {
+        if (!kernel.IsEnabled) return "this node's kernel runs without AppArmor";
+        if (profile == DefaultAppArmorProfile.Name) return await EnsureLoadedAsync(ct);
+        try
+        {
+            return kernel.ModeOf(profile) is null ? "this node has not loaded it: do so with apparmor_parser" : null;
+        }
+        catch (IOException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>Returns null if the default profile is enforced, and otherwise why not.</summary>
+    private async Task<string?> EnsureLoadedAsync(CancellationToken ct)
+    {
+        await _turn.WaitAsync(ct);
+        try
+        {
+            bool hasJustFailed = _problem is not null && timeProvider.GetElapsedTime(_failedAt) < RetryPeriod;
+            if (hasJustFailed && _loadedHash is null) return _problem;
+            if (kernel.ModeOf(DefaultAppArmorProfile.Name) != Enforce || kernel.HashOf(DefaultAppArmorProfile.Name) != _loadedHash)
+            {
+                await loadAsync(ct);
+                _loadedHash = kernel.HashOf(DefaultAppArmorProfile.Name);
+                LogLoaded(DefaultAppArmorProfile.Name);
+            }
+
+            _problem = null;
+            return null;
+        }
+        catch (IOException e)
+        {
+            if (e.Message != _problem) LogNotLoaded(_loadedHash is null ? "run without it" : "cannot start", e.Message);
+            _problem = e.Message;
+            _failedAt = timeProvider.GetTimestamp();
+            return e.Message;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    [LoggerMessage(LogLevel.Information, "clusterd loaded the AppArmor profile {Profile}")]
+    private partial void LogLoaded(string profile);
+
+    [LoggerMessage(LogLevel.Warning, "AppArmor is enabled, but the default profile cannot be loaded, so new containers {Consequence}: {Reason}")]
+    private partial void LogNotLoaded(string consequence, string reason);
 }

@@ -100,7 +100,7 @@ internal static class OciSpecBuilder
             User = new OciUser(input.User.Uid, input.User.Gid, input.User.AdditionalGids),
             Args = arguments,
             NoNewPrivileges = container.Privileges.NoNewPrivileges,
-            ApparmorProfile = container.Privileges.AppArmorProfile is { Length: > 0 } profile ? profile : null,
+            ApparmorProfile = input.AppArmorProfile,
             Env = ProcessEnvironment.Merge(
                 Hostname(input.Plan, input.Host), container.Tty, [.. input.Image.Env, .. input.Devices.Env], container.Env),
             Cwd = directory.Length == 0 ? "/" : directory,

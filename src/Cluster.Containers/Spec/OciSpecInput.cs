@@ -21,6 +21,9 @@ internal sealed record OciSpecInput
     /// </summary>
     public required IReadOnlyList<OciMount> Mounts { get; init; }
 
+    /// <summary>Null runs the container unconfined.</summary>
+    public string? AppArmorProfile { get; init; }
+
     public DeviceEdits Devices { get; init; } = DeviceEdits.None;
 
     /// <summary>The pid of another container's process, whose PID namespace this container joins.</summary>

@@ -30,7 +30,15 @@ internal static class ServiceChecks
             ?? Csi.CsiVolumeCommands.CheckMounts(view, spec)
             ?? Ports(view, spec)) is { } error
             ? error
-            : ServiceBinding.Bind(view, spec);
+            : ServiceBinding.Bind(view, WithStorableAppArmor(view, spec));
+
+    /// <summary>Older managers accept <c>apparmor=unconfined</c> without storing it, so it must not be refused during an upgrade.</summary>
+    private static ServiceSpec WithStorableAppArmor(StoreView view, ServiceSpec spec)
+    {
+        Privileges privileges = spec.Container.Privileges;
+        if (privileges.AppArmorProfile != Privileges.NoAppArmorProfile || view.Cluster is { FeatureLevel: >= FeatureLevels.Third }) return spec;
+        return spec with { Container = spec.Container with { Privileges = privileges with { AppArmorProfile = "" } } };
+    }
 
     public static ClusterError OneOffIsFixed(ServiceSpec spec) =>
         ClusterError.Invalid($"{spec.Name} is a one-off task of 'cluster service run': it can only be removed");

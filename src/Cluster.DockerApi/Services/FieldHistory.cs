@@ -28,6 +28,7 @@ internal static class FieldHistory
         (Container + "Healthcheck.StartInterval", 44),
         (Container + "Privileges.NoNewPrivileges", 44),
         (Container + "Privileges.Seccomp", 44),
+        (Container + "Privileges.AppArmor", 44),
         (Container + "OomScoreAdj", 46),
         (Container + "Privileges.AppArmorProfile", Clusters),
         (Container + "Privileges.All", Clusters),

@@ -25,10 +25,7 @@ internal static class PrivilegeReader
             NoNewPrivileges = json.Flag("NoNewPrivileges"),
             IsUnconfined = Is(seccomp, Unconfined),
             SeccompProfile = ProfileOf(seccomp),
-
-            // Docker's default profile is never loaded, so default and disabled differ only in whether a profile
-            // unknown to the client is kept.
-            AppArmorProfile = Is(appArmor, Disabled) ? "" : profile,
+            AppArmorProfile = Is(appArmor, Disabled) ? Privileges.NoAppArmorProfile : profile,
             HasHostProcesses = json.Text("PidMode").Length > 0,
             HasHostIpc = json.Text("IpcMode").Length > 0,
             Devices = json.Texts("Devices"),

@@ -36,7 +36,7 @@ public static class SecurityOptionSyntax
                 Result<string> profile = SeccompProfileReader.Compact(text);
                 return profile.IsOk ? privileges with { IsUnconfined = false, SeccompProfile = profile.Value } : profile.Error!;
             case ("apparmor", { Length: > 0 }):
-                return privileges with { AppArmorProfile = value == Unconfined ? "" : value };
+                return privileges with { AppArmorProfile = value };
             default:
                 return ClusterError.Unsupported(
                     $"security option '{option}' is not supported: you can use no-new-privileges, seccomp=FILE, seccomp=unconfined, apparmor=PROFILE "

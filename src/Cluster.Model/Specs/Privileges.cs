@@ -6,6 +6,9 @@ namespace Cluster.Model.Specs;
 /// </summary>
 public sealed record Privileges
 {
+    /// <summary>The <see cref="AppArmorProfile"/> that turns the default profile off.</summary>
+    public const string NoAppArmorProfile = "unconfined";
+
     /// <summary>Privileged mode: every capability and device, and no seccomp filter.</summary>
     public bool HasAll { get; init; }
 
@@ -22,7 +25,7 @@ public sealed record Privileges
     public string SeccompProfile { get; init; } = "";
 
     /// <summary>
-    /// An AppArmor profile, which must exist on the node. Empty means no profile, which is the default.
+    /// An AppArmor profile, which must exist on the node. Empty selects the node's default profile.
     /// </summary>
     public string AppArmorProfile { get; init; } = "";
 

@@ -26,6 +26,7 @@ public sealed class PrivilegeSectionTests
         Privileges expected = new()
         {
             HasAll = true, HasHostProcesses = true, HasHostIpc = true, NoNewPrivileges = true, Devices = ["/dev/kmsg", "/dev/fuse:/dev/fuse:r"],
+            AppArmorProfile = Privileges.NoAppArmorProfile,
         };
         Assert.Equal(expected, agent.Container.Privileges);
         Assert.Equal(32 << 20, agent.Resources.SwapBytes);

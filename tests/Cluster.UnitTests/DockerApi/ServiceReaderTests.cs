@@ -156,7 +156,7 @@ public sealed class ServiceReaderTests
     /// <summary>Docker knows no names of profiles, only whether there is one: without means without.</summary>
     [Theory]
     [InlineData("default", "web")]
-    [InlineData("disabled", "")]
+    [InlineData("disabled", "unconfined")]
     public void Takes_a_profile_of_AppArmor_away_when_it_is_disabled(string mode, string profile)
     {
         JsonObject json = Parsed(All["with profiles"]);

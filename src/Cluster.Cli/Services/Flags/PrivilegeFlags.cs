@@ -32,7 +32,7 @@ internal sealed class PrivilegeFlags : SpecFlags
             "--security-opt",
             "no-new-privileges; seccomp=FILE: a seccomp profile in Docker's JSON format; seccomp=unconfined: no filter"
                 + (ofService ? " (needs --allow privileged, as does a file that allows what the default filter forbids)" : "")
-                + "; apparmor=PROFILE: a profile loaded on the node (not available in Swarm)");
+                + "; apparmor=PROFILE: a profile loaded on the node (not available in Swarm); apparmor=unconfined: no profile");
         _pid = Text("--pid", "host: share the node's PID namespace" + privileged);
         _ipc = Text("--ipc", "host: share the node's IPC namespace" + privileged);
     }

@@ -147,7 +147,7 @@ public sealed class OciSpecBuilderTests
                  {"names": ["write"], "action": "SCMP_ACT_ALLOW", "excludes": {"caps": ["CAP_CHOWN"]}}]}
                 """,
         };
-        OciSpec spec = SpecFixture.Build(SpecFixture.Container with { Privileges = own });
+        OciSpec spec = OciSpecBuilder.Build(SpecFixture.Input(SpecFixture.Container with { Privileges = own }) with { AppArmorProfile = "web" });
         Assert.Equal("web", spec.Process.ApparmorProfile);
         Assert.Equal(("SCMP_ACT_ERRNO", 38u), (spec.Linux.Seccomp!.DefaultAction, spec.Linux.Seccomp.DefaultErrnoRet));
         Assert.Equal(["read"], Assert.Single(spec.Linux.Seccomp.Syscalls).Names);

@@ -14,5 +14,5 @@ services:
 # shell AGENT_API_KEY=abc
 # gives app_agent: image example/agent:7; env AGENT_API_KEY=abc AGENT_HOSTNAME={{.Node.Hostname}}; mounts
 #    bind:/sys/kernel/debug:/sys/kernel/debug(createsSource); capabilityAdd NET_RAW SYS_ADMIN SYS_PTRACE; privileges.isUnconfined;
-#    privileges.hasHostProcesses; privileges.hasHostIpc
+#    privileges.appArmorProfile unconfined; privileges.hasHostProcesses; privileges.hasHostIpc
 # warns 6: services.agent.cgroup: this has no effect: a container sees its own cgroups only

@@ -5,4 +5,4 @@ services:
 # gives app_a: image busybox; privileges.seccompProfile
 #    '{"defaultAction":"SCMP_ACT_ERRNO","syscalls":[{"names":["read","write"],"action":"SCMP_ACT_ALLOW","comment":"all that it needs"}]}';
 #    privileges.appArmorProfile web
-# gives app_b: image busybox
+# gives app_b: image busybox; privileges.appArmorProfile unconfined

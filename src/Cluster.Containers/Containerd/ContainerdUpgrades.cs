@@ -1,0 +1,130 @@
+using Cluster.Agent.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Containers.Containerd;
+
+/// <summary>
+/// Notices that a package upgrade has replaced the files of the supervised containerd, and tells when to restart it.
+/// The supervisor's loop owns it; <see cref="WaitUntilCurrentAsync"/> is safe on any thread.
+/// </summary>
+internal sealed partial class ContainerdUpgrades(
+    string binary,
+    ContainerdPaths paths,
+    TimeProvider timeProvider,
+    ILogger logger
+)
+{
+    /// <summary>A package replaces the files one after the other, so they must be the same at two checks.</summary>
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WaitPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TrialTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TrialRetryPeriod = TimeSpan.FromMinutes(5);
+
+    /// <summary>The files from which the running containerd was started. Null while there is none to restart.</summary>
+    private volatile ContainerdPrograms? _running;
+
+    /// <summary>Installed files that do not work. A containerd that is outdated is better than none.</summary>
+    private volatile ContainerdPrograms? _rejected;
+
+    /// <summary>Call it just before containerd is started. The note is for the next clusterd, which adopts it.</summary>
+    public void NoteStart()
+    {
+        ContainerdPrograms installed = ContainerdPrograms.Find(binary);
+        _running = installed;
+        installed.Save(paths.ProgramsFile);
+    }
+
+    /// <summary>Older versions of clusterd left no note, so then only the kernel knows whether the file was replaced.</summary>
+    public void NoteAdoption(int pid)
+    {
+        try
+        {
+            string executable = new FileInfo($"/proc/{pid}/exe").LinkTarget ?? "";
+            bool isReplaced = executable.EndsWith(" (deleted)", StringComparison.Ordinal);
+            _running = ContainerdPrograms.Load(paths.ProgramsFile)
+                ?? (isReplaced ? ContainerdPrograms.Replaced : ContainerdPrograms.Find(binary));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _running = ContainerdPrograms.Find(binary);
+        }
+    }
+
+    /// <summary>Delays the creation of a container while it would pair the old containerd with the new shim.</summary>
+    public async Task WaitUntilCurrentAsync(CancellationToken ct)
+    {
+        while (_running is not null && IsNew(ContainerdPrograms.Find(binary)))
+        {
+            await Task.Delay(WaitPeriod, timeProvider, ct);
+        }
+    }
+
+    /// <summary>Completes when other files are installed completely, and accept the configuration.</summary>
+    public async Task WaitForUpgradeAsync(CancellationToken ct)
+    {
+        ContainerdPrograms? previous = null;
+        long rejectedAt = timeProvider.GetTimestamp();
+        while (true)
+        {
+            ContainerdPrograms installed = ContainerdPrograms.Find(binary);
+            bool isRetryDue = installed == _rejected && timeProvider.GetElapsedTime(rejectedAt) > TrialRetryPeriod;
+            if (installed == previous && (IsNew(installed) || isRetryDue))
+            {
+                if (await FindProblemAsync(installed, ct) is not { } problem)
+                {
+                    _rejected = null;
+                    return;
+                }
+
+                LogRejected(logger, problem);
+                _rejected = installed;
+                rejectedAt = timeProvider.GetTimestamp();
+            }
+
+            previous = installed;
+            await Task.Delay(CheckPeriod, timeProvider, ct);
+        }
+    }
+
+    private bool IsNew(ContainerdPrograms installed) =>
+        _running is { } running && installed != running && installed != _rejected;
+
+    private async Task<string?> FindProblemAsync(ContainerdPrograms installed, CancellationToken ct)
+    {
+        if (installed.Containerd.Length == 0)
+        {
+            return $"{binary} is not installed";
+        }
+
+        if (installed.Shim.Length == 0)
+        {
+            return $"{ContainerdPrograms.ShimName} is not installed";
+        }
+
+        using CancellationTokenSource timeout = new(TrialTimeout, timeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        try
+        {
+            // This only reads the configuration, so it does not disturb the running containerd.
+            await File.WriteAllTextAsync(paths.ConfigFile, ContainerdConfig.Render(paths), ct);
+            string[] arguments = ["--config", paths.ConfigFile, "config", "dump"];
+            (int code, _, string errors) = await Tool.RunAsync(binary, "containerd", arguments, null, either.Token);
+            return code == 0 ? null : $"{binary} exits with code {code}: {errors.Trim()}";
+        }
+        catch (IOException e)
+        {
+            return e.Message;
+        }
+        catch (OperationCanceledException) when (!ct.IsCancellationRequested)
+        {
+            return $"{binary} does not respond";
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Error,
+        "containerd's files have changed, but clusterd keeps the running containerd, because {Reason}. "
+            + "New containers may fail to start until you reinstall containerd"
+    )]
+    private static partial void LogRejected(ILogger logger, string reason);
+}

@@ -30,9 +30,9 @@ run_apt() {
         { echo "$said" >&2; die "apt could not install ${*:2}: see its messages above, then try again"; }
 }
 
-# unpack_package NAME: prints the directory with its files. It is not installed: what it would start with the machine stays off.
+# unpack_package NAME [CACHE_NAME]: prints the directory with its files. It is not installed: what it would start with the machine stays off.
 unpack_package() {
-    local to=/var/cache/cluster-packages/$1
+    local to=/var/cache/cluster-packages/${2:-$1}
     if [[ ! -d $to ]]; then
         step "downloading $1"
         rm -rf "$to.part"

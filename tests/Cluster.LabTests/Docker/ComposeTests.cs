@@ -29,7 +29,7 @@ public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper outp
     private const string Script = """
         import contextlib, docker
         client = docker.from_env()
-        web, = client.containers.list(filters={"name": "composed_web"})
+        web, = client.containers.list(filters={"label": ["com.docker.compose.project=composed", "com.docker.compose.service=web"]})
         code, said = web.exec_run(["timeout", "60", "sh", "-c", "until wget -qO- http://store/; do sleep 0.1; done"])
         assert code == 0 and said, (code, said)
         assert client.containers.run("lab/web:1", entrypoint=["echo", "hello"], remove=True) == b"hello\n"

@@ -43,6 +43,7 @@ public sealed class ControlLoops
         _loops =
         [
             new(new FeatureLevelLoop(), 0.1),
+            new(new Encryption.EncryptionLoop(), 0.15),
             new(new NodeNameLoop(), 0.2),
             new(new BackupJobLoop(), 0.22),
             new(new OneOffs.OneOffLoop(), 0.23),

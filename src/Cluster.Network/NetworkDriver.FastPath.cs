@@ -39,7 +39,9 @@ public sealed partial class NetworkDriver
 
     private async Task<IReadOnlyList<string>> InstallFastPathAsync(bool checks)
     {
-        if (!_options.UsesFastPath || _table.Networks.IsEmpty || FindUnderlay() is not { } underlay)
+        // The programs would send packets past WireGuard, and accept them before any rule.
+        if (_fastPath is not null && EncryptsTraffic) LogFastPathOff();
+        if (!_options.UsesFastPath || EncryptsTraffic || _table.Networks.IsEmpty || FindUnderlay() is not { } underlay)
         {
             await RemoveFastPathAsync();
             return [];

@@ -31,6 +31,15 @@ public sealed partial class NetworkDriver
     [LoggerMessage(LogLevel.Warning, "this node cannot use encrypted networks: {Obstacle}")]
     private partial void LogNoEncryption(string obstacle);
 
+    [LoggerMessage(LogLevel.Information, "this node has applied the stage {Stage} of traffic encryption")]
+    private partial void LogEncryptionStage(Model.Encryption.EncryptionStage stage);
+
+    [LoggerMessage(LogLevel.Warning, "this node cannot encrypt its traffic, and gets no tasks: {Obstacle}")]
+    private partial void LogNoTrafficEncryption(string obstacle);
+
+    [LoggerMessage(LogLevel.Information, "the fast path is off while the cluster encrypts its traffic")]
+    private partial void LogFastPathOff();
+
     [LoggerMessage(LogLevel.Information, "this node has a new key for encrypted networks")]
     private partial void LogNewKey();
 

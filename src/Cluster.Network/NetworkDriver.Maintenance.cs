@@ -89,7 +89,7 @@ public sealed partial class NetworkDriver
     {
         string[] own = [
             .. _bridge.RulesOf(_attached.Keys, _internal.Count > 0), .. _mesh.Tables, .. _listeners.Tables, .. _tunnels.Tables,
-            .. _encryption.Tables];
+            .. _encryption.Tables, .. _traffic.Tables];
         if (own.Length == 0 || own.Except(_bridge.Rules).FirstOrDefault() is not { } missing) return;
         LogRulesGone(missing);
         _bridge.Restore();

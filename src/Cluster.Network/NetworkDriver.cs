@@ -37,6 +37,9 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private readonly AppliedRules _tunnels = new();
     private readonly WireGuardKeys _keys;
     private readonly WireGuardTunnel _encryption;
+    private readonly TrafficTunnel _traffic;
+    private readonly EncryptionReporter _reporter;
+    private readonly InterfaceMtus _mtus;
     private readonly ILogger<NetworkDriver> _logger;
     private NetworkOptions _options;
     private TaskBridge _bridge;
@@ -63,9 +66,13 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         (_options, _logger) = (options, logger);
         _namespaces = new NamespaceStore(options.TaskNamespaceDirectory);
         _keys = new WireGuardKeys(options.RunDirectory, () => _options.TunnelPort + 1, options.TimeProvider);
-        _encryption = new WireGuardTunnel(_keys, () => Underlay.EncryptedPort(_options.TunnelPort), _routes);
+        TunnelContacts contacts = new(options.TimeProvider);
+        _encryption = new WireGuardTunnel(_keys, () => _options.TunnelPort, _routes, contacts);
+        _reporter = new EncryptionReporter(_keys, contacts);
+        _traffic = new TrafficTunnel(_keys, _routes, contacts, _reporter.Answered);
         _overlays = new OverlayNetworks(Path.Combine(options.RunDirectory, "networks"), _routes, _encryption);
         _bridges = new OverlayNetworks(Path.Combine(options.RunDirectory, "bridges"), _routes, _encryption);
+        _mtus = new InterfaceMtus(_overlays, _namespaces);
         _nameservers = new Nameservers(options.ResolverFiles);
         _naming = new ServiceDiscovery(_namespaces, (INameServer?)options.NameServer ?? new InProcessNameServer(options, logger));
         _routed = new RoutedSubnets(options);
@@ -146,6 +153,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _bridge.Remove();
         ApplyListeners();
         GuardTunnels();
+        _traffic.Remove();
         _encryption.Remove();
         _keys.Forget();
         return true;
@@ -155,6 +163,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         _fastPath?.Dispose();
         _naming.Dispose();
+        _traffic.Dispose();
         _encryption.Dispose();
         _overlays.Dispose();
         _bridges.Dispose();
@@ -178,6 +187,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _listeners.Forget();
         _tunnels.Forget();
         _encryption.Forget();
+        _traffic.Forget();
         GuardTunnels();
         IEnumerable<Func<Task>> attaching =
             wanted.OrderBy(request => request.TaskId).Select(request => (Func<Task>)(() => AttachLockedAsync(request, ct)));
@@ -190,11 +200,11 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         await Steps.DoAllAsync(
             [
                 () => EncryptAsync(ct), () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table),
-                Steps.Of(ApplyMesh), () => ApplyFastPathAsync(),
+                () => _mtus.ApplyAsync(_table, FindUnderlay()), Steps.Of(ApplyMesh), () => ApplyFastPathAsync(), Steps.Of(ReportEncryption),
             ],
             ct);
         GuardTunnels();
-        if (!IsOnEncryptedNetwork) _encryption.Remove();
+        if (!NeedsWireGuard) _encryption.Remove();
     }
 
     private int[] OwnPorts => [.. _options.ReservedPorts, .. Enumerable.Range(_options.TunnelPort, 1 + ClusterPorts.ForEncryption)];
@@ -225,6 +235,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         ValueList<AttachedAddress> overlay = OverlayOf(request);
         bool isInternal = IsInternal(request);
         CheckSubnets(overlay);
+        if (isNew) CheckEncryption(request);
         (IPAddress address, IPAddress node) = _bridge.Plug(request.TaskId, request.Ports, isInternal, inside, taskNamespace);
         if (overlay.Any(own => IsEncrypted(own.NetworkId))) await EncryptAsync(ct);
         foreach (AttachedAddress own in overlay)
@@ -281,6 +292,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         {
             if (RoutingMesh.Read(_table, _bridge.Addresses()) is { } state)
             {
+                if (EncryptsTraffic) GuardTunnels(); // also if that failed when the table arrived
                 if (FindUnderlay() is { } underlay) _mesh.Apply(state, underlay, _bridge.Ensure());
             }
             else if (_isTold)
@@ -328,7 +340,8 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         return _ipvs is null ? new NftablesBalancer() : new IpvsBalancer(_ipvs);
     }
 
-    private Underlay? FindUnderlay() => Underlay.Find(_table.NodeAddress, _options.TunnelPort, _routes);
+    private Underlay? FindUnderlay() =>
+        Underlay.Find(_table.NodeAddress, _options.TunnelPort, _routes) is { } found ? found with { IsInWireGuard = EncryptsTraffic } : null;
 
     private async Task<T> LockedAsync<T>(string operation, Func<Task<T>> body, CancellationToken ct)
     {

@@ -41,6 +41,7 @@ internal static class Program
         ("fleet-updates", FleetUpdateBenchmark.RunAsync),
         ("routes", RouteBenchmark.RunAsync),
         ("network", NetworkBenchmark.RunAsync),
+        ("encryption", EncryptionBenchmark.RunAsync),
         ("balancers", BalancerBenchmark.RunAsync),
         ("endpoints", EndpointBenchmark.RunAsync),
         ("answers", AnswerBenchmark.RunAsync),

@@ -1,4 +1,5 @@
 using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
 using Cluster.Model.Routes;
 
 namespace Cluster.Agent.Networking;
@@ -100,6 +101,9 @@ public sealed record NetworkTable(ValueList<NetworkAssignment> Networks, ValueLi
 
     /// <summary>All nodes of the cluster, including this one. Only they may send overlay traffic.</summary>
     public ValueList<NodeEndpoint> Nodes { get; init; } = [];
+
+    /// <summary>How far the cluster encrypts all traffic between nodes.</summary>
+    public EncryptionStage Encryption => Nodes.IsEmpty ? EncryptionStage.Off : Nodes[0].Encryption;
 
     /// <summary>The attachments of this node's standalone containers to cluster networks.</summary>
     public ValueList<ContainerAttachment> Attachments { get; init; } = [];

@@ -29,10 +29,10 @@ public abstract record AgentStateChange
 
     /// <summary>
     /// A restarted node serves what it has stored until a manager answers. Routes and the ports of services decide who
-    /// gets in, so an older version of them must not come back.
+    /// gets in, and nodes whether traffic is encrypted, so an older version of them must not come back.
     /// </summary>
     private static bool MayBeStale(AssignmentKey key) =>
-        key.IsOfNetworks && key.Kind is not (AssignmentKind.Routes or AssignmentKind.Service);
+        key.IsOfNetworks && key.Kind is not (AssignmentKind.Routes or AssignmentKind.Service or AssignmentKind.Node);
 
     public sealed record Position(ulong Incarnation, ulong Version) : AgentStateChange
     {

@@ -17,6 +17,7 @@ public static class ClusterCodec
         FeatureLevel = model.FeatureLevel,
         NextRootCertificateDer = model.Rotation is { } rotation ? rotation.Target.CertificateDer.ToProto() : ByteString.Empty,
         RootKeyAbsent = !model.Root.HasKey,
+        Encryption = model.Encryption.ToProto(),
     };
 
     /// <summary>Includes the root key, the join secrets, the unlock key and the keys of encrypted secrets.</summary>
@@ -38,6 +39,7 @@ public static class ClusterCodec
         RootGeneration = model.RootGeneration,
         Registries = { model.Registries.Select(RegistryCodec.ToProto) },
         Sites = model.Routes.ToStorageProto(),
+        Encryption = model.Encryption.ToProto(),
         SecretIdentities = { model.SecretIdentities.Select(static identity => identity.Key.ToProto()) },
     };
 
@@ -60,6 +62,7 @@ public static class ClusterCodec
             RootGeneration = proto.RootGeneration,
             Registries = FieldReader.List(proto.Registries, "registries", RegistryCodec.ToModel),
             Routes = RouteCodec.ToModel(proto.Sites),
+            Encryption = proto.Encryption.ToModel("encryption"),
             SecretIdentities = [.. proto.SecretIdentities.Select(static key => new SecretIdentity(key.ToModel()))],
         };
 

@@ -8,12 +8,16 @@ internal static class EndpointCodec
         Address = model.Address.ToString(),
         TunnelKeys = { model.TunnelKeys.Select(NodeCodec.ToProto) },
         SessionAddress = model.SessionAddress.ToString(),
+        Encryption = model.Encryption.ToProto(),
+        Down = model.IsDown,
     };
 
     public static NodeEndpoint ToModel(this V1.NodeEndpoint proto, NodeId id) => new(id, FieldReader.OptionalAddress(proto.Address, "address"))
     {
         TunnelKeys = FieldReader.List(proto.TunnelKeys, "tunnel_keys", NodeCodec.ToModel),
         SessionAddress = FieldReader.OptionalAddress(proto.SessionAddress, "session_address"),
+        Encryption = proto.Encryption.ToModel("encryption"),
+        IsDown = proto.Down,
     };
 
     public static V1.NetworkAssignment ToProto(this NetworkAssignment model) => new()

@@ -94,6 +94,7 @@ public static class SpecCodec
         SnapshotInterval = model.SnapshotInterval,
         TrailingLogEntries = model.TrailingLogEntries,
         Restore = model.Restore?.ToProto(),
+        EncryptTraffic = model.EncryptsTraffic,
     };
 
     public static ClusterSpec ToModel(this V1.ClusterSpec proto)
@@ -114,6 +115,7 @@ public static class SpecCodec
             SnapshotInterval = proto.SnapshotInterval,
             TrailingLogEntries = proto.TrailingLogEntries,
             Restore = proto.Restore?.ToModel(),
+            EncryptsTraffic = proto.EncryptTraffic,
         };
     }
 

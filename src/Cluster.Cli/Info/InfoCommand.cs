@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.V1;
+using Cluster.Cli.Encryption;
 using Cluster.Model.Time;
 using Grpc.Core;
 using OverlaySettings = Cluster.Model.Specs.OverlaySettings;
@@ -35,7 +36,13 @@ internal sealed class InfoCommand : CliCommand
             ["ServerVersion"] = status.DaemonVersion,
             ["Error"] = status.Error,
         };
-        if (await SettingsAsync(status, daemon, ct) is { } settings) AddSettings(json, settings);
+        EncryptionInfo.AddLocal(json, status);
+        if (await ClusterAsync(status, daemon, ct) is { } cluster)
+        {
+            AddSettings(json, cluster.Spec);
+            await EncryptionInfo.AddClusterAsync(json, cluster, daemon, ct);
+        }
+
         if (ObjectFormat.Render(flags.GetValue(_format), json) is { } asked)
         {
             await Output.WriteLineAsync(asked);
@@ -57,13 +64,13 @@ internal sealed class InfoCommand : CliCommand
     }
 
     /// <summary>Returns null if this node is not a manager, or if the cluster does not respond.</summary>
-    private static async Task<ClusterSpec?> SettingsAsync(GetNodeStatusResponse status, DaemonConnection daemon, CancellationToken ct)
+    private static async Task<ClusterInfo?> ClusterAsync(GetNodeStatusResponse status, DaemonConnection daemon, CancellationToken ct)
     {
         if (status.State != LocalNodeState.Active || status.Role != NodeRole.Manager) return null;
         try
         {
             return (await daemon.Control.GetClusterAsync(
-                new GetClusterRequest(), deadline: daemon.Within(Timeout), cancellationToken: ct)).Cluster.Spec;
+                new GetClusterRequest(), deadline: daemon.Within(Timeout), cancellationToken: ct)).Cluster;
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {

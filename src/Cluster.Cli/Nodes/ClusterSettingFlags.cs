@@ -46,6 +46,13 @@ internal sealed class ClusterSettingFlags
                 + "unlock' (true or false)",
         Arity = ArgumentArity.ZeroOrOne,
     };
+    private readonly Option<bool> _encryptTraffic = new("--encrypt-traffic")
+    {
+        Description = "Send all traffic of containers between nodes through WireGuard: overlay networks, published ports and routes "
+            + "(true or false)",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     private readonly Option<string[]> _externalCas =
         new("--external-ca") { Description = ExternalCaSyntax.Help + "; 'none': the managers sign certificates", Arity = ArgumentArity.OneOrMore };
 
@@ -55,11 +62,14 @@ internal sealed class ClusterSettingFlags
     }
 
     public IReadOnlyList<Option> All =>
-        [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _historyLimit, _externalCas, _volumeCopies,
+        [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _encryptTraffic, _historyLimit, _externalCas, _volumeCopies,
             _volumeCopiesEvery, _volumeFailoverTimeout];
 
     /// <summary>Returns the requested autolock setting, or null to leave it unchanged.</summary>
     public bool? Autolock(ParseResult flags) => IsGiven(_autolock, flags) ? flags.GetValue(_autolock) : null;
+
+    /// <summary>Returns whether traffic is to be encrypted, or null to leave it unchanged.</summary>
+    public bool? EncryptTraffic(ParseResult flags) => IsGiven(_encryptTraffic, flags) ? flags.GetValue(_encryptTraffic) : null;
 
     /// <summary>Returns the flags that were given.</summary>
     public IReadOnlyList<Option> GivenIn(ParseResult flags) => [.. All.Where(option => IsGiven(option, flags))];
@@ -70,6 +80,7 @@ internal sealed class ClusterSettingFlags
         if (flags.GetValue(_certificateExpiry) is { } expiry) spec.CertificateExpiryTicks = Duration(_certificateExpiry, expiry);
         if (flags.GetValue(_heartbeat) is { } heartbeat) spec.HeartbeatPeriodTicks = Duration(_heartbeat, heartbeat);
         if (Autolock(flags) is { } autolock) spec.Autolock = autolock;
+        if (EncryptTraffic(flags) is { } encrypts) spec.EncryptTraffic = encrypts;
         if (flags.GetValue(_historyLimit) is { } limit) spec.TaskHistoryLimit = limit;
         if (flags.GetValue(_autoRebalance) is { } moves) spec.AutoRebalance = moves;
         (int copies, TimeSpan every) = Model.Volumes.CopyPolicy.Parse(

@@ -61,6 +61,7 @@ internal sealed class NodeInitCommand : CliCommand
         else if (flags.GetValue(_rootKey) is not null) throw new CliException("--ca-key requires --ca-cert");
         if (flags.GetValue(_rootKey) is { } key) request.RootKeyPkcs8 = PemFile.ReadKey(key);
         if (request.ForceNewCluster) RefuseOthers(flags);
+        if (spec.EncryptTraffic) await Encryption.EncryptionSupport.RequireAsync(daemon, ct);
         InitResponse response = await daemon.CallAsync(() => daemon.Node.InitAsync(request, cancellationToken: ct));
         if (request.ForceNewCluster)
         {

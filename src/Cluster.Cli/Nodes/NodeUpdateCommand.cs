@@ -48,7 +48,8 @@ internal sealed class NodeUpdateCommand : CliCommand
             return UpdateNodeAsync(node, flags, daemon, ct);
         }
 
-        Option[] ofNodes = [_name, _availability, _addLabels, _removeLabels, _role, _wait, _timeout];
+        List<Option> ofNodes = [_name, _availability, _addLabels, _removeLabels, _role, _wait];
+        if (_settings.EncryptTraffic(flags) is null) ofNodes.Add(_timeout);
         Option? ofNode = ofNodes.FirstOrDefault(option => flags.GetResult(option) is { Implicit: false });
         if (ofNode is not null)
             throw new CliException($"{ofNode.Name} applies to one node: name it, as in 'cluster node update {ofNode.Name} … NODE'");
@@ -63,6 +64,9 @@ internal sealed class NodeUpdateCommand : CliCommand
         await ClusterChange.ApplyAsync(daemon, spec => _settings.ApplyTo(spec, flags), ct);
         await Output.WriteLineAsync("Cluster updated.");
         if (_settings.Autolock(flags) == true) await UnlockKeyNotice.WriteAsync(daemon, Output, ct);
+        if (_settings.EncryptTraffic(flags) is not { } encrypts) return;
+        await Output.FlushAsync(ct);
+        await new Encryption.EncryptionWaiter(Context, daemon).WaitAsync(encrypts, flags.GetValue(_timeout), ct);
     }
 
     private async Task UpdateNodeAsync(string name, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -119,6 +123,8 @@ internal static class ClusterChange
         // An older leader would drop the setting without a word.
         if (cluster.Spec.VolumeFailoverTimeoutTicks != 0 && cluster.FeatureLevel < Model.FeatureLevels.Third)
             throw new CliException(Model.FeatureLevels.TooLow("the volume failover timeout cannot change").Message);
+        if (cluster.Spec.EncryptTraffic && cluster.FeatureLevel < Model.FeatureLevels.Third)
+            throw new CliException(Model.FeatureLevels.TooLow("traffic cannot be encrypted").Message);
         UpdateClusterRequest request = new() { Version = cluster.Meta.Version, Spec = cluster.Spec };
         return await daemon.ChangeAsync(
             id => daemon.Control.UpdateClusterAsync(new UpdateClusterRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Cluster.Control.CertificateAuthority;
+using Cluster.Control.Encryption;
 using Cluster.Control.Volumes;
+using Cluster.Model.Encryption;
 using Cluster.Model.Validation;
 
 namespace Cluster.Control.Api;
@@ -41,6 +43,7 @@ public static class ClusterCommands
             Root = init.Root,
             JoinSecrets = init.JoinSecrets,
             Lock = init.Lock,
+            Encryption = init.Spec.EncryptsTraffic ? EncryptionStage.Required : EncryptionStage.Off,
             SecretIdentities = init is { SecretIdentity: { } identity, Manager.FeatureLevel: >= FeatureLevels.Third } ? [identity] : [],
             FeatureLevel = init.Manager.FeatureLevel,
         });
@@ -76,6 +79,7 @@ public static class ClusterCommands
             return FeatureLevels.TooLow("the settings of Raft snapshots cannot be changed");
         if (spec.VolumeFailoverTimeout != TimeSpan.Zero && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the volume failover timeout cannot change");
+        if (EncryptionChecks.CheckUpdate(transaction, cluster, spec) is { } unable) return unable;
         if (spec.Restore is not null && cluster.Spec.Restore is null)
             return ClusterError.FailedPrecondition("restore: only 'cluster backup restore --from' starts a restore");
         ClusterLock present = cluster.Lock;

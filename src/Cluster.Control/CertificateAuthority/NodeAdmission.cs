@@ -36,6 +36,7 @@ public static class NodeAdmission
         }
 
         if ((NodeStatusUpdates.Check(request.Description, request.Address) ?? CheckAddress(transaction, request.Address)) is { } unfit) return unfit;
+        if (Encryption.EncryptionChecks.CheckAgent(transaction, request.Description) is { } tooOld) return tooOld;
         NodeSpec spec = new() { Name = request.Description.Hostname, Role = role, Availability = request.Availability };
         if (NodeSpecValidator.Validate(spec) is { } error) return error;
         if (NodeNames.HolderOf(transaction, spec.Name) is { } holder) return NodeNames.TakenAtJoin(holder);

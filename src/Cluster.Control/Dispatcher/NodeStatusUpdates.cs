@@ -3,6 +3,7 @@ using Cluster.Control.Allocator;
 using Cluster.Control.CertificateAuthority;
 using Cluster.Control.Volumes;
 using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
 using Cluster.Model.Validation;
 
 namespace Cluster.Control.Dispatcher;
@@ -41,6 +42,7 @@ public static class NodeStatusUpdates
             description = description with { RoutedSubnets = [], CopiesVolumes = false, SnapshotLack = "", CsiDrivers = [], CsiBoot = "" };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false, IsPoolNearlyFull = false };
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
         NodeRecord after = node with { Description = description, Status = status with { IsUnheard = false } };
         if (after != node) transaction.Put(after);
         VolumeClaims.Review(transaction, node, after);
@@ -94,7 +96,7 @@ public static class NodeStatusUpdates
     internal static NodeDescription BeforeFirstSession(NodeDescription description) =>
         description with
         {
-            TunnelKeys = [], DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
+            TunnelKeys = [], Encryption = null, DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
             CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false,
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
         };
@@ -110,6 +112,7 @@ public static class NodeStatusUpdates
         [
             address, description.Hostname, description.Os, description.Architecture, description.EngineVersion,
                 description.SnapshotLack,
+            description.Encryption?.Obstacle ?? "",
             .. description.EngineLabels.Items.SelectMany(static label => (string[])[label.Key, label.Value]),
             .. description.Images, .. description.Volumes, .. description.SharedVolumes, .. description.AllowedPrivileges,
             .. description.Generic.SelectMany(static one => one.Names.Prepend(one.Kind)),
@@ -124,6 +127,8 @@ public static class NodeStatusUpdates
                 "the node's description contains control characters: check its labels, or join with another --name");
         if (description.HeldVolumes.Count > NodeDescription.MaxHeldVolumes || !description.HeldVolumes.All(IsValid))
             return ClusterError.Invalid($"a node may report at most {NodeDescription.MaxHeldVolumes} volumes, each with a valid name and an id");
+        if (description.Encryption is { Unreachable.Count: > NodeEncryption.MaxUnreachable })
+            return ClusterError.Invalid($"a node may report at most {NodeEncryption.MaxUnreachable} unreachable nodes");
         Subnet bridge = description.BridgeSubnet;
         if (!bridge.IsNone && (!bridge.First.IsV4 || bridge.PrefixLength < NodeDescription.ShortestBridgePrefix))
             return ClusterError.Invalid(

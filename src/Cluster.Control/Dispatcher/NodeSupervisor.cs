@@ -82,6 +82,8 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     /// </summary>
     public Result<NodeRecord> Welcome(WorkingTransaction transaction, SessionReport session, NodeDescription description, string address)
     {
+        // First, so that the attempts of a refused node do not count as heartbeats.
+        if (Encryption.EncryptionChecks.CheckAgent(transaction, description) is { } tooOld) return tooOld;
         MustEnd(session, transaction.Now);
         return NodeStatusUpdates.MarkReady(transaction, session.NodeId, description, address);
     }

@@ -19,6 +19,6 @@ internal static class NodeFacts
         {
             Images = [], Volumes = [], SharedVolumes = [], TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default,
             BridgeSubnet = default, RoutedSubnets = [], Attachments = [], IsPoolNearlyFull = false,
-            CsiDrivers = [], CsiBoot = "", HeldVolumes = [], HasMoreVolumes = false,
+            CsiDrivers = [], CsiBoot = "", HeldVolumes = [], HasMoreVolumes = false, Encryption = null,
         };
 }

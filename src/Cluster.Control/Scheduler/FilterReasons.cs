@@ -11,6 +11,9 @@ internal static class FilterReasons
     public static readonly FilterReason Encryption = new(
         "encrypted networks", "its kernel has no WireGuard", "load the kernel's module wireguard there, or use a network without encryption");
 
+    public static FilterReason OfTrafficEncryption(string obstacle) => new(
+        "encrypted traffic", obstacle, "repair that on the node, or run 'cluster node update --encrypt-traffic=false'");
+
     public static FilterReason OfAvailability(NodeRecord node) => node switch
     {
         { Status.State: not NodeState.Ready } => new(

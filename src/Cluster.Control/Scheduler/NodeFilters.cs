@@ -1,5 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Csi;
+using Cluster.Control.Encryption;
 using Cluster.Control.Volumes;
 using Cluster.Model.Placement;
 using Cluster.Model.SystemCalls;
@@ -26,6 +27,7 @@ internal sealed class NodeFilters
     private readonly int _maxReplicasPerNode;
     private readonly bool _isGlobal;
     private readonly bool _needsThirdLevel;
+    private readonly bool _isAllEncrypted;
 
     /// <param name="view">Contains the location of the service's data.</param>
     /// <param name="service">The service whose tasks are being placed.</param>
@@ -45,6 +47,7 @@ internal sealed class NodeFilters
         _maxReplicasPerNode = service.Spec.Placement.MaxReplicasPerNode;
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
         _needsThirdLevel = template.Container.NeedsThirdLevelAgent();
+        _isAllEncrypted = view.Cluster is { NeedsWireGuard: true };
         ServiceName = template.Container.OneOff?.Service ?? service.Spec.Name;
         Hold = Backups.RestoreHold.FindReason(view, service);
         Csi = new CsiPlacement(template.Container);
@@ -164,7 +167,8 @@ internal sealed class NodeFilters
         if (!_platforms.Suit(node.Description)) yield return FilterReasons.OfPlatform(_platforms, node, ServiceName);
         if (IsTooOld(node)) yield return FilterReasons.Version;
         if (FindForbiddenPrivilege(node) is { } grant) yield return FilterReasons.OfPrivilege(grant, ExtraSystemCalls.Explain(_container));
-        if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
+        if (EncryptionChecks.FindObstacle(view, node) is { } unable) yield return FilterReasons.OfTrafficEncryption(unable);
+        else if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
         if (Data.FindElsewhere(node.Id) is { } data) yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0);
         foreach (string name in Volumes.All.Where(name => VolumeProblems.Block(view, node, name))) yield return FilterReasons.OfUnusableData(name);
@@ -185,7 +189,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Constraints) return $"scheduling constraints not satisfied {on}: {_constraints.Describe()}";
         if (result == FilterResult.Platform) return $"unsupported platform {on}";
         if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
-        if (result == FilterResult.Encryption) return $"no WireGuard for encrypted networks {on}";
+        if (result == FilterResult.Encryption) return $"no WireGuard for encrypted {(_isAllEncrypted ? "traffic" : "networks")} {on}";
         if (result == FilterResult.Volume) return $"no volume {Volumes.DescribeExternal()} {on}";
         if (result == FilterResult.ClusterVolume) return Csi.Explain(on);
         if (result == FilterResult.Privileges)
@@ -258,10 +262,11 @@ internal sealed class NodeFilters
 
     /// <summary>
     /// Whether the node has the keys that the task needs for an encrypted network. A node that reports no keys cannot
-    /// join one.
+    /// join one. While all traffic is encrypted, every task needs WireGuard.
     /// </summary>
     private bool HasKeys(StoreView view, NodeRecord node)
     {
+        if (EncryptionChecks.FindObstacle(view, node) is not null) return false;
         foreach (NetworkAttachment network in _networks)
             if (node.Description.TunnelKeys.IsEmpty && view.GetNetwork(network.Id) is { Spec.IsEncrypted: true }) return false;
         return true;

@@ -36,6 +36,8 @@ internal sealed class DaemonRoles(
 
     public async Task<Result<BootstrapState>> BootstrapAsync(BootstrapRequest request, CancellationToken ct)
     {
+        if (request.Spec.EncryptsTraffic && network.Encryption.Obstacle is { Length: > 0 } obstacle)
+            return ClusterError.FailedPrecondition($"this node cannot encrypt traffic: {obstacle}");
         Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
             request.CsrDer,
             request.AdvertiseAddress,

@@ -111,6 +111,7 @@ internal sealed class RunningAgent : IAgentRole
                     TcpPorts = tcp.Union(containers.PortsOf(PortProtocol.Tcp)).Order().ToValueList(),
                     UdpPorts = udp.Union(containers.PortsOf(PortProtocol.Udp)).Order().ToValueList(),
                     TunnelKeys = network.TunnelKeysOf(settings.NodeId),
+                    Encryption = network.Encryption,
                     DataPathAddress = settings.DataPathAddress(),
                     BridgeSubnet = network.BridgeSubnet,
                     RoutedSubnets = network.RoutedSubnets,
@@ -126,6 +127,7 @@ internal sealed class RunningAgent : IAgentRole
         });
         engine.Images.Changed += DescribeImages;
         _csi.Changed += _host.DescribeNow;
+        network.EncryptionChanged += _host.DescribeNow;
         engine.VolumesChanged += _host.DescribeNow;
         containers.TellManagers = _host.DescribeNow;
         engine.ClusterImages = new ClusterImages(
@@ -145,6 +147,8 @@ internal sealed class RunningAgent : IAgentRole
     public bool IsMovingVolumes => _host.IsMovingVolumes;
 
     public string? ConnectionError => _dispatcher.LastFailure;
+
+    public Model.Encryption.NodeEncryption Encryption => _network.Encryption;
 
     public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => _host.WriteMetricsAsync(text, ct);
 
@@ -213,6 +217,7 @@ internal sealed class RunningAgent : IAgentRole
         await _stopping.CancelAsync();
         _engine.Images.Changed -= DescribeImages;
         _engine.VolumesChanged -= _host.DescribeNow;
+        _network.EncryptionChanged -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
         _engine.NeededImages.OpenChannel = null;

@@ -108,6 +108,8 @@ public static class AssignmentDigest
             hash.Add((long)key.Port);
         }
 
+        if (node.Encryption != Encryption.EncryptionStage.Off) hash.Add((long)node.Encryption);
+        if (node.IsDown) hash.Add("down");
         return Finish(hash);
     }
 

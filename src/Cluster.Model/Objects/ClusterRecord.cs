@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Cluster.Model.Encryption;
 using Cluster.Model.Routes;
 
 namespace Cluster.Model.Objects;
@@ -38,6 +39,12 @@ public sealed record ClusterRecord
 
     /// <summary>The keys that decrypt secrets, newest last. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
     public ValueList<SecretIdentity> SecretIdentities { get; init; } = [];
+
+    /// <summary>Follows <see cref="ClusterSpec.EncryptsTraffic"/>, one stage at a time.</summary>
+    public EncryptionStage Encryption { get; init; }
+
+    /// <summary>Whether a node must be able to use WireGuard.</summary>
+    public bool NeedsWireGuard => Spec.EncryptsTraffic || Encryption != EncryptionStage.Off;
 
     /// <summary>The level that all managers can read; see <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.First;

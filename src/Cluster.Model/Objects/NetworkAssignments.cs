@@ -1,4 +1,5 @@
 using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
 
 namespace Cluster.Model.Objects;
 
@@ -33,6 +34,12 @@ public sealed record NodeEndpoint(NodeId Id, NetworkAddress Address)
 
     /// <summary>The source address of the node's own processes. Overlay traffic may use a different address.</summary>
     public NetworkAddress SessionAddress { get; init; }
+
+    /// <summary>See <see cref="ClusterRecord.Encryption"/>. It is the same for all nodes.</summary>
+    public EncryptionStage Encryption { get; init; }
+
+    /// <summary>Whether the node is down. Always false while <see cref="Encryption"/> is off.</summary>
+    public bool IsDown { get; init; }
 }
 
 /// <summary>Describes how a service is reached on a node's networks and through the routing mesh.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Cluster.Model.Addresses;
 using Cluster.Model.Csi;
+using Cluster.Model.Encryption;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Model.Objects;
@@ -111,6 +112,9 @@ public sealed record NodeDescription
 
     /// <summary>The node's keys for encrypted networks, newest last.</summary>
     public ValueList<TunnelKey> TunnelKeys { get; init; } = [];
+
+    /// <summary>Null if the agent is too old to encrypt all traffic. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public NodeEncryption? Encryption { get; init; }
 
     /// <summary>
     /// The configured address for overlay traffic. None means the source address of the node's session.

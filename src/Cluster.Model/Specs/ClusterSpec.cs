@@ -49,6 +49,12 @@ public sealed record ClusterSpec
     /// <summary>The number of entries before a snapshot that stay for slow managers. 0 means the default.</summary>
     public int TrailingLogEntries { get; init; }
 
+    /// <summary>
+    /// Whether all traffic of containers between nodes goes through WireGuard. Stored from
+    /// <see cref="FeatureLevels.Third"/> on.
+    /// </summary>
+    public bool EncryptsTraffic { get; init; }
+
     /// <summary>Null unless a restore from a backup repository is under way.</summary>
     public Backups.PendingRestore? Restore { get; init; }
 }

@@ -11,20 +11,27 @@ internal static class EncryptionRules
 {
     public const string Removal = $"table inet {Table}\ndelete table inet {Table}\n";
 
-    private const string Table = "cluster_encryption", Devices = $"\"{InnerAddress.DevicePrefix}*\"";
+    /// <summary>Matches the names of the WireGuard devices.</summary>
+    public const string Devices = $"\"{InnerAddress.DevicePrefix}*\"";
+
+    private const string Table = "cluster_encryption";
 
     /// <param name="port">The port for the traffic of encrypted networks inside the WireGuard tunnel.</param>
-    public static string Render(int port)
+    /// <param name="trafficPort">The port for overlay traffic while all of it may use the tunnel; else null.</param>
+    public static string Render(int port, int? trafficPort = null)
     {
         StringBuilder text = new(Removal);
         NftText.Line(text, $"table inet {Table} {{");
         NftText.Chain(text, "cl_arrive", "type filter hook prerouting priority raw; policy accept;", [
             $"iifname {Devices} udp dport {port} accept",
+            .. AcceptTraffic("iifname"),
             $"iifname {Devices} drop",
             $"ip6 daddr {InnerAddress.All} drop",
             // The node receives not only packets for its own addresses, but also multicast and router anycast packets.
             $"udp dport {port} fib daddr type != unicast drop"]);
         NftText.Chain(text, "cl_leave", "type filter hook output priority raw; policy accept;", [
+            // Packets of the routing mesh may belong to a socket of this node, such as the proxy's.
+            .. AcceptTraffic("oifname"),
             // Packets from a VXLAN device have no socket here, whereas packets from programs do.
             $"oifname {Devices} meta skuid >= 0 drop",
             $"oifname {Devices} udp dport {port} accept",
@@ -32,5 +39,7 @@ internal static class EncryptionRules
             $"ip6 daddr {InnerAddress.All} drop",
             $"udp dport {port} drop"]);
         return text.Append("}\n").ToString();
+
+        string[] AcceptTraffic(string device) => trafficPort is null ? [] : [$"{device} {Devices} meta nfproto ipv4 udp dport {trafficPort} accept"];
     }
 }

@@ -1,5 +1,6 @@
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Networking;
+using Cluster.Model.Encryption;
 using Cluster.Network.Overlay;
 using Cluster.Network.Rules;
 
@@ -8,10 +9,10 @@ namespace Cluster.Network.Encryption;
 /// <summary>
 /// The tunnel that carries encrypted networks to other nodes: a WireGuard device for each of this node's keys, and a
 /// route to all inner addresses through the older key's device. It exists only while this node is on an encrypted
-/// network. Used under the network driver's lock.
+/// network, or all traffic is encrypted (<see cref="TrafficTunnel"/>). Used under the network driver's lock.
 /// </summary>
-/// <param name="port">The port for the traffic of encrypted networks inside the tunnel.</param>
-internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> port, RouteSocket routes) : IDisposable
+/// <param name="tunnelPort">The port for overlay traffic.</param>
+internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> tunnelPort, RouteSocket routes, TunnelContacts contacts) : IDisposable
 {
     private const string Alias = "cluster encryption";
 
@@ -53,7 +54,8 @@ internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> port, RouteS
         _isGone = false;
         try
         {
-            _rules.Apply(EncryptionRules.Render(port()));
+            int? trafficPort = table.Encryption == EncryptionStage.Off ? null : tunnelPort();
+            _rules.Apply(EncryptionRules.Render(Underlay.EncryptedPort(tunnelPort()), trafficPort));
             _wireGuard.AddBarrier(InnerAddress.All);
             IsGuarded = true;
             List<Link> devices = [];
@@ -70,13 +72,15 @@ internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> port, RouteS
 
     /// <summary>
     /// Replaces the oldest key with a new one, if the newest key is old enough. It waits until the managers report the
-    /// newest key, because other nodes cannot send to a key that they do not know.
+    /// newest key, because other nodes cannot send to a key that they do not know. While all traffic is encrypted, it
+    /// also waits until that key works, because a firewall may block its port.
     /// </summary>
     /// <returns>Whether a key was created.</returns>
     public async Task<bool> ChangeKeyAsync(TimeSpan period, DateTimeOffset now, NetworkTable table, Underlay? underlay, CancellationToken ct)
     {
         if (keys.Current is not [.., var newest] || now - newest.Since < period) return false;
         if (!table.Nodes.Any(node => node.TunnelKeys.Contains(newest.Public))) return false;
+        if (!contacts.CanReplace(keys.Current[0].Public, newest.Public, TrafficPeers.In(table))) return false;
         NodeKey next = keys.Create();
         await EnsureAsync(next, table, underlay, ct);
         if (keys.Current is [var oldest, _]) _retired = oldest.DeviceName;
@@ -121,12 +125,13 @@ internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> port, RouteS
             link = routes.GetLink(name);
         }
 
-        if (link.Mtu != mtu) _wireGuard.SetMtu(link, mtu);
+        if (link.Mtu != mtu) routes.SetMtu(link, mtu);
         if (link.Alias.Length == 0) await WireGuardTool.SetKeyAsync(name, key, ct);
         DeviceSettings.EnableIpv6(name); // these three may have been undone since
         routes.SwitchOn(link);
         routes.AddAddress(link, InnerAddress.Of(key.Public), 128);
-        await SetPeersAsync(name, WireGuardPeer.In(table, [.. keys.Current.Append(key).Select(own => own.Public)]), ct);
+        TunnelKey[] own = [.. keys.Current.Append(key).Select(static one => one.Public)];
+        await SetPeersAsync(name, WireGuardPeer.In(table, own, peer => contacts.HasAnswered(new(key.Public, peer))), ct);
         if (link.Alias.Length == 0) routes.SetAlias(link, Alias); // the last: it says that all of this is there
         return link;
     }

@@ -42,6 +42,8 @@ internal static class MeshTunnel
         }
 
         Configure();
+        int mtu = underlay.Fit(settings.Mtu);
+        if (device!.Mtu != mtu) routes.SetMtu(device, mtu);
         routes.AddAddress(device!, Own, 32);
         routes.SwitchOn(device!);
         routes.SetNeighbour(device!, Neighbour.At(NeighbourTable.Address, HardwareAddress(IPAddress.Any), Gateway));

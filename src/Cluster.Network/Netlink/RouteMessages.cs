@@ -53,6 +53,9 @@ internal static class RouteMessages
     public static byte[] SetAlias(uint sequence, int index, string alias) =>
         new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index).Text(NetlinkAttribute.LinkAlias, alias).Build();
 
+    public static byte[] SetMtu(uint sequence, int index, int mtu) =>
+        new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index).Number(NetlinkAttribute.LinkMtu, mtu).Build();
+
     public static byte[] SwitchOn(uint sequence, int index) =>
         new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index, Up, Up).Build();
 

@@ -33,6 +33,8 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     public void SetAlias(Link link, string alias) =>
         Change($"set the alias of {link.Name}", RouteMessages.SetAlias(NextSequence(), link.Index, alias));
 
+    public void SetMtu(Link link, int mtu) => Change($"set the MTU of {link.Name}", RouteMessages.SetMtu(NextSequence(), link.Index, mtu));
+
     public void SwitchOn(Link link) => Change($"bring up {link.Name}", RouteMessages.SwitchOn(NextSequence(), link.Index));
 
     /// <summary>Succeeds if the device is already gone.</summary>
@@ -184,6 +186,7 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
         foreach (ReadOnlyMemory<byte> payload in Ask("list routes", RouteMessages.ListRoutes(NextSequence()), NetlinkType.NewRoute))
         {
             if (source is not null && !RouteMessages.HasSource(payload.Span, source)) continue;
+            if (TrafficRouteSocket.IsOwn(payload.Span)) continue; // these lead to nodes, not to subnets of the machine
             if (RouteMessages.ParseDestination(payload.Span, by?.Index) is { } destination) destinations.Add(destination);
         }
 

@@ -18,9 +18,6 @@ internal static class WireGuardMessages
             .Nest(NetlinkAttribute.LinkInfo, info => info.Text(NetlinkAttribute.InfoKind, "wireguard"))
             .Build();
 
-    public static byte[] SetMtu(uint sequence, int index, int mtu) =>
-        new NetlinkWriter(NetlinkType.NewLink, Change, sequence).LinkHeader(index).Number(NetlinkAttribute.LinkMtu, mtu).Build();
-
     /// <summary>Atomically replaces any route through another device.</summary>
     /// <param name="source">The source address of packets on this route.</param>
     public static byte[] SetRoute(uint sequence, int index, IPNetwork destination, IPAddress source) =>

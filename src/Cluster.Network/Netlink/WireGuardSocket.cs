@@ -19,8 +19,6 @@ internal sealed class WireGuardSocket() : NetlinkSocket(NetlinkProtocol.Route)
         }
     }
 
-    public void SetMtu(Link link, int mtu) => Change($"set the MTU of {link.Name}", WireGuardMessages.SetMtu(NextSequence(), link.Index, mtu));
-
     public void SetRoute(Link link, IPNetwork destination, IPAddress source) =>
         Change($"route {destination} via {link.Name}", WireGuardMessages.SetRoute(NextSequence(), link.Index, destination, source));
 

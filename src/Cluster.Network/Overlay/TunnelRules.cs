@@ -1,5 +1,7 @@
 using System.Text;
 using Cluster.Agent.Networking;
+using Cluster.Model.Encryption;
+using Cluster.Network.Encryption;
 using Cluster.Network.Rules;
 
 namespace Cluster.Network.Overlay;
@@ -31,6 +33,16 @@ internal static class TunnelRules
             "type filter hook prerouting priority raw; policy accept;",
             [$"{ofNetworks} ip saddr @cl_nodes notrack accept", $"{ofNetworks} drop"]);
         NftText.Chain(text, "cl_leave", "type filter hook output priority raw; policy accept;", [$"{ofNetworks} notrack"]);
+        if (table.Encryption == EncryptionStage.Required) RefuseClearText(text, ofNetworks);
         return text.Append("}\n").ToString();
+    }
+
+    /// <summary>Outgoing packets are checked last, because another firewall may route them again.</summary>
+    private static void RefuseClearText(StringBuilder text, string ofNetworks)
+    {
+        NftText.Chain(text, "cl_clear_in", "type filter hook prerouting priority raw + 1; policy accept;", [
+            $"iifname != {EncryptionRules.Devices} {ofNetworks} drop"]);
+        NftText.Chain(text, "cl_clear_out", "type filter hook postrouting priority srcnat + 20; policy accept;", [
+            $"oifname != {EncryptionRules.Devices} {ofNetworks} drop"]);
     }
 }

@@ -18,6 +18,9 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
     /// <summary>The WireGuard and UDP headers.</summary>
     private const int EncryptionOverhead = 32 + 8;
 
+    /// <summary>WireGuard pads a packet by up to this many bytes, unless the packet fills the MTU of its device.</summary>
+    private const int EncryptionPadding = 15;
+
     private const int UsualMtu = 1500;
 
     /// <summary>The minimum MTU of IPv6.</summary>
@@ -34,6 +37,9 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
 
     /// <summary>The largest IP packet within a tunnel.</summary>
     public int InnerMtu => Mtu - Overhead - HeaderBytes;
+
+    /// <summary>Whether these packets travel inside WireGuard, or soon will, because all traffic is encrypted.</summary>
+    public bool IsInWireGuard { get; init; }
 
     /// <summary>The underlay of encrypted networks, whose packets go through WireGuard.</summary>
     public Underlay Encrypted =>
@@ -52,6 +58,17 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
     /// </summary>
     public int MtuOf(NetworkAssignment network) =>
         network.IsLocal ? network.Mtu == 0 ? UsualMtu : network.Mtu : network.Mtu == 0 ? InnerMtu : Math.Min(network.Mtu, InnerMtu);
+
+    /// <summary>Reduces the MTU of an interface to what is left inside WireGuard, if packets travel there.</summary>
+    public int Fit(int mtu)
+    {
+        if (!IsInWireGuard) return mtu;
+        int left = InnerMtu - EncryptionOverhead - HeaderBytes;
+
+        // An interface below IPv6's minimum would lose its addresses, so the kernel fragments the outer packets instead.
+        if (InnerMtu >= NetworkSpecValidator.SmallestIpv6Mtu) return Math.Min(mtu, Math.Max(left, NetworkSpecValidator.SmallestIpv6Mtu));
+        return Math.Min(mtu, left - EncryptionPadding);
+    }
 
     /// <summary>Whether the network can carry IPv6, which has a minimum MTU.</summary>
     public bool CarriesIpv6(NetworkAssignment network) => DeviceSettings.HasIpv6 && MtuOf(network) >= NetworkSpecValidator.SmallestIpv6Mtu;

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net.Sockets;
+using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Model.Tokens;
@@ -19,7 +20,9 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     public override Task<GetNodeStatusResponse> GetStatus(GetNodeStatusRequest request, ServerCallContext context)
     {
         NodeStatusSnapshot snapshot = new(lifecycle.Status, lifecycle.Agent?.ConnectedManager, lifecycle.Agent?.ConnectionError);
-        return Task.FromResult(snapshot.ToResponse(options.Version));
+        GetNodeStatusResponse response = snapshot.ToResponse(options.Version);
+        response.Encryption = lifecycle.Agent?.Encryption.ToProto() ?? new();
+        return Task.FromResult(response);
     }
 
     public override async Task<InitResponse> Init(InitRequest request, ServerCallContext context)
@@ -92,6 +95,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
         JoinDetails details = new(
             request.Availability,
             new NodeDescription { Hostname = name, Os = "linux", Architecture = ProcessorArchitecture.Name, EngineVersion = options.Version });
+        details.Description.Encryption = new(); // tells the managers that this version can encrypt all traffic
         JoinSettings settings = new(token, request.Managers, request.ListenAddress, request.AdvertiseAddress, details)
         {
             DataPathAddress = request.DataPathAddress,

@@ -42,6 +42,9 @@ public interface IAgentRole : INodeRole
     /// <summary>Why the last attempt to open a session failed; null if it succeeded.</summary>
     string? ConnectionError => null;
 
+    /// <summary>The state of traffic encryption on this node.</summary>
+    Model.Encryption.NodeEncryption Encryption => new();
+
     /// <summary>Whether this node is leaving, and a volume has yet to move away from it.</summary>
     bool IsMovingVolumes => false;
 

@@ -101,7 +101,7 @@ public static class NetworkBenchmark
         await output.WriteLineAsync(questions.Row(what, "thousand questions", 1000));
     }
 
-    private static async Task<TestHost> StartHostAsync(TestLan lan, byte number)
+    internal static async Task<TestHost> StartHostAsync(TestLan lan, byte number)
     {
         NamespaceThread thread = await TestHost.StartThreadAsync("plain host");
         return new TestHost("plain host", thread) { Address = await lan.JoinAsync(thread, number) };

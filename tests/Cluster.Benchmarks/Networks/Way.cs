@@ -17,6 +17,9 @@ internal sealed record Way(SafeFileHandle From, IPEndPoint To)
     private const long StreamBytes = 64 << 20;
     private const int Questions = 500, Visits = 100;
 
+    /// <summary>What the work is divided by, if not the processor time of this process.</summary>
+    public Func<TimeSpan> Clock { get; init; } = static () => Environment.CpuUsage.TotalTime;
+
     /// <summary>Bytes of one long stream.</summary>
     public Task<double> StreamAsync() => MeasureAsync(StreamBytes, () =>
     {
@@ -43,9 +46,9 @@ internal sealed record Way(SafeFileHandle From, IPEndPoint To)
 
     private Task<double> MeasureAsync(double amount, Action work) => Sockets.InPlaceAsync(From, () =>
     {
-        TimeSpan begin = Environment.CpuUsage.TotalTime;
+        TimeSpan begin = Clock();
         work();
-        return amount / (Environment.CpuUsage.TotalTime - begin).TotalSeconds;
+        return amount / (Clock() - begin).TotalSeconds;
     });
 
     private Socket Connect()

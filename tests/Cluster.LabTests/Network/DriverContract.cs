@@ -55,6 +55,8 @@ internal static partial class DriverContract
             [nameof(Quiet_connections_last)] = Quiet_connections_last,
             [nameof(Encrypted_networks_show_nothing_beside)] = Encrypted_networks_show_nothing_beside,
             [nameof(Encrypted_networks_take_nothing_in_clear)] = Encrypted_networks_take_nothing_in_clear,
+            [nameof(TrafficEncryptionContract.All_traffic_is_encrypted_without_a_gap)] =
+                TrafficEncryptionContract.All_traffic_is_encrypted_without_a_gap,
             [nameof(A_nodes_own_firewall_need_know_little)] = A_nodes_own_firewall_need_know_little,
             [nameof(Leaves_nothing_behind)] = Leaves_nothing_behind,
         };

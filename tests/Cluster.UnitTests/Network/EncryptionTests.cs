@@ -62,7 +62,7 @@ public sealed class EncryptionTests : IDisposable
     public void Peers_are_the_keys_of_others_that_have_an_address()
     {
         NetworkTable table = WithKeys();
-        HashSet<WireGuardPeer> peers = WireGuardPeer.In(table, table.Nodes[0].TunnelKeys);
+        HashSet<WireGuardPeer> peers = WireGuardPeer.In(table, table.Nodes[0].TunnelKeys, _ => false);
         Assert.Equal([new(Key(20), IPAddress.Parse("192.0.2.2")), new(Key(21), IPAddress.Parse("192.0.2.2"))], peers.OrderBy(peer => peer.Key.Low));
     }
 

@@ -23,6 +23,9 @@ internal sealed class EndpointChanges(StoreView view)
 
         switch (change.Row)
         {
+            case ClusterRecord cluster when cluster.Encryption != ((change.Before as ClusterRecord)?.Encryption ?? default):
+                foreach (NodeRecord node in view.Nodes) Nodes[AssignmentKey.Of(node.Id)] = EndpointItems.Of(view, node.Id);
+                break;
             case NetworkRecord network:
                 Networks[new(AssignmentKind.Network, network.Id.Value)] = EndpointItems.Of(view, network.Id);
                 break;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Cluster.Model.Encryption;
 
 namespace Cluster.Control.Dispatcher.Assignments;
 
@@ -71,6 +72,7 @@ internal sealed class EndpointDirectory
         ItemGroup nodes = _nodes.With(touched.Nodes), networks = _networks.With(touched.Networks);
         Tell(affected, networks);
         if (!ReferenceEquals(nodes, _nodes)) TellAll(affected, networks); // whoever is on a network hears from all nodes
+        if (!ReferenceEquals(nodes, _nodes)) affected.IsEverybody |= AreEncrypting(nodes) || AreEncrypting(_nodes);
         ImmutableSortedDictionary<ServiceId, EndpointGroup>.Builder services = _services.ToBuilder();
         bool isOther = hasOtherRoutes || !ReferenceEquals(nodes, _nodes) || !ReferenceEquals(networks, _networks);
         foreach ((ServiceId id, SortedDictionary<AssignmentKey, AssignmentItem?> changed) in touched.Services)
@@ -107,6 +109,9 @@ internal sealed class EndpointDirectory
         else affected.Networks.Add(new NetworkId(network.Id));
     }
 
+    /// <summary>Then even a node without networks needs all nodes, to set up and test its tunnel.</summary>
+    private static bool AreEncrypting(ItemGroup nodes) => nodes.Items is [{ Content: NodeEndpoint { Encryption: not EncryptionStage.Off } }, ..];
+
     private static bool IsIngress(AssignmentKey network) => network.Id == NetworkRecord.IngressId.Value;
 
     private EndpointSet CollectForEveryNode() => new(
@@ -134,7 +139,7 @@ internal sealed class EndpointDirectory
             (EndpointSet.NetworksId, own),
             .. networks.SelectMany(network => _unpublishedByNetwork.Value[network])
                 .DistinctBy(static service => service.Id).OrderBy(static service => service.Id),
-            (EndpointSet.NodesId, own.Items.IsEmpty ? ItemGroup.Empty : _nodes),
+            (EndpointSet.NodesId, own.Items.IsEmpty && !AreEncrypting(_nodes) ? ItemGroup.Empty : _nodes),
         ]);
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
 using Cluster.Model.Templates;
 using Cluster.Model.Validation;
 
@@ -25,6 +26,8 @@ internal static class EndpointItems
         {
             TunnelKeys = node.Description.TunnelKeys,
             SessionAddress = node.Status.NetworkAddress,
+            Encryption = view.Cluster?.Encryption ?? EncryptionStage.Off,
+            IsDown = view.Cluster is { Encryption: not EncryptionStage.Off } && node.Status.State == NodeState.Down,
         })
         : null;
 

@@ -23,10 +23,10 @@ internal sealed class Conversation : IAsyncDisposable
 
     public int Lost => _lost;
 
-    public static async Task<Conversation> BeginAsync(SafeFileHandle place, IPAddress server)
+    public static async Task<Conversation> BeginAsync(SafeFileHandle place, IPAddress server, int port = TestCluster.TargetPort)
     {
-        Socket socket = await Sockets.OpenAsync(place, SocketType.Dgram);
-        await socket.ConnectAsync(new IPEndPoint(server, TestCluster.TargetPort));
+        Socket socket = await Sockets.OpenAsync(place, SocketType.Dgram, server);
+        await socket.ConnectAsync(new IPEndPoint(server, port));
         return new Conversation(socket);
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Agent.Networking;
 using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
@@ -45,6 +46,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Whether the managers have heard of the nodes' keys.</summary>
     public bool KnowsKeys { get; set; } = true;
+
+    /// <summary>The stage of traffic encryption that nodes are told.</summary>
+    public EncryptionStage Encryption { get; set; }
 
     /// <summary>What nodes are told of the network <c>app</c>.</summary>
     public NetworkAssignment Network { get; set; } = App;
@@ -157,6 +161,7 @@ internal sealed class TestCluster : IAsyncDisposable
             Nodes = Nodes.Select(node => new NodeEndpoint(node.Id, node.NodeAddress)
             {
                 TunnelKeys = KnowsKeys ? node.Plane.TunnelKeysOf(node.Id) : [],
+                Encryption = Encryption,
             }).ToValueList(),
         };
         return Task.WhenAll(Nodes.Select(node => node.ApplyAsync(Table)));

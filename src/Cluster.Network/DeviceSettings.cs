@@ -25,6 +25,9 @@ internal static class DeviceSettings
     /// <summary>Whether IP forwarding is enabled.</summary>
     public static bool IsForwarding(IpVersion ip) => Is(ForwardingOf(ip), "1");
 
+    /// <summary>Returns the name that sysctl has for the setting.</summary>
+    public static string ForwardingName(IpVersion ip) => ForwardingOf(ip)["/proc/sys/".Length..].Replace('/', '.');
+
     public static void SetForwarding(IpVersion ip, bool isOn)
     {
         if (ip == IpVersion.V6 && isOn && !IsForwarding(ip)) KeepRouters();

@@ -22,8 +22,8 @@ public sealed partial class NetworkDriver
     [LoggerMessage(LogLevel.Warning, "this node cannot serve published ports: {Reason}")]
     private partial void LogNoMesh(string reason);
 
-    [LoggerMessage(LogLevel.Warning, "another firewall blocks the traffic of containers: {Firewall}")]
-    private partial void LogFirewall(string firewall);
+    [LoggerMessage(LogLevel.Warning, "another program set {Setting} to 0, which cuts containers off: clusterd has set it to 1 again")]
+    private partial void LogForwardingOff(string setting);
 
     [LoggerMessage(LogLevel.Warning, "containers on this node cannot reach those on other nodes: {Reason}. Start clusterd with --data-path-addr")]
     private partial void LogApart(string reason);

@@ -1,6 +1,9 @@
 using Cluster.Agent.Networking;
+using Cluster.Network.Encryption;
+using Cluster.Network.Firewalls;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Mesh;
+using Cluster.Network.Overlay;
 using Cluster.Network.Rules;
 
 namespace Cluster.Network;
@@ -21,13 +24,13 @@ public sealed partial class NetworkDriver
     /// <summary>The tasks that were attached as internal. Their networks cannot tell: these may be gone before the tasks are.</summary>
     private readonly HashSet<TaskId> _internal = [];
 
-    private uint _rulesVersion, _lookedAtVersion;
-    private IReadOnlyList<string> _firewalls = [];
+    private readonly FirewallWatch _firewalls;
+    private uint _lookedAtVersion;
 
     /// <summary>
-    /// Runs until cancelled. Restores rules that another program removed, and removes the rules of veth pairs that are
-    /// gone. Detects when local programs start or stop listening on published ports, when bridged traffic starts to
-    /// pass through netfilter, and when another firewall interferes. Also maintains the keys of encrypted networks.
+    /// Runs until cancelled. Restores rules and forwarding that another program removed, and removes the rules of veth
+    /// pairs that are gone. Detects when local programs start or stop listening on published ports, when bridged traffic
+    /// starts to pass through netfilter, and when another firewall interferes. Also maintains the keys of encrypted networks.
     /// </summary>
     public async Task RunAsync(CancellationToken ct)
     {
@@ -62,7 +65,7 @@ public sealed partial class NetworkDriver
         await Steps.DoAllAsync(
             [
                 () => RestoreRulesLockedAsync(ct), () => _naming.RestoreAsync(ct), Steps.Of(FollowBridgeFilter), Steps.Of(CatchUpWithMesh),
-                Steps.Of(ApplyListeners),
+                Steps.Of(ApplyListeners), Steps.Of(RestoreForwarding), Steps.Of(FollowDocker),
                 Steps.Of(_bridge.RemoveRulesWithoutEndpoint), () => MaintainEncryptionAsync(ct), Steps.Of(WatchFirewalls),
                 Steps.Of(WatchOverlaps), () => ApplyFastPathAsync(checks: true),
             ],
@@ -80,7 +83,7 @@ public sealed partial class NetworkDriver
 
     private Task RestoreRulesAsync(CancellationToken ct) => LockedAsync("restore firewall rules", async () =>
     {
-        await RestoreRulesLockedAsync(ct);
+        await Steps.DoAllAsync([() => RestoreRulesLockedAsync(ct), Steps.Of(FollowDocker)], ct);
         return true;
     }, ct);
 
@@ -92,23 +95,45 @@ public sealed partial class NetworkDriver
             .. _encryption.Tables, .. _traffic.Tables];
         if (own.Length == 0 || own.Except(_bridge.Rules).FirstOrDefault() is not { } missing) return;
         LogRulesGone(missing);
+        RestoreForwarding();
         _bridge.Restore();
         await RestoreLockedAsync([.. _attached.Values], ct);
     }
 
-    /// <summary>Logs the firewall rules that have begun to block containers since the last check.</summary>
-    private void WatchFirewalls()
+    /// <summary>A hardened machine switches forwarding off whenever its settings are loaded again.</summary>
+    private void RestoreForwarding()
     {
-        if (DevicesOfContainers().Length == 0) return;
-        using NetfilterSocket rules = new();
-        uint version = rules.Version;
-        if (version == _rulesVersion) return;
-        IReadOnlyList<string> found = FindFirewalls();
-        foreach (string firewall in found.Except(_firewalls)) LogFirewall(firewall);
-        (_rulesVersion, _firewalls) = (version, found);
+        foreach (IpVersion ip in _bridge.RestoreForwarding()) LogForwardingOff(DeviceSettings.ForwardingName(ip));
     }
 
-    private IReadOnlyList<string> FindFirewalls() => DevicesOfContainers() is { Length: > 0 } devices ? OtherFirewalls.Find(devices) : [];
+    /// <summary>The tunnel is allowed before it exists, so that the first published port works at once.</summary>
+    private void FollowDocker()
+    {
+        if (_routes.FindLink(_options.BridgeName) is not null) _firewalls.FollowDocker(_bridge.Rules, [_options.BridgeName, MeshRuleset.Tunnel]);
+    }
+
+    private void WatchFirewalls()
+    {
+        if (DevicesOfContainers() is { Length: > 0 } devices) _firewalls.Check(devices, NeededInput());
+    }
+
+    private IReadOnlyList<string> FindFirewalls() =>
+        DevicesOfContainers() is { Length: > 0 } devices ? OtherFirewalls.Find(devices, NeededInput()) : [];
+
+    /// <summary>Returns the traffic that passes the host's input rules.</summary>
+    private NeededTraffic[] NeededInput()
+    {
+        string outside = OtherFirewalls.OutsideDeviceOf(_routes);
+        string? uplink = FindUnderlay() is { } underlay ? Underlay.DeviceOf(underlay.Address, _routes)?.Name : null;
+        string? encrypted = _routes.Links().Select(static link => link.Name).FirstOrDefault(InnerAddress.IsDeviceName);
+        bool usesIpvs = _ipvs is not null && _table.Nodes.Count > 1;
+        return
+        [
+            .. NeededTraffic.OfNodes(_table, _options.TunnelPort, uplink, encrypted),
+            .. NeededTraffic.OfRoutes(_table, outside),
+            .. usesIpvs ? NeededTraffic.OfIpvs(_table, outside) : [],
+        ];
+    }
 
     private string[] DevicesOfContainers() =>
         [.. _routes.Links().Select(static link => link.Name).Intersect([_options.BridgeName, MeshRuleset.Tunnel])];

@@ -1,6 +1,7 @@
 using Cluster.Agent.Hosting;
 using Cluster.Network.Ipvs;
 using Cluster.Network.Namespaces;
+using Cluster.Network.Rules;
 using Cluster.Network.Verification;
 
 namespace Cluster.Network;
@@ -15,6 +16,7 @@ public sealed partial class NetworkDriver
     private async Task<NetworkSnapshot> ReadKernelAsync(CancellationToken ct)
     {
         HashSet<string> lines = [.. (_ipvs?.Services() ?? []).Select(Describe)];
+        lines.UnionWith(IpVersion.Known.Where(DeviceSettings.IsForwarding).Select(static ip => $"node: {DeviceSettings.ForwardingName(ip)} = 1"));
         lines.UnionWith(await NetworkSnapshot.ReadAsync("node", namespacePath: null, line => NetworkSnapshot.IsOurs(line, _options.BridgeName), ct));
         foreach ((string kind, NamespaceStore namespaces) in new[]
         {

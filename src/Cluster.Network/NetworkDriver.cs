@@ -77,6 +77,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _naming = new ServiceDiscovery(_namespaces, (INameServer?)options.NameServer ?? new InProcessNameServer(options, logger));
         _routed = new RoutedSubnets(options);
         _listeners = new ListenerWatch(logger);
+        _firewalls = new Firewalls.FirewallWatch(logger);
         (_bridge, _mesh) = MakeParts();
     }
 
@@ -127,8 +128,11 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
             NetworkSnapshot before = await ReadKernelAsync(ct);
             await ReconcileLockedAsync(wanted, ct);
             await ApplyLockedAsync(ct);
-            string[] obstacles = [.. FindFirewalls(), .. _apart is null ? (string[])[] : [_apart], .. _fastPathObstacles];
-            return [.. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(static obstacle => "in the way: " + obstacle)];
+            FollowDocker();
+            string[] obstacles = [.. FindFirewalls(), .. _apart is null ? (string[])[] : [_apart]];
+            return [
+                .. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(NetworkObstacle.Blocking),
+                .. _fastPathObstacles.Select(NetworkObstacle.OfFastPath)];
         }, ct);
 
     public Task ApplyAsync(NetworkTable table, CancellationToken ct) => LockedAsync("apply the network configuration of the managers", async () =>
@@ -151,6 +155,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         await _bridges.ApplyAsync(_local = NetworkTable.Empty, null, ct);
         _mesh.Remove();
         _bridge.Remove();
+        _firewalls.FollowDocker(_bridge.Rules, []);
         ApplyListeners();
         GuardTunnels();
         _traffic.Remove();
@@ -175,6 +180,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     /// <summary>Reconciles from scratch, without assuming that the kernel's state is unchanged.</summary>
     private async Task ReconcileLockedAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
     {
+        RestoreForwarding();
         await RemoveOthersAsync(wanted.Where(request => request.Mode != NetworkMode.Host).Select(request => request.TaskId).ToHashSet());
         await RestoreLockedAsync(wanted, ct);
     }
@@ -236,6 +242,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         bool isInternal = IsInternal(request);
         CheckSubnets(overlay);
         if (isNew) CheckEncryption(request);
+        RestoreForwarding();
         (IPAddress address, IPAddress node) = _bridge.Plug(request.TaskId, request.Ports, isInternal, inside, taskNamespace);
         if (overlay.Any(own => IsEncrypted(own.NetworkId))) await EncryptAsync(ct);
         foreach (AttachedAddress own in overlay)
@@ -290,6 +297,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _isMeshBehind = true;
         try
         {
+            RestoreForwarding();
             if (RoutingMesh.Read(_table, _bridge.Addresses()) is { } state)
             {
                 if (EncryptsTraffic) GuardTunnels(); // also if that failed when the table arrived

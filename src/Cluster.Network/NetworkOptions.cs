@@ -18,7 +18,7 @@ public sealed record NetworkOptions
 
     internal string TaskNamespaceDirectory => Path.Combine(RunDirectory, "netns");
 
-    public string BridgeName { get; init; } = "cluster0";
+    public string BridgeName { get; init; } = NodeDevices.Bridge;
 
     /// <summary>
     /// The bridge's IPv4 subnet, such as <c>172.31.240.0/20</c>. Null means the first candidate that overlaps none of

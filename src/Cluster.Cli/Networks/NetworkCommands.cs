@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Containers;
+using Cluster.Model.Addresses;
 using Cluster.Model.Objects;
 using Grpc.Core;
 
@@ -212,7 +213,7 @@ internal sealed class NetworkPruneCommand : CliCommand
 internal sealed class NetworkVerifyCommand(CliContext context)
     : CliCommand(
         context, "verify", "Check this node's kernel configuration for networks and published ports, repair it, and "
-            + "report other firewalls that block traffic")
+            + "report other firewalls that block traffic (exit code 1)")
 {
     /// <summary>The call may be queued, because a node changes one task's network at a time.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
@@ -223,7 +224,8 @@ internal sealed class NetworkVerifyCommand(CliContext context)
             await daemon.CallAsync(
                 () => daemon.Node.VerifyNetworksAsync(new VerifyNetworksRequest(), deadline: daemon.Within(Timeout), cancellationToken: ct));
         foreach (string difference in response.Differences) await Output.WriteLineAsync(difference);
-        int others = response.Differences.Count(static difference => difference.StartsWith("in the way: ", StringComparison.Ordinal));
+        int others = response.Differences.Count(NetworkObstacle.IsObstacle);
+        if (response.Differences.Any(NetworkObstacle.BlocksTraffic)) ExitCode = 1;
         await Output.WriteLineAsync((response.Differences.Count - others) switch
         {
             0 when others > 0 => "No other differences found. This node cannot remove these obstacles itself.",

@@ -51,6 +51,18 @@ internal sealed class TaskBridge
         if (_bridge.Find(_routes) is not null) Ensure();
     }
 
+    /// <summary>
+    /// Switches forwarding on again if another program has switched it off, and returns those IP versions. The rules are
+    /// rewritten first, because they must now confine forwarding to containers.
+    /// </summary>
+    public IReadOnlyList<IpVersion> RestoreForwarding()
+    {
+        IpVersion[] off = [.. _forwarding.Keys.Where(static ip => !DeviceSettings.IsForwarding(ip))];
+        if (off.Length == 0 || _bridge.Find(_routes) is null) return [];
+        Restore();
+        return off;
+    }
+
     /// <summary>Ensures that the bridge and its rules exist, and returns its subnet.</summary>
     public IPNetwork Ensure()
     {

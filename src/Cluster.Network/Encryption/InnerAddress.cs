@@ -15,7 +15,7 @@ internal static class InnerAddress
     /// The prefix of the device names. The names end with five digits of the address, because one machine may run
     /// several nodes.
     /// </summary>
-    public const string DevicePrefix = "cluster-w";
+    public const string DevicePrefix = Model.Addresses.NodeDevices.EncryptedPrefix;
 
     private const int PrefixBytes = 6, Bytes = 16, NameDigits = 5;
 

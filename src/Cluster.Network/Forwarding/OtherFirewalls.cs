@@ -1,50 +1,42 @@
-using System.Text.RegularExpressions;
+using Cluster.Network.Firewalls;
 using Cluster.Network.Rules;
-using Cluster.Network.Verification;
 
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// Detects firewalls, such as Docker's and ufw's, that drop the node's forwarded traffic. Our rules cannot override
-/// them. A table that names our devices is assumed to let them through.
+/// Detects firewalls, such as ufw and firewalld, that drop traffic which the node needs. Our rules cannot override
+/// them. It works in the calling thread's network namespace, and each line of a result ends with the remedy.
 /// </summary>
-internal static partial class OtherFirewalls
+internal static class OtherFirewalls
 {
-    private const string Hook = ": type filter hook forward ";
+    private static readonly IPNetwork GlobalIpv6 = IPNetwork.Parse("2000::/3");
 
-    /// <summary>Describes the chains that block these devices, in the calling thread's network namespace.</summary>
-    public static IReadOnlyList<string> Find(IReadOnlyCollection<string> devices)
+    /// <summary>Describes the chains that drop forwarded traffic of these devices, which need not exist yet.</summary>
+    public static IReadOnlyList<string> Find(IReadOnlyCollection<string> devices) => Find(devices, []);
+
+    /// <summary>Describes the chains that drop forwarded traffic of the devices, or the other traffic.</summary>
+    public static IReadOnlyList<string> Find(IReadOnlyCollection<string> devices, IEnumerable<NeededTraffic> others)
     {
-        IEnumerable<string> tables =
-            RulesetText.Lines(Nftables.List("chains")).Where(IsOfOthers).Select(static line => line.Split(": ")[0]).Distinct();
-        return [.. tables.SelectMany(table => Find([.. RulesetText.Lines(Nftables.List(table))], devices))];
+        List<FirewallTable> tables = HostFirewalls.Read(devices);
+        if (tables.Count == 0) return [];
+
+        using RouteSocket routes = new();
+        // A machine that uses no IPv6 may well drop all of it.
+        IpVersion[] versions = routes.OwnAddresses().Any(GlobalIpv6.Contains) ? [IpVersion.V4, IpVersion.V6] : [IpVersion.V4];
+        NeededTraffic[] needed = [NeededTraffic.OfContainers(devices, OutsideDeviceOf(routes), versions), .. others];
+        return [.. needed.SelectMany(traffic => tables.SelectMany(traffic.ObstaclesIn))];
     }
 
-    /// <param name="table">The table's lines, as <see cref="RulesetText"/> returns them.</param>
-    /// <param name="devices">The devices that must be let through.</param>
-    public static IEnumerable<string> Find(IReadOnlyCollection<string> table, IReadOnlyCollection<string> devices)
+    /// <summary>Describes the chains that close these ports of the machine for everybody.</summary>
+    public static IReadOnlyList<string> FindClosedPorts(IEnumerable<(PortProtocol Protocol, int Port)> ports) =>
+        Find([], ports.Select(static port => NeededTraffic.OfPort(port.Protocol, port.Port)));
+
+    /// <summary>Returns the device that leads to clients: that of the default route, or else the first with an address.</summary>
+    public static string OutsideDeviceOf(RouteSocket routes)
     {
-        if (devices.All(device => table.Any(line => line.Contains($"\"{device}\"", StringComparison.Ordinal)))) yield break;
-        foreach (string line in table.Where(IsOfOthers))
-        {
-            string chain = line[..line.IndexOf(Hook, StringComparison.Ordinal)], rule = chain + ": ";
-            if (line.EndsWith("policy drop;", StringComparison.Ordinal)
-                || table.Any(one => one.StartsWith(rule, StringComparison.Ordinal) && ForAll().IsMatch(one[rule.Length..])))
-            {
-                yield return $"{chain} drops forwarded container traffic: allow {string.Join(" and ", devices)} there, in both directions";
-            }
-        }
+        HashSet<int> withAddress = [.. routes.Addresses().Select(static address => address.Index)];
+        List<Link> candidates = [.. routes.Links().Where(link => withAddress.Contains(link.Index) && link.Name != "lo")
+            .Where(static link => !link.Name.StartsWith("cluster", StringComparison.Ordinal))];
+        return (candidates.Find(routes.HasDefaultRoute) ?? candidates.FirstOrDefault())?.Name ?? "eth0";
     }
-
-    /// <summary>
-    /// Whether the line is another program's chain for forwarded packets. Our chains drop only what they name.
-    /// </summary>
-    private static bool IsOfOthers(string line) => line.Contains(Hook, StringComparison.Ordinal) && Routed().IsMatch(line);
-
-    [GeneratedRegex("^table (ip|ip6|inet) (?!cluster_)")]
-    private static partial Regex Routed();
-
-    /// <summary>Matches an unconditional rule, such as firewalld's last one.</summary>
-    [GeneratedRegex(@"^(counter( packets \d+ bytes \d+)? )?(drop|reject.*)$")]
-    private static partial Regex ForAll();
 }

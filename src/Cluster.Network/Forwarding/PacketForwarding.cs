@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Cluster.Network.Rules;
 
 namespace Cluster.Network.Forwarding;
@@ -6,9 +7,9 @@ namespace Cluster.Network.Forwarding;
 /// Enables IP forwarding, which containers need. If forwarding was off, the devices that existed then are recorded in a
 /// file next to the namespaces; like the setting, the file does not survive a reboot. Packets from those devices are
 /// forwarded only to containers (see <see cref="BridgeRuleset"/>), or the node would become an open router. Devices
-/// created later, such as Docker's, belong to programs that want forwarding.
+/// created later, and Docker's bridges, belong to programs that want forwarding.
 /// </summary>
-internal sealed class PacketForwarding(string runDirectory, IpVersion ip, RouteSocket routes)
+internal sealed partial class PacketForwarding(string runDirectory, IpVersion ip, RouteSocket routes)
 {
     private readonly string _path = Path.Combine(runDirectory, ip == IpVersion.V4 ? "forwarding" : "forwarding-ipv6");
 
@@ -22,7 +23,7 @@ internal sealed class PacketForwarding(string runDirectory, IpVersion ip, RouteS
         {
             if (DeviceSettings.IsForwarding(ip)) return [];
             Directory.CreateDirectory(runDirectory);
-            File.WriteAllLines(_path, Others(isOurs));
+            File.WriteAllLines(_path, Others(isOurs).Where(static name => !DockerBridge().IsMatch(name)));
         }
 
         HashSet<string> bridges =
@@ -45,4 +46,7 @@ internal sealed class PacketForwarding(string runDirectory, IpVersion ip, RouteS
 
     private IEnumerable<string> Others(Predicate<string> isOurs) =>
         routes.Links().Select(link => link.Name).Where(name => !name.Equals("lo", StringComparison.Ordinal) && !isOurs(name));
+
+    [GeneratedRegex("^(docker0|docker_gwbridge|br-[0-9a-f]{12})$")]
+    private static partial Regex DockerBridge();
 }

@@ -18,13 +18,16 @@ namespace Cluster.Network.Mesh;
 /// <param name="Balancer">Handles external connections.</param>
 internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress Node, MeshBypass Uncaught, ILoadBalancer Balancer)
 {
-    public const string Table = "cluster_mesh", Tunnel = "cluster-mesh";
+    public const string Table = "cluster_mesh", Tunnel = NodeDevices.Mesh;
 
     /// <summary>
     /// Marks packets that return through the tunnel: "mesh" in ASCII. The whole mark is compared, so that bits set by
     /// other rules are not mistaken for it.
     /// </summary>
     public const uint ReplyMark = 0x6d657368;
+
+    /// <summary>Marks IPv6 packets that arrive through the tunnel for a task: "tunl" in ASCII.</summary>
+    public const uint ArrivalMark = 0x74756e6c;
 
     /// <summary>
     /// Flips the first bit of an address. That turns a node's own address, which the kernel would treat as local, into
@@ -159,6 +162,8 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             // The sender has just joined, so replies would not reach it. The packet will be retransmitted when the node
             // is known.
             "ct mark 0 drop",
+            // The way back to the client is the tunnel. With the mark, a firewall's reverse path filter finds that way too.
+            .. Ip == IpVersion.V6 ? (string[])[$"meta mark set 0x{ArrivalMark:x}"] : [],
             "ct status dnat accept",
             "drop"]);
         NftText.Chain(text, "cl_closed", "type filter hook forward priority filter; policy accept;", [

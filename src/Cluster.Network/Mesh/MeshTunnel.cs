@@ -19,7 +19,7 @@ internal static class MeshTunnel
     /// The address of the device on every node. Without one, reverse path filtering (rp_filter) would drop all its
     /// packets.
     /// </summary>
-    public static readonly IPAddress Own = IPAddress.Parse("169.254.77.2");
+    public static readonly IPAddress Own = IPAddress.Parse(NodeDevices.MeshAddress);
 
     public static byte[] HardwareAddress(IPAddress node) => [0x02, 0x43, .. node.GetAddressBytes()];
 
@@ -81,6 +81,7 @@ internal static class MeshTunnel
         if (routes.FindLink(MeshRuleset.Tunnel) is not { } device) return;
         routes.DeleteRule(Rule(NetlinkFamily.Ipv4, bridge));
         if (DeviceSettings.HasIpv6) routes.DeleteRule(Rule(NetlinkFamily.Ipv6, bridge));
+        if (DeviceSettings.HasIpv6) routes.DeleteRule(ReversePathRule);
         routes.Delete(device);
     }
 
@@ -94,6 +95,7 @@ internal static class MeshTunnel
         routes.SetRoute(device, RouteSettings.Default(Ipv6Gateway) with { Table = ReplyTable });
         routes.SetRoute(device, new RouteSettings(Ipv4Subnet.Of(DualStack.Ingress), Ipv6Gateway));
         routes.AddRule(Rule(NetlinkFamily.Ipv6, bridge));
+        routes.AddRule(ReversePathRule);
     }
 
     private static void SetNodes(Link device, HashSet<Neighbour> wanted, RouteSocket routes)
@@ -106,6 +108,9 @@ internal static class MeshTunnel
     private static IEnumerable<IPNetwork> TasksOf(RoutingMesh state) => state.RemoteTasks.Select(task => new IPNetwork(task.Address, 32));
 
     private static RouteSettings Route(IPNetwork task) => new(task, Gateway, IsOnLink: true);
+
+    /// <summary>firewalld drops an IPv6 packet unless the node itself would answer through the device on which it came.</summary>
+    private static RoutingRule ReversePathRule => new(NetlinkFamily.Ipv6, RulePriority, "lo", MeshRuleset.ArrivalMark, ReplyTable);
 
     private static RoutingRule Rule(byte family, string bridge) => new(family, RulePriority, bridge, MeshRuleset.ReplyMark, ReplyTable);
 

@@ -39,6 +39,9 @@ internal static class Nftables
     /// <param name="what">Such as <c>chains</c>, or <c>table ip filter</c>.</param>
     public static string List(string what) => Ask($"list {what}", 0);
 
+    /// <summary>Returns the chains of all tables, without their rules.</summary>
+    public static string ListChainsAsJson() => Ask("list chains", Interop.NftablesJson);
+
     /// <summary>Returns an IPv4 table as JSON, or null if it does not exist.</summary>
     public static string? ReadTable(string table)
     {

@@ -27,7 +27,7 @@ internal sealed partial class NetworkSnapshot(IReadOnlySet<string> lines)
             AskAsync(namespacePath, "ip", "iproute2", ["-o", "-batch", "-"], Things, ct),
             DeviceSettings.HasIpv6 ? AskAsync(namespacePath, "ip", "iproute2", ["-6", "-o", "-batch", "-"], Ipv6Things, ct) : Task.FromResult(""),
             AskAsync(namespacePath, "bridge", "iproute2", ["fdb", "show"], null, ct),
-            AskAsync(namespacePath, "nft", "nftables", ["--stateless", "list", "ruleset"], null, ct),
+            AskAsync(namespacePath, "nft", "nftables", ["--json", "--stateless", "list", "ruleset"], null, ct),
         ];
         string[] texts = await Task.WhenAll(outputs);
         IEnumerable<string> devices = (texts[0] + texts[1]).Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -35,7 +35,7 @@ internal sealed partial class NetworkSnapshot(IReadOnlySet<string> lines)
         IEnumerable<string> written = texts[2].Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(static line => line.Contains(" permanent", StringComparison.Ordinal) || line.Contains(" static", StringComparison.Ordinal))
             .Where(static line => !Groups().IsMatch(line));
-        return [.. devices.Concat(written).Concat(RulesetText.Lines(texts[3])).Select(static line => Spaces().Replace(line.Trim(), " "))
+        return [.. devices.Concat(written).Concat(RulesetLines.Of(texts[3])).Select(static line => Spaces().Replace(line.Trim(), " "))
             .Where(line => isOurs(line)).Select(line => $"{place}: {line}")];
     }
 

@@ -3,8 +3,9 @@ using System.Text;
 namespace Cluster.Network.Verification;
 
 /// <summary>
-/// Flattens the output of <c>nft list ruleset</c> to one line per object, prefixed with its location: table, chain,
-/// rule. Set elements added by packets are omitted. Pure.
+/// Flattens the output of <c>nft list table</c> to one line per object, prefixed with its location: table, chain, rule.
+/// It is for our own tables, where rules are shown to users in nft's words. Set elements added by packets are omitted.
+/// Pure.
 /// </summary>
 internal static class RulesetText
 {
@@ -14,7 +15,8 @@ internal static class RulesetText
         StringBuilder statement = new();
         int open = 0;
         bool isFilledByPackets = false;
-        foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        // Newer versions of nft append remarks, such as "# count 1".
+        foreach (string line in text.Split('\n').Select(static line => line.Split('#')[0].Trim()).Where(static line => line.Length > 0))
         {
             if (statement.Length == 0 && line.EndsWith(" {", StringComparison.Ordinal) && !line.Contains('=', StringComparison.Ordinal))
             {

@@ -26,6 +26,11 @@ internal sealed record LifecycleStatus
 
     public ImmutableArray<string> Managers { get; init; } = [];
 
+    /// <summary>HOST:PORT. Empty unless the node is active.</summary>
+    public string ListenAddress { get; init; } = "";
+
+    public int DataPathPort { get; init; }
+
     public DateTime CertificateNotBeforeUtc { get; init; }
 
     public DateTime CertificateNotAfterUtc { get; init; }

@@ -31,6 +31,8 @@ internal sealed class RoleHost(
             ? _status with
             {
                 Managers = active.Keys.Managers,
+                ListenAddress = active.Keys.ListenAddress,
+                DataPathPort = active.Keys.DataPathPort,
                 CertificateNotBeforeUtc = active.Credentials.NotBeforeUtc,
                 CertificateNotAfterUtc = active.Credentials.NotAfterUtc,
             }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Model.Time;
 using Cluster.Node.Lifecycle;
@@ -29,6 +30,8 @@ internal sealed record NodeStatusSnapshot(LifecycleStatus Status, string? Connec
         response.ClusterId = Status.ClusterId.ToString();
         response.Role = Status.Role == Model.States.NodeRole.Manager ? NodeRole.Manager : NodeRole.Worker;
         response.Managers.Add(Status.Managers);
+        response.DataPathPort = Status.DataPathPort;
+        if (int.TryParse(Status.ListenAddress.Split(':')[^1], CultureInfo.InvariantCulture, out int port)) response.ListenPort = port;
         if (Status.CertificateNotAfterUtc != default) response.CertificateNotAfterTicks = new ClusterTime(Status.CertificateNotAfterUtc.Ticks).Ticks;
         return response;
     }

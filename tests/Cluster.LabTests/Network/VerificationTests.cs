@@ -60,6 +60,7 @@ public sealed class VerificationTests
         Assert.StartsWith("in the way: table inet other: chain closed ", Assert.Single(await VerifyAsync(node, task)), StringComparison.Ordinal);
         await RunAsync(node.Thread.Namespace, "nft delete table inet other");
 
+        await Forwarding_that_is_switched_off_comes_back(cluster, task);
         await Hurts_only_itself_when_it_keeps_our_rules_out(cluster, task);
 
         // Many images do so; what has no place for IPv6 any more is not to hold up the rest.
@@ -101,6 +102,19 @@ public sealed class VerificationTests
         string tables = await ListTablesAsync(node.Thread.Namespace);
         await node.MaintainAsync();
         Assert.Equal(tables, await ListTablesAsync(node.Thread.Namespace));
+    }
+
+    private static async Task Forwarding_that_is_switched_off_comes_back(TestCluster cluster, TaskEndpoint task)
+    {
+        const string switchOff = "echo 0 >/proc/sys/net/ipv4/ip_forward";
+        TestNode node = cluster.Nodes[0];
+        await RunAsync(node.Thread.Namespace, switchOff);
+        Assert.Equal(["was missing: node: net.ipv4.ip_forward = 1"], await VerifyAsync(node, task));
+
+        await RunAsync(node.Thread.Namespace, switchOff);
+        await node.MaintainAsync();
+        string answer = await Sockets.AskAsync(cluster.Client.Thread.Namespace, SocketType.Stream, node.Address, TestCluster.PublishedPort);
+        Assert.EndsWith(" 192.0.2.100", answer, StringComparison.Ordinal);
     }
 
     /// <summary>A table can belong to a program, until that ends. The neighbour comes after this task in each list.</summary>

@@ -104,9 +104,12 @@ public sealed class NetworkCommandTests : IAsyncLifetime
         _daemon.Node.NetworkDifferences.Add("was missing: node: table ip cluster_mesh");
         Assert.Equal("was missing: node: table ip cluster_mesh\n1 difference was repaired.\n", await _daemon.OkAsync("network", "verify"));
         _daemon.Node.NetworkDifferences[0] = "in the way: table ip filter: chain FORWARD";
+        CliResult blocked = await _daemon.RunAsync("network", "verify");
+        Assert.Equal(1, blocked.ExitCode);
         Assert.EndsWith(
-            "FORWARD\nNo other differences found. This node cannot remove these obstacles itself.\n", await _daemon.OkAsync("network", "verify"),
-            StringComparison.Ordinal);
+            "FORWARD\nNo other differences found. This node cannot remove these obstacles itself.\n", blocked.Output, StringComparison.Ordinal);
+        _daemon.Node.NetworkDifferences[0] = Cluster.Model.Addresses.NetworkObstacle.OfFastPath("all packets take the normal path");
+        Assert.StartsWith("in the way: all packets", await _daemon.OkAsync("network", "verify"), StringComparison.Ordinal);
     }
 
     [Fact]

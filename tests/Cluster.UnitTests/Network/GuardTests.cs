@@ -5,7 +5,6 @@ using Cluster.Network.Bridge;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Overlay;
 using Cluster.Network.Rules;
-using Cluster.Network.Verification;
 using Xunit;
 
 namespace Cluster.UnitTests.Network;
@@ -42,22 +41,6 @@ public sealed class GuardTests
         Assert.Contains("udp dport 4789 @th,96,24 { 4096, 4097, 4098 } ip saddr @cl_nodes notrack accept", rules, StringComparison.Ordinal);
         Assert.Contains("udp dport 4789 @th,96,24 { 4096, 4097, 4098 } drop", rules, StringComparison.Ordinal);
         Assert.Contains("udp dport 4789 @th,96,24 { 4096, 4097, 4098 } notrack\n", rules, StringComparison.Ordinal); // those of this node
-    }
-
-    /// <summary>As Docker, firewalld, and the manual's advice to those who have them.</summary>
-    [Theory]
-    [InlineData("", "policy drop;", "", true)]
-    [InlineData("", "policy accept;", "counter packets 7 bytes 420 reject with icmpx admin-prohibited", true)]
-    [InlineData("", "policy accept;", "iifname \"eth1\" drop", false)]
-    [InlineData("iifname { \"cluster0\", \"cluster-mesh\" } accept", "policy drop;", "", false)]
-    [InlineData("iifname \"cluster0\" accept", "policy drop;", "", true)]
-    public void Finds_firewalls_that_are_in_the_way(string first, string policy, string last, bool isInTheWay)
-    {
-        string text = $"table ip filter {{\nchain FORWARD {{\ntype filter hook forward priority filter; {policy}\n{first}\n{last}\n}}\n}}\n";
-        string[] expected = isInTheWay
-            ? ["table ip filter: chain FORWARD drops forwarded container traffic: allow cluster0 and cluster-mesh there, in both directions"]
-            : [];
-        Assert.Equal(expected, OtherFirewalls.Find([.. RulesetText.Lines(text)], ["cluster0", "cluster-mesh"]));
     }
 
     [Fact]

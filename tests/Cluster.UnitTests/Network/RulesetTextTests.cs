@@ -15,7 +15,7 @@ public sealed class RulesetTextTests
     public void Says_of_each_rule_and_set_where_it_stands()
     {
         const string text = """
-            table ip cluster_mesh {
+            table ip cluster_mesh { # progname other
             	map ports {
             		type inet_service : verdict
             		elements = { 80 : goto a,
@@ -24,7 +24,7 @@ public sealed class RulesetTextTests
 
             	set seen {
             		type inet_service
-            		flags dynamic,timeout
+            		flags dynamic,timeout	# count 1
             		elements = { 80 }
             	}
 

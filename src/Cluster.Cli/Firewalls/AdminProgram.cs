@@ -1,0 +1,56 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace Cluster.Cli.Firewalls;
+
+/// <summary>Runs a program of this machine's firewall.</summary>
+internal static class AdminProgram
+{
+    /// <summary>Returns null if it is not installed. A shell from <c>su</c> lacks the sbin directories in its PATH.</summary>
+    public static string? Find(string program) =>
+        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin"
+            .Split(':')
+            .Where(Path.IsPathRooted)
+            .Select(directory => Path.Combine(directory, program))
+            .FirstOrDefault(File.Exists);
+
+    /// <summary>Returns the lines of its output.</summary>
+    /// <exception cref="CliException">It failed.</exception>
+    public static async Task<string[]> RunAsync(string program, string[] arguments, CancellationToken ct)
+    {
+        (int code, string output, string errors) = await TryRunAsync(program, arguments, ct);
+        if (code != 0)
+            throw new CliException($"'{program} {string.Join(' ', arguments)}' failed: {$"{errors} {output}".Trim()}");
+        return output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    }
+
+    /// <summary>After Ctrl-C the program is not killed, because it may be halfway through replacing the rules.</summary>
+    public static async Task<(int Code, string Output, string Errors)> TryRunAsync(
+        string program,
+        string[] arguments,
+        CancellationToken ct
+    )
+    {
+        ProcessStartInfo start = new(Find(program) ?? program, arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        start.Environment["LC_ALL"] = "C";
+        start.Environment["LANGUAGE"] = "C";
+        try
+        {
+            using Process process = Process.Start(start)!;
+            process.StandardInput.Close();
+            Task<string> output = process.StandardOutput.ReadToEndAsync(ct);
+            Task<string> errors = process.StandardError.ReadToEndAsync(ct);
+            await process.WaitForExitAsync(ct);
+            return (process.ExitCode, await output, await errors);
+        }
+        catch (Win32Exception e)
+        {
+            throw new CliException($"cannot run {program}: {e.Message}");
+        }
+    }
+}

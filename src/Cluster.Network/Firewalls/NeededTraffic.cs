@@ -1,0 +1,147 @@
+using Cluster.Agent.Networking;
+using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
+using Cluster.Model.Routes;
+using Cluster.Network.Encryption;
+using Cluster.Network.Overlay;
+using Cluster.Network.Rules;
+
+namespace Cluster.Network.Firewalls;
+
+/// <summary>Traffic that the node needs.</summary>
+/// <param name="Name">Completes the sentence "The chain drops …".</param>
+/// <param name="Advice">What to do in a firewall that <c>cluster firewall allow</c> does not know.</param>
+/// <param name="Probes">All of them must pass.</param>
+internal sealed record NeededTraffic(string Name, string Advice, IReadOnlyList<Probe> Probes)
+{
+    private const string AllowPort = "allow that port there";
+
+    /// <summary>Stands for a client about which a firewall knows nothing (RFC 5737).</summary>
+    private static readonly IPAddress Stranger = IPAddress.Parse("203.0.113.1");
+
+    /// <summary>Whether <c>cluster firewall allow</c> opens it.</summary>
+    public bool IsOpenedByCommand { get; init; } = true;
+
+    /// <summary>Whether the administrator may have reasons to allow it for some sources only.</summary>
+    public bool MayBeRestricted { get; init; }
+
+    /// <param name="devices">The bridge and the tunnel, as far as they are needed.</param>
+    /// <param name="outside">The device that leads to clients.</param>
+    public static NeededTraffic OfContainers(
+        IReadOnlyCollection<string> devices,
+        string outside,
+        IEnumerable<IpVersion> versions
+    )
+    {
+        string bridge = devices.FirstOrDefault(static device => device != NodeDevices.Mesh) ?? NodeDevices.Bridge;
+        List<Probe> probes = [];
+        foreach (IpVersion ip in versions)
+        {
+            Probe probe = new(Probe.Forward, ip, PortProtocol.Tcp);
+            foreach (string device in devices)
+            {
+                probes.Add(probe with { InDevice = outside, OutDevice = device, IsTranslated = true });
+                if (device == NodeDevices.Mesh)
+                    probes.Add(probe with { InDevice = device, OutDevice = bridge, IsTranslated = true });
+                else
+                    probes.Add(probe with { InDevice = device, OutDevice = outside });
+            }
+        }
+
+        string advice = $"allow {string.Join(" and ", devices)} there, in both directions";
+        return new NeededTraffic("forwarded container traffic", advice, probes);
+    }
+
+    /// <summary>A port that is of no use if it is closed for everybody.</summary>
+    public static NeededTraffic OfPort(PortProtocol protocol, int port) =>
+        new($"packets to {NameOf(protocol, port)}", AllowPort, [ToPort(protocol, port)]);
+
+    public static IEnumerable<NeededTraffic> OfRoutes(NetworkTable table, string outside) =>
+        from port in table
+            .Routes.SelectMany(static own => own.Routes)
+            .SelectMany(static own => own.NodePorts)
+            .Distinct()
+        orderby port
+        let probe = ToPort(PortProtocol.Tcp, port) with
+        {
+            InDevice = outside,
+            Source = Stranger,
+        }
+        select new NeededTraffic($"connections to the route port {NameOf(PortProtocol.Tcp, port)}", AllowPort, [probe])
+        {
+            IsOpenedByCommand = port is RouteSpec.HttpPort or RouteSpec.HttpsPort,
+            MayBeRestricted = true,
+        };
+
+    /// <summary>
+    /// With IPVS, the first packet of a connection to another node's task passes the input rules. The ports are checked
+    /// wherever their tasks run now, because tasks move.
+    /// </summary>
+    public static IEnumerable<NeededTraffic> OfIpvs(NetworkTable table, string outside) =>
+        from port in table.Services.SelectMany(static service => service.PublishedPorts)
+        where port is { Mode: PublishMode.Ingress, PublishedPort: > 0 }
+        where !port.KeepsClients && !port.IsLocalOnly && !port.IsLoopbackOnly
+        let probe = ToPort(port.Protocol, port.PublishedPort) with
+        {
+            InDevice = outside,
+            Source = Stranger,
+            IsTranslated = true,
+        }
+        let name = $"connections to the published port {NameOf(port.Protocol, port.PublishedPort)} for tasks on other nodes"
+        select new NeededTraffic(name, AllowPort, [probe]) { MayBeRestricted = true };
+
+    /// <param name="port">The cluster's port for overlay traffic.</param>
+    /// <param name="uplink">The device with the node's address, if one has it.</param>
+    /// <param name="encrypted">One of the WireGuard devices, if there are any.</param>
+    public static IEnumerable<NeededTraffic> OfNodes(NetworkTable table, int port, string? uplink, string? encrypted)
+    {
+        IReadOnlyList<IPAddress> nodes = Underlay.OtherNodes(table);
+        if (table.Networks.IsEmpty || nodes.Count == 0)
+            yield break;
+
+        // When all traffic is encrypted, VXLAN arrives only through WireGuard.
+        string? carrier = table.Encryption == EncryptionStage.Off ? uplink : encrypted;
+        yield return FromNodes(port, "overlay networks", carrier, isUntracked: true);
+        if (encrypted is null)
+            yield break;
+
+        for (int key = 1; key <= NodeDevices.EncryptedPorts; key++)
+            yield return FromNodes(port + key, "WireGuard", uplink, isUntracked: false);
+
+        if (!table.Networks.Any(static network => network.IsEncrypted))
+            yield break;
+
+        Probe inner = new(Probe.Input, IpVersion.V6, PortProtocol.Udp)
+        {
+            InDevice = encrypted,
+            Source = InnerAddress.All.BaseAddress,
+            Port = Underlay.EncryptedPort(port),
+        };
+        string advice = $"allow IPv6 on the devices {NodeDevices.EncryptedPrefix}* there";
+        yield return new NeededTraffic("packets that arrive through WireGuard", advice, [inner]);
+
+        NeededTraffic FromNodes(int to, string purpose, string? device, bool isUntracked)
+        {
+            Probe probe = ToPort(PortProtocol.Udp, to) with { InDevice = device, IsUntracked = isUntracked };
+            string name = $"packets of other nodes to {NameOf(PortProtocol.Udp, to)} ({purpose})";
+            return new NeededTraffic(name, AllowPort, [.. nodes.Select(node => probe with { Source = node })]);
+        }
+    }
+
+    /// <summary>Returns a line for each chain that drops this traffic. It ends with the remedy.</summary>
+    public IEnumerable<string> ObstaclesIn(FirewallTable table)
+    {
+        bool hasCommand = IsOpenedByCommand && (table.IsUfw || table.IsFirewalld);
+        string advice = hasCommand ? "run 'sudo cluster firewall allow' on this node" : Advice;
+        return Probes
+            .Where(probe => !MayBeRestricted || !table.AllowsPortForSome(probe))
+            .SelectMany(table.ChainsThatDrop)
+            .Distinct()
+            .Select(chain => $"{table.Name}: chain {chain} drops {Name}: {advice}");
+    }
+
+    private static Probe ToPort(PortProtocol protocol, int port) =>
+        new(Probe.Input, IpVersion.V4, protocol) { Port = port };
+
+    private static string NameOf(PortProtocol protocol, int port) => $"{port}/{NftText.NameOf(protocol)}";
+}

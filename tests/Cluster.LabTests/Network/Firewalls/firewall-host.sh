@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# usage: unshare --mount --pid --fork --mount-proc firewall-host.sh FILES PROGRAMS ufw|firewalld
+# Gives a node's network namespace a system of its own, in which that firewall is installed and switched off. It then
+# runs each line of its input, and prints the output and "== EXIT CODE".
+set -euo pipefail
+files=$1 programs=$2 firewall=$3
+[[ $$ == 1 ]] || { echo "this script needs namespaces of its own" >&2; exit 2; }
+
+mount -t tmpfs none /run
+mount -t tmpfs none /var/log
+for directory in usr etc; do
+    mkdir -p "/run/$directory"/{upper,work}
+    mount -t overlay -o "lowerdir=/$directory,upperdir=/run/$directory/upper,workdir=/run/$directory/work" none "/$directory"
+done
+rm -rf /etc/ufw /etc/firewalld
+cp -a --remove-destination "$files/usr/." /usr/
+cp -a --remove-destination "$files/etc/." /etc/
+[[ ! -d $files/lib ]] || cp -a --remove-destination "$files/lib/." /usr/lib/
+for name in ip{,6}tables{,-save,-restore}; do ln -sf xtables-nft-multi "/usr/sbin/$name"; done
+PATH=$programs:/usr/sbin:/usr/bin
+export HOME=/run CLUSTER_SOCKET=/run/no-daemon.sock
+[[ ! -f $programs/dotnet-root ]] || export "DOTNET_ROOT=$(<"$programs/dotnet-root")"
+
+if [[ $firewall == ufw ]]; then
+    rm /usr/bin/firewall-*
+    cp /usr/share/ufw/{*.rules,ufw.conf} /etc/ufw/
+else
+    rm /usr/sbin/ufw
+fi
+
+start_firewalld() {
+    mkdir -p /run/dbus
+    cat >/run/bus.conf <<'TEXT'
+<busconfig>
+  <listen>unix:path=/run/dbus/system_bus_socket</listen>
+  <policy context="default"><allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy>
+</busconfig>
+TEXT
+    [[ -S /run/dbus/system_bus_socket ]] || dbus-daemon --config-file=/run/bus.conf --fork
+    firewalld --nofork --nopid >/var/log/output 2>&1 &
+    until firewall-cmd --state >/dev/null 2>&1; do
+        kill -0 $! || { cat /var/log/output /var/log/firewalld; return 1; }
+        sleep 0.5
+    done
+}
+
+set +e
+while read -r line; do
+    eval "$line" </dev/null 2>&1
+    echo "== $?"
+done

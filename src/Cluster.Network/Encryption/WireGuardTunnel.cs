@@ -78,7 +78,8 @@ internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> tunnelPort, 
     /// <returns>Whether a key was created.</returns>
     public async Task<bool> ChangeKeyAsync(TimeSpan period, DateTimeOffset now, NetworkTable table, Underlay? underlay, CancellationToken ct)
     {
-        if (keys.Current is not [.., var newest] || now - newest.Since < period) return false;
+        // A key from the future was made with a wrong clock. Peers would refuse its later handshakes as replays.
+        if (keys.Current is not [.., var newest] || (now - newest.Since).Duration() < period) return false;
         if (!table.Nodes.Any(node => node.TunnelKeys.Contains(newest.Public))) return false;
         if (!contacts.CanReplace(keys.Current[0].Public, newest.Public, TrafficPeers.In(table))) return false;
         NodeKey next = keys.Create();

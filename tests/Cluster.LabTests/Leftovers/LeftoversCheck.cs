@@ -48,7 +48,8 @@ internal static class LeftoversCheck
         {
             IEnumerable<string> things =
             [
-                .. await ContainerdSearch.FindAsync(host, ct), .. processes.Find(host), .. files.Find(host), .. await NetworkSearch.FindAsync(host),
+                .. await ContainerdSearch.FindAsync(host, ct), .. processes.Find(host), .. files.Find(host),
+                .. await NetworkSearch.FindAsync(host, ct),
                 .. SocketSearch.Find(host, host.DaemonId),
             ];
             found.AddRange(things.Where(thing => !owned[host.Name].Any(task => thing.Contains(task, StringComparison.Ordinal)))

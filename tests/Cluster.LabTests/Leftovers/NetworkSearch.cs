@@ -11,9 +11,11 @@ internal static partial class NetworkSearch
     /// <summary>libnftables is not thread-safe: two listings at once can abort the process.</summary>
     private static readonly Lock NftablesTurn = new();
 
-    public static async Task<IReadOnlyList<string>> FindAsync(LabHost host)
+    public static async Task<IReadOnlyList<string>> FindAsync(LabHost host, CancellationToken ct)
     {
-        (IReadOnlyList<Link> links, string rules) = await new NamespaceStore("/run/netns").RunAsync(host.FullName, () => (Links(), Rules()));
+        string? ownRules = await ListWithOwnNftAsync(host, ct);
+        (IReadOnlyList<Link> links, string rules) =
+            await new NamespaceStore("/run/netns").RunAsync(host.FullName, () => (Links(), ownRules ?? Rules()));
         NamespaceStore overlays = new(host.RunDirectory + "/networks");
         List<string> found = [];
         foreach (string overlay in overlays.List()) found.AddRange(await OverlayAsync(overlays, overlay));
@@ -45,6 +47,15 @@ internal static partial class NetworkSearch
     {
         using RouteSocket socket = new();
         return socket.Links();
+    }
+
+    /// <summary>Null unless the lab brings a newer nftables, on whose rules this machine's library can crash.</summary>
+    private static async Task<string?> ListWithOwnNftAsync(LabHost host, CancellationToken ct)
+    {
+        string programs = await File.ReadAllTextAsync(Path.Combine(Path.GetDirectoryName(host.StateDirectory)!, "programs"), ct);
+        string nft = Path.Combine(programs.Trim(), "nft");
+        if (!File.Exists(nft)) return null;
+        return (await Command.RunAsync("nsenter", [$"--net={host.NetworkFile}", nft, "--json", "list", "ruleset"], ct)).OrThrow().Output;
     }
 
     private static string Rules()

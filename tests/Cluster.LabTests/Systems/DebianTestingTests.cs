@@ -88,7 +88,7 @@ public sealed class DebianTestingTests(OwnProgramsLabFixture fixture, ITestOutpu
             Assert.Contains($"nftables v{nftables}", await VersionOfAsync(host, "nft"), StringComparison.Ordinal);
 
             // The daemon writes its rules through the library.
-            string daemon = (await File.ReadAllTextAsync($"{lab.RunDirectory}/{host}.pid", ct)).Split(' ')[0];
+            int daemon = lab.HostOf(host).DaemonId;
             Assert.Matches("/debian-testing/.*/libnftables", await File.ReadAllTextAsync($"/proc/{daemon}/maps", ct));
         }
 

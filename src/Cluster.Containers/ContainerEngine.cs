@@ -113,11 +113,18 @@ public sealed class ContainerEngine : IDisposable
             loggers.CreateLogger<ContainerdRuntime>());
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
         Parts = new EngineParts(options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes);
+        Checks = new Doctor.EngineChecks(Parts, () => maker.FailedCreations, timeProvider);
     }
 
     public ILocalRuntime Runtime => _runtime;
 
     public IImageStore Images => _images;
+
+    /// <summary>Checks the kernel, the disks, containerd and runc.</summary>
+    public Agent.Doctor.IHostChecks Checks { get; }
+
+    /// <summary>The cgroup controllers that this machine lacks.</summary>
+    public ValueList<string> MissingControllers => Parts.Host.MissingControllers;
 
     /// <summary>Tells which images the cluster needs. These are never deleted.</summary>
     public NeededImageLookup NeededImages { get; }

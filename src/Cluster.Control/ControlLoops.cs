@@ -55,6 +55,7 @@ public sealed class ControlLoops
             new(new Volumes.VolumeLoop(_caches), 0.4),
             new(new ServiceOrchestrator(_caches), 0.5),
             new(new Updater(_caches), 0.6),
+            new(new StuckTaskLoop(), 0.65),
             new(new RestartSupervisor(_caches), 0.7),
             new(new RebalanceLoop(), 0.72),
             new(new ConstraintEnforcementLoop(), 0.75),

@@ -127,7 +127,8 @@ internal static partial class DaemonProgram
             Logger = loggers.CreateLogger<StandaloneContainers>(),
         });
         engine.Needs = () => containers.Needs;
-        DaemonRoles roles = new(options, engine, volumes, network, containers, heap, Version, time, loggers);
+        HostChecks checks = new(engine, network, time, loggers);
+        DaemonRoles roles = new(options, engine, volumes, network, containers, checks, heap, Version, time, loggers);
         FileCache buildFiles = new(Path.Combine(options.StateDirectory, "builds", "files"), time);
         roles.ImageServices =
         [
@@ -142,10 +143,12 @@ internal static partial class DaemonProgram
                 .. roles.ImageServices, VolumeServices.Bind(volumes.Store, containers, volumes.Services),
                 StandaloneContainers.Bind(containers),
                 StandaloneContainers.BindNetworks(containers),
+                checks.Doctor.Bind(),
                 new VolumeRequests(volumes.Store, volumes.Snapshots, containers).Bind(),
             ],
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), time, loggers);
         volumes.Services.IsInCluster = () => host.IsInCluster;
+        checks.Doctor.ReadMembership = () => HostChecks.MembershipOf(host, roles.Agent);
         engine.NeededImages.IsInCluster = () => host.IsInCluster;
 
         DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket + mounted.Renew, roles, time, loggers);
@@ -163,6 +166,7 @@ internal static partial class DaemonProgram
             host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token), names.RunAsync(ending.Token),
             RunContainersAsync(engine, containers, ending.Token), heap.RunAsync(ending.Token), buildFiles.RunAsync(ending.Token),
             mounted.RunAsync(ending.Token),
+            checks.RunAsync(ending.Token),
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),

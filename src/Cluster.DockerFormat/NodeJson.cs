@@ -47,6 +47,9 @@ public static class NodeJson
             },
         };
         GenericResourceJson.AddTo((JsonObject)json["Description"]!["Resources"]!, node.Description.Generic);
+        if (node.IsObstructed) json["Status"]!["Message"] = $"cannot start tasks: {node.Description.TaskObstacle}";
+        if (!node.Description.MissingControllers.IsEmpty)
+            json["Description"]!["MissingCgroupControllers"] = JsonText.Of(node.Description.MissingControllers);
         if (!node.Description.CsiDrivers.IsEmpty)
             json["Description"]!["CSIInfo"] = new JsonArray([.. node.Description.CsiDrivers.Select(CsiVolumeJson.Of)]);
         if (node.Manager is { } manager)

@@ -159,6 +159,7 @@ public sealed partial class ManagerRole
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
                 V1.Insight.BindService(
                     new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
+                V1.Doctor.BindService(new Doctor.DoctorService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
                 RaftPeers.BindService(new PeerService(_snapshotReceiver)),
                 .. options.ImageServices,
             ],

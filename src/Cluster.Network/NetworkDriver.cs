@@ -58,6 +58,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
 
     /// <summary>The mesh's last change failed.</summary>
     private bool _isMeshBehind;
+    private int _failures;
 
     /// <exception cref="FormatException">The bridge subnet is invalid.</exception>
     public NetworkDriver(NetworkOptions options, ILogger<NetworkDriver> logger)
@@ -80,6 +81,8 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _firewalls = new Firewalls.FirewallWatch(logger);
         (_bridge, _mesh) = MakeParts();
     }
+
+    internal Doctor.DriverState State => new(_options, Volatile.Read(ref _failures), _isMeshBehind, NeedsWireGuard);
 
     /// <summary>Sets the cluster's port for overlay traffic, if it differs from the one in the options.</summary>
     public Task UseTunnelPortAsync(int port, CancellationToken ct) => LockedAsync("change the port of overlay networks", () =>
@@ -360,6 +363,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            _failures++;
             throw new RuntimeException($"{operation}: {e.Message}", IsTemporary: true, e);
         }
         finally

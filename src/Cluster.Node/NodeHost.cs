@@ -54,6 +54,12 @@ public sealed partial class NodeHost
     /// <summary>Whether this machine is a node, even one that is locked or cannot start. Thread-safe.</summary>
     public bool IsInCluster => _lifecycle.Status.State != LifecycleState.Inactive;
 
+    /// <summary>The node's state, as <c>cluster info</c> shows it, but without its session. Thread-safe.</summary>
+    public GetNodeStatusResponse NodeStatus => new NodeStatusSnapshot(_lifecycle.Status, null, null).ToResponse(_options.Version);
+
+    /// <summary>When the node's certificate becomes valid. Thread-safe.</summary>
+    public DateTime CertificateNotBeforeUtc => _lifecycle.Status.CertificateNotBeforeUtc;
+
     /// <summary>
     /// Runs until it is cancelled, or throws when the manager role fails. The roles then stop, and containers keep
     /// running.

@@ -26,10 +26,16 @@ public sealed class KnownImages(IImageStore store, NeededImageLookup cluster, Ti
     /// <summary>Nobody tells of what another program does to containerd's images.</summary>
     private static readonly TimeSpan LongestKept = TimeSpan.FromMinutes(1);
 
+    /// <summary>A containerd that hangs must not keep the node from reporting that.</summary>
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(30);
+
     private ValueList<string> _last = [];
     private IReadOnlyList<string> _needed = [];
     private long _listedAt;
     private volatile bool _isStale = true;
+
+    /// <summary>The previous list.</summary>
+    public ValueList<string> Last => _last;
 
     /// <summary>Makes the next call ask the store. Thread-safe.</summary>
     public void Forget() => _isStale = true;
@@ -39,16 +45,18 @@ public sealed class KnownImages(IImageStore store, NeededImageLookup cluster, Ti
     {
         if (!_isStale && time.GetElapsedTime(_listedAt) < LongestKept) return _last;
         (_isStale, _listedAt) = (false, time.GetTimestamp());
+        using CancellationTokenSource timeout = new(ListTimeout, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
-            IReadOnlyList<ImageInfo> images = await store.ListAsync(ct);
+            IReadOnlyList<ImageInfo> images = await store.ListAsync(either.Token);
             await UpdateNeededAsync([.. OfferedKeys(images)], ct);
             return _last = KeysOf(images, _needed);
         }
         catch (Exception e)
         {
             Forget();
-            if (e is RuntimeException) return _last;
+            if (e is RuntimeException || (timeout.IsCancellationRequested && !ct.IsCancellationRequested)) return _last;
             throw;
         }
     }

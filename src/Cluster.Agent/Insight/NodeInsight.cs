@@ -48,6 +48,9 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
     private volatile FigureSample? _present;
     private string? _failure;
 
+    /// <summary>Answers the questions of <c>cluster doctor</c>. Null if the node cannot.</summary>
+    public Doctor.HostDoctor? Doctor { get; init; }
+
     internal TimelineFiles Timelines { get; } = new(Path.Combine(directory, "timelines"), time);
 
     /// <summary>Records until the token is cancelled.</summary>
@@ -76,6 +79,8 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
                 { Ways: { } ways } => (await InTurnAsync(
                     _tracingTurn, () => sources.TraceAsync([.. ways.Ports.Select(PortOf)], ways.Arriving, ct), ct))
                     .ToProto(),
+                { Check: { } check } when Doctor is { } doctor => await doctor.AnswerAsync(check, ct),
+                { Probe: { } probe } when Doctor is { } doctor => await doctor.AnswerAsync(probe, ct),
                 _ => throw new RuntimeException("this node does not support this query", IsTemporary: false),
             };
         }

@@ -39,6 +39,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public Insight.InsightClient Insight => new(Channel);
 
+    public Doctor.DoctorClient Doctor => new(Channel);
+
     protected abstract ChannelBase Channel { get; }
 
     /// <summary>Generates a name for an object that the user has not named.</summary>

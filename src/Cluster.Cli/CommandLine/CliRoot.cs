@@ -127,6 +127,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         Noun("debug", "Show internal state for troubleshooting", () =>
             [new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)]),
         new ExplainCommand(context),
+        new Doctor.DoctorCommand(context),
         new ForwardCommand(context),
         new DashboardCommand(context),
         new TopCommand(context),

@@ -82,6 +82,8 @@ internal sealed class DaemonConnection : ClusterConnection
     public LocalVolumeData.LocalVolumeDataClient LocalVolumeData =>
         IsRemote ? throw OnlyHere() : new LocalVolumeData.LocalVolumeDataClient(_channel.Value);
 
+    public LocalDoctor.LocalDoctorClient LocalDoctor => IsRemote ? throw OnlyHere() : new LocalDoctor.LocalDoctorClient(_channel.Value);
+
     public Api.V1.Usage.UsageClient Usage => new(_channel.Value);
 
     protected override ChannelBase Channel => _channel.Value;

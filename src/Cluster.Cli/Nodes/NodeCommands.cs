@@ -14,7 +14,7 @@ internal sealed class NodeListCommand : CliCommand
         [
             new("ID", "ID"), new("Self", "SELF"), new("Hostname", "HOSTNAME"), new("Status", "STATUS"), new("Availability", "AVAILABILITY"),
             new("ManagerStatus", "MANAGER STATUS"), new("EngineVersion", "ENGINE VERSION"), new("Role", "ROLE"), new("Address", "ADDRESS"),
-            new("IDMark", "ID"),
+            new("IDMark", "ID"), new("TaskObstacle", "TASK OBSTACLE"),
         ],
         "{{.IDMark}}\t{{.Hostname}}\t{{.Status}}\t{{.Availability}}\t{{.ManagerStatus}}\t{{.EngineVersion}}");
 
@@ -45,6 +45,7 @@ internal sealed class NodeListCommand : CliCommand
         if (flags.GetValue(_quiet) || !ListFormat.IsTable(flags.GetValue(_format))) return;
         await Output.FlushAsync(ct);
         foreach (string note in LostLabels.AfterJoin(nodes)) await Context.Error.WriteLineAsync(note);
+        foreach (string note in Doctor.HostWarnings.OfObstructed(nodes)) await Context.Error.WriteLineAsync(note);
     }
 
     private static bool IsWanted(NodeRecord node, ListFilter filter) =>
@@ -67,6 +68,7 @@ internal sealed class NodeListCommand : CliCommand
         ["Role"] = node.Certificate.Role.ToString(),
         ["Address"] = node.Status.Address,
         ["IDMark"] = $"{node.Id} {(isSelf ? '*' : ' ')}",
+        ["TaskObstacle"] = node.IsObstructed ? node.Description.TaskObstacle : "",
     };
 
     /// <summary>Returns this machine's node id. If the daemon does not respond, no node is marked.</summary>

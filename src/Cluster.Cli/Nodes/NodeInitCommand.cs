@@ -62,6 +62,7 @@ internal sealed class NodeInitCommand : CliCommand
         if (flags.GetValue(_rootKey) is { } key) request.RootKeyPkcs8 = PemFile.ReadKey(key);
         if (request.ForceNewCluster) RefuseOthers(flags);
         if (spec.EncryptTraffic) await Encryption.EncryptionSupport.RequireAsync(daemon, ct);
+        await Doctor.HostWarnings.WriteAsync(Context, daemon, ct);
         InitResponse response = await daemon.CallAsync(() => daemon.Node.InitAsync(request, cancellationToken: ct));
         if (request.ForceNewCluster)
         {

@@ -121,6 +121,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     private bool IsWaitedFor(TaskRecord task) => !IsGlobal || (_nodes.TryGetValue(task.SlotNode, out NodeRecord? node) && Fits(node));
 
     private bool Fits(NodeRecord node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
+        && !node.IsObstructed
         && Service.Spec.Placement.Platforms.Suit(node.Description)
         && Service.Spec.Placement.Constraints.All(
             text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));

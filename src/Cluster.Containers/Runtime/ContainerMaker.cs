@@ -33,6 +33,10 @@ internal sealed partial class ContainerMaker(
     private const string SpecType = "types.containerd.io/opencontainers/runtime-spec/1/Spec", Nowhere = "/dev/null";
 
     private readonly UserLookup _users = new();
+    private int _failedCreations;
+
+    /// <summary>How often containerd has failed to create a task, whoever was at fault.</summary>
+    public int FailedCreations => Volatile.Read(ref _failedCreations);
 
     /// <summary>Returns whether the container's snapshot already exists.</summary>
     public Task<bool> HasFilesAsync(TaskId taskId, CancellationToken ct) => snapshots.IsThereAsync(taskId.ToString(), ct);
@@ -190,6 +194,11 @@ internal sealed partial class ContainerMaker(
         catch (RpcException e) when (ContainerdFailure.IsAlreadyThere(e))
         {
             // An earlier call created the task, but its response was lost.
+        }
+        catch (RpcException)
+        {
+            Interlocked.Increment(ref _failedCreations);
+            throw;
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class ContainerdRuntime(
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(250), LastWordsTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly UsageReader _usage = new(cgroups, timeProvider);
+    private readonly UsageReader _usage = new(cgroups, timeProvider, !host.MissingControllers.Contains(Model.Doctor.CgroupControllers.Memory));
     private readonly SemaphoreSlim _starts = new(parallelStarts, parallelStarts), _makes = new(parallelStarts, parallelStarts);
 
     public Task<HealthCheckConfig?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("prepare a container", async () =>

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>Reads containers' resource usage from the files of their cgroups and network namespaces.</summary>
-internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
+/// <param name="countsMemory">Whether the kernel has the memory controller.</param>
+internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider, bool countsMemory = true)
 {
     private const string MountPoint = "/sys/fs/cgroup", LoopbackDevice = "lo";
 
@@ -17,6 +18,7 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider)
         {
             TaskUsage usage = cgroups.IsV2 ? ReadV2(taskId, MountPoint + cgroups.PathOf(taskId)) : ReadV1(taskId, cgroups.PathOf(taskId));
             (long received, long sent) = UsesHostNetwork(pid) ? default : NetworkOf(File.ReadLines($"/proc/{pid}/net/dev"));
+            if (!countsMemory) usage = usage with { MemoryBytes = ProcessMemory.BytesOf(cgroups.Processes(taskId)) };
             return usage with { ReceivedBytes = received, SentBytes = sent };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

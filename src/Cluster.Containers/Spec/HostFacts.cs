@@ -20,6 +20,9 @@ internal sealed record HostFacts
     /// <summary>Swap can be limited; otherwise the kernel rejects the setting.</summary>
     public required bool CanLimitSwap { get; init; }
 
+    /// <summary>The <see cref="Model.Doctor.CgroupControllers"/> that this machine lacks.</summary>
+    public ValueList<string> MissingControllers { get; init; } = [];
+
     /// <summary>The capabilities that this process can grant.</summary>
     public required ImmutableSortedSet<string> Capabilities { get; init; }
 

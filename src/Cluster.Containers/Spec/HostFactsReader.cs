@@ -29,6 +29,7 @@ internal static class HostFactsReader
             Architecture = RuntimeInformation.OSArchitecture,
             Kernel = Environment.OSVersion.Version,
             IsCgroupV2 = isV2,
+            MissingControllers = ControllerReader.FindMissing(),
             CanLimitSwap = isV2 ? IsSwapLimitedInV2() : File.Exists("/sys/fs/cgroup/memory/memory.memsw.limit_in_bytes"),
             Capabilities = capabilities,
             HardLimits = ParseHardLimits(File.ReadLines("/proc/self/limits")),

@@ -1,3 +1,5 @@
+using Cluster.Model.Doctor;
+
 namespace Cluster.Containers.Spec;
 
 /// <summary>Builds the limits and device rules for a container's cgroup.</summary>
@@ -25,6 +27,15 @@ internal static class ResourceLimits
     public static OciResources Of(ResourceRequirements requirements, HostFacts host, IReadOnlyList<OciDeviceRule> devices)
     {
         long limit = requirements.Limits.MemoryBytes, reservation = requirements.Reservations.MemoryBytes, cpus = requirements.Limits.NanoCpus;
+        if (CgroupControllers.FindNeeded(requirements, host.MissingControllers) is { } missing)
+        {
+            throw new RuntimeException(
+                $"this node cannot enforce a {missing} limit, because it has no {missing} cgroup controller: {CgroupControllers.FixFor(missing)}",
+                IsTemporary: false);
+        }
+
+        // Without the controller, a reservation still counts for the scheduler.
+        if (host.MissingControllers.Contains(CgroupControllers.Memory)) reservation = 0;
         return new OciResources
         {
             Devices = [.. Devices, .. devices],
@@ -65,14 +76,16 @@ internal static class ResourceLimits
         return wanted with
         {
             Devices = [],
-            Memory = new OciMemory(
+            Memory = Lacks(CgroupControllers.Memory) ? null : new OciMemory(
                 wanted.Memory?.Limit ?? none, wanted.Memory?.Reservation, wanted.Memory?.Swap ?? (host.CanLimitSwap ? none : null)),
-            Cpu = (wanted.Cpu ?? new OciCpu(none, CpuPeriodMicroseconds)) with
+            Cpu = Lacks(CgroupControllers.Cpu) ? wanted.Cpu : (wanted.Cpu ?? new OciCpu(none, CpuPeriodMicroseconds)) with
             {
                 Quota = wanted.Cpu?.Quota ?? none, Period = wanted.Cpu?.Period ?? CpuPeriodMicroseconds,
             },
-            Pids = wanted.Pids ?? new OciPids(none),
+            Pids = Lacks(CgroupControllers.Pids) ? null : wanted.Pids ?? new OciPids(none),
         };
+
+        bool Lacks(string controller) => host.MissingControllers.Contains(controller);
     }
 
     /// <summary>The runtime expects memory plus swap; a value equal to the memory limit means no swap.</summary>

@@ -43,6 +43,8 @@ public static class NodeStatusUpdates
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false, IsPoolNearlyFull = false };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
+            description = description with { TaskObstacle = "", MissingControllers = [] };
         NodeRecord after = node with { Description = description, Status = status with { IsUnheard = false } };
         if (after != node) transaction.Put(after);
         VolumeClaims.Review(transaction, node, after);
@@ -99,6 +101,7 @@ public static class NodeStatusUpdates
             TunnelKeys = [], Encryption = null, DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
             CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false,
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
+            TaskObstacle = "", MissingControllers = [],
         };
 
     private static bool IsValid(HeldVolume volume) => !volume.Identity.IsNone && IsFileName(volume.Name) && IsFileName(volume.Snapshot);
@@ -111,7 +114,7 @@ public static class NodeStatusUpdates
         IEnumerable<string> texts =
         [
             address, description.Hostname, description.Os, description.Architecture, description.EngineVersion,
-                description.SnapshotLack,
+                description.SnapshotLack, description.TaskObstacle, .. description.MissingControllers,
             description.Encryption?.Obstacle ?? "",
             .. description.EngineLabels.Items.SelectMany(static label => (string[])[label.Key, label.Value]),
             .. description.Images, .. description.Volumes, .. description.SharedVolumes, .. description.AllowedPrivileges,

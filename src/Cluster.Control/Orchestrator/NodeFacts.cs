@@ -3,8 +3,9 @@ namespace Cluster.Control.Orchestrator;
 /// <summary>The node properties that decide whether a service may run on a node.</summary>
 internal static class NodeFacts
 {
-    /// <summary>Whether the node is ready and active, and so accepts new tasks.</summary>
-    public static bool IsAvailable(this NodeRecord node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
+    /// <summary>Whether the node is ready, active and able to start tasks, and so accepts new ones.</summary>
+    public static bool IsAvailable(this NodeRecord node) =>
+        node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active, IsObstructed: false };
 
     public static bool AreSame(NodeRecord a, NodeRecord b) =>
         a.Spec == b.Spec && Lasting(a.Description) == Lasting(b.Description) && a.Certificate.Role == b.Certificate.Role

@@ -26,6 +26,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
     public void OnEvent(Change change, WorkQueue queue)
     {
         if (_waiting.Count > 0 && IsProgress(change)) queue.Services.UnionWith(_waiting);
+        if (StuckTaskLoop.Obstructs(change)) queue.Nodes.Add(((NodeRecord)change.Row).Id);
         switch (change)
         {
             // A terminated task needs a replacement, or a replacement was waiting for it.
@@ -80,7 +81,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
             NodeId id = queue.Nodes.Min;
             queue.Nodes.Remove(id);
             NodeRecord? node = transaction.GetNode(id);
-            if (node is not null && node.Status.State != NodeState.Down) continue;
+            if (node is { Status.State: not NodeState.Down, IsObstructed: false }) continue;
             foreach (TaskRecord task in transaction.TasksOfNode(id))
             {
                 context.Examined(1);
@@ -144,6 +145,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
         foreach (TaskRecord task in transaction.TasksOfSlot(slot.ServiceId, slot.Slot))
         {
             context.Examined(1);
+            if (!task.IsCurrent() && StuckTaskLoop.IsStuck(transaction, task)) continue;
             if (task.IsCurrent()) (current, other) = (task, current);
             else if (task.HoldsNode() && !task.IsPrePull() && !IsLost(transaction, task)) othersRun = true;
         }

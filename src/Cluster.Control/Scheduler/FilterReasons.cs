@@ -19,6 +19,8 @@ internal static class FilterReasons
         { Status.State: not NodeState.Ready } => new(
             "ready nodes", $"it is {node.Status.State.ToString().ToLowerInvariant()}",
             $"make sure that {node.Spec.Name} and its clusterd are running and can reach a manager"),
+        { IsObstructed: true, Spec.Availability: NodeAvailability.Active } => new(
+            "nodes that can start tasks", node.Description.TaskObstacle, $"cluster doctor {node.Spec.Name}"),
         _ => new(
             "active nodes", $"its availability is {node.Spec.Availability.ToString().ToLowerInvariant()}",
             $"cluster node update --availability active {node.Spec.Name}"),
@@ -70,6 +72,10 @@ internal static class FilterReasons
     /// <param name="why">Additional detail about the service; may be empty.</param>
     public static FilterReason OfPrivilege(string grant, string why) => new(
         $"permission for {grant}", $"its clusterd does not allow that for containers{why}", $"start clusterd there with --allow {grant}");
+
+    public static FilterReason OfController(string controller) => new(
+        $"{controller} cgroup controller", $"its kernel cannot enforce the {controller} limit",
+        $"{Model.Doctor.CgroupControllers.FixFor(controller)}; or remove the limit");
 
     public static FilterReason OfVolume(string volume, NodeRecord node)
     {

@@ -19,6 +19,7 @@ internal sealed class NodeFilters
     private readonly ValueList<string> _spreadOver;
     private readonly ValueList<ImagePlatform> _platforms;
     private readonly Resources _reservation;
+    private readonly ResourceRequirements _resources;
     private readonly ValueList<GenericResource> _generic;
     private readonly ValueList<NetworkAttachment> _networks;
     private readonly ContainerSpec _container;
@@ -39,6 +40,7 @@ internal sealed class NodeFilters
         _spreadOver = service.Spec.Placement.SpreadOver;
         _platforms = PlatformsOf(service, template.Container.Image);
         _reservation = template.Resources.Reservations;
+        _resources = template.Resources;
         _generic = template.Resources.Generic;
         _networks = template.Networks;
         _container = template.Container;
@@ -98,6 +100,7 @@ internal sealed class NodeFilters
         if (!node.Meets(_constraints)) return FilterResult.Constraints;
         if (!_platforms.Suit(node.Node!.Description)) return FilterResult.Platform;
         if (IsTooOld(node.Node!)) return FilterResult.Version;
+        if (FindMissingController(node.Node!) is not null) return FilterResult.Controllers;
         if (FindForbiddenPrivilege(node.Node!) is not null) return FilterResult.Privileges;
         if (!HasKeys(view, node.Node!)) return FilterResult.Encryption;
         if (!BringsVolumes && Volumes.FindMissing(node.Node!) is not null) return FilterResult.Volume;
@@ -144,6 +147,7 @@ internal sealed class NodeFilters
         if (!node.IsAvailable || !Data.Allows(node.Id) || !node.Meets(_constraints) || !_platforms.Suit(node.Node!.Description)
             || FindForbiddenPrivilege(node.Node!) is not null || !HasKeys(view, node.Node!) || Volumes.FindMissing(node.Node!) is not null
             || IsTooOld(node.Node!) || FindNeighbour(node) is not null || Csi.FindObstacle(view, node.Node!, other.Id) is not null
+            || FindMissingController(node.Node!) is not null
             || (_maxReplicasPerNode > 0 && activeOfService > _maxReplicasPerNode))
             return false;
         return node.Has(_reservation - (view.GetTemplate(other.Template)?.Resources.Reservations ?? default))
@@ -166,6 +170,7 @@ internal sealed class NodeFilters
             yield return FilterReasons.OfConstraint(expression, node, ServiceName, !Data.Allows(node.Id));
         if (!_platforms.Suit(node.Description)) yield return FilterReasons.OfPlatform(_platforms, node, ServiceName);
         if (IsTooOld(node)) yield return FilterReasons.Version;
+        if (FindMissingController(node) is { } controller) yield return FilterReasons.OfController(controller);
         if (FindForbiddenPrivilege(node) is { } grant) yield return FilterReasons.OfPrivilege(grant, ExtraSystemCalls.Explain(_container));
         if (EncryptionChecks.FindObstacle(view, node) is { } unable) yield return FilterReasons.OfTrafficEncryption(unable);
         else if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
@@ -190,6 +195,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Platform) return $"unsupported platform {on}";
         if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
         if (result == FilterResult.Encryption) return $"no WireGuard for encrypted {(_isAllEncrypted ? "traffic" : "networks")} {on}";
+        if (result == FilterResult.Controllers) return $"no cgroup controller for the resource limits {on}";
         if (result == FilterResult.Volume) return $"no volume {Volumes.DescribeExternal()} {on}";
         if (result == FilterResult.ClusterVolume) return Csi.Explain(on);
         if (result == FilterResult.Privileges)
@@ -220,7 +226,7 @@ internal sealed class NodeFilters
             isKept |= volume.KeepsTasks && Data.IsOfClaims && Data.IsBound;
         }
 
-        return node.IsAvailable || (isKept && node.Node is { Status.State: NodeState.Ready });
+        return node.IsAvailable || (isKept && node.Node is { Status.State: NodeState.Ready, IsObstructed: false });
     }
 
     /// <summary>
@@ -231,6 +237,9 @@ internal sealed class NodeFilters
         service.Spec.Container.Image == image ? service.Spec.Placement.Platforms
         : service.PreviousSpec is { } previous && previous.Container.Image == image ? previous.Placement.Platforms
         : [];
+
+    private string? FindMissingController(NodeRecord node) =>
+        Model.Doctor.CgroupControllers.FindNeeded(_resources, node.Description.MissingControllers);
 
     private bool IsTooOld(NodeRecord node) => _needsThirdLevel && !node.Description.RunsThirdLevelTasks;
 

@@ -19,7 +19,7 @@ namespace Cluster.Daemon.Wiring;
 /// <summary>Implements a node's roles with Cluster.Manager and Cluster.Agent.</summary>
 internal sealed class DaemonRoles(
     DaemonOptions options, ContainerEngine engine, VolumeEngine volumeEngine, NetworkDriver network, StandaloneContainers containers,
-    HeapTrimmer heap, string version, TimeProvider timeProvider, ILoggerFactory loggers)
+    HostChecks checks, HeapTrimmer heap, string version, TimeProvider timeProvider, ILoggerFactory loggers)
     : INodeRoles
 {
     private volatile RunningManager? _manager;
@@ -94,7 +94,7 @@ internal sealed class DaemonRoles(
 
     public Task<IAgentRole> StartAgentAsync(AgentRoleOptions settings, CancellationToken ct) =>
         Task.FromResult<IAgentRole>(_agent = new RunningAgent(
-            settings, options, engine, volumeEngine, network, containers, ForgetSecrets, version, timeProvider, loggers));
+            settings, options, engine, volumeEngine, network, containers, checks, ForgetSecrets, version, timeProvider, loggers));
 
     public Task RemoveTasksAsync(CancellationToken ct)
     {

@@ -34,6 +34,7 @@ internal sealed class RunningAgent : IAgentRole
     private readonly VolumeEngine _volumeEngine;
     private readonly NetworkDriver _network;
     private readonly StandaloneContainers _containers;
+    private readonly HostChecks _checks;
     private readonly AgentHost _host;
     private readonly CsiNode _csi;
     private readonly KnownImages _images;
@@ -47,6 +48,7 @@ internal sealed class RunningAgent : IAgentRole
         VolumeEngine volumeEngine,
         NetworkDriver network,
         StandaloneContainers containers,
+        HostChecks checks,
         Action filesDropped,
         string version,
         TimeProvider timeProvider,
@@ -54,6 +56,7 @@ internal sealed class RunningAgent : IAgentRole
     {
         (_engine, _network, _containers) = (engine, network, containers);
         _volumeEngine = volumeEngine;
+        _checks = checks;
         Directory.CreateDirectory(settings.StateDirectory);
         DispatcherClient dispatcher = new(new DispatcherClientOptions
         {
@@ -89,7 +92,10 @@ internal sealed class RunningAgent : IAgentRole
                 settings.StateDirectory,
                 new(containers.RuntimeOfCluster.ReadUsageAsync, ReadRequestsAsync, network.TraceAsync),
                 timeProvider,
-                loggers.CreateLogger<Agent.Insight.NodeInsight>()),
+                loggers.CreateLogger<Agent.Insight.NodeInsight>())
+            {
+                Doctor = checks.Doctor,
+            },
             Dispatcher = dispatcher,
             DescribeAsync = async ct =>
             {
@@ -107,7 +113,9 @@ internal sealed class RunningAgent : IAgentRole
                     IsPoolNearlyFull = poolAlarm.Update(volumeEngine.PoolSpace),
                     AllowedPrivileges = options.Allowed.ToValueList(),
                     Generic = options.Generic,
-                    Images = await _images.ListAsync(ct),
+                    Images = checks.Obstacles.IsContainerdAtFault ? _images.Last : await _images.ListAsync(ct),
+                    TaskObstacle = checks.Obstacles.Text,
+                    MissingControllers = engine.MissingControllers,
                     TcpPorts = tcp.Union(containers.PortsOf(PortProtocol.Tcp)).Order().ToValueList(),
                     UdpPorts = udp.Union(containers.PortsOf(PortProtocol.Udp)).Order().ToValueList(),
                     TunnelKeys = network.TunnelKeysOf(settings.NodeId),
@@ -128,6 +136,7 @@ internal sealed class RunningAgent : IAgentRole
         engine.Images.Changed += DescribeImages;
         _csi.Changed += _host.DescribeNow;
         network.EncryptionChanged += _host.DescribeNow;
+        checks.Obstacles.Changed += _host.DescribeNow;
         engine.VolumesChanged += _host.DescribeNow;
         containers.TellManagers = _host.DescribeNow;
         engine.ClusterImages = new ClusterImages(
@@ -218,6 +227,7 @@ internal sealed class RunningAgent : IAgentRole
         _engine.Images.Changed -= DescribeImages;
         _engine.VolumesChanged -= _host.DescribeNow;
         _network.EncryptionChanged -= _host.DescribeNow;
+        _checks.Obstacles.Changed -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
         _engine.NeededImages.OpenChannel = null;

@@ -101,6 +101,7 @@ public sealed class EventReader
         attributes.ChangedMap("label", before?.Spec.Labels, node.Spec.Labels);
         attributes.Changed("clockSkew", Period(before?.Status?.ClockSkewTicks), Period(node.Status?.ClockSkewTicks));
         if (before is not null) attributes.Changed("volumePool", PoolOf(before), PoolOf(node));
+        if (before is not null) attributes.Changed("tasks", TasksOf(before), TasksOf(node));
         if (before is not null && !before.Certificate.CertificateDer.Equals(node.Certificate.CertificateDer))
             attributes.Add("certificate", "renewed");
     }
@@ -156,6 +157,8 @@ public sealed class EventReader
             : null;
 
     private static string? StateOf(UpdateStatus? update) => update is null ? null : PolicyNames.Of(update.State.ToModel("state"));
+
+    private static string TasksOf(Node node) => node.Description is { TaskObstacle.Length: > 0 } ? "cannot start" : "ok";
 
     private static string PoolOf(Node node) => node.Description is { PoolNearlyFull: true } ? "nearly full" : "ok";
 

@@ -26,6 +26,9 @@ public sealed record NodeRecord
     /// <summary>The display name: the node's name, or its id if it has none.</summary>
     public string Name => Spec.Name.Length > 0 ? Spec.Name : Id.ToString();
 
+    /// <summary>Whether the node is up, and has reported that it cannot start tasks.</summary>
+    public bool IsObstructed => Status.State == NodeState.Ready && Description.TaskObstacle.Length > 0;
+
     /// <summary>The address at which the node sends and receives overlay traffic. None while it is unknown.</summary>
     public NetworkAddress DataPathAddress => Description.DataPathAddress.IsNone ? Status.NetworkAddress : Description.DataPathAddress;
 }
@@ -81,6 +84,12 @@ public sealed record NodeDescription
 
     /// <summary>Whether the volume pool is running out of space. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
     public bool IsPoolNearlyFull { get; init; }
+
+    /// <summary>Why the node cannot start tasks, or empty. Stored from <see cref="FeatureLevels.Third"/> on, like the next.</summary>
+    public string TaskObstacle { get; init; } = "";
+
+    /// <summary>The <see cref="Doctor.CgroupControllers"/> that the node lacks.</summary>
+    public ValueList<string> MissingControllers { get; init; } = [];
 
     public const int MaxHeldVolumes = 500;
 

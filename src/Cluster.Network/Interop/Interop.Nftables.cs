@@ -12,13 +12,15 @@ internal static partial class Interop
     /// <summary>Runs nftables commands in the calling thread's network namespace.</summary>
     /// <param name="text">Commands and rules, as nft reads them from a file.</param>
     /// <param name="outputFlags">The output format flags.</param>
-    public static (bool IsDone, string Output, string Errors) RunNftables(string text, uint outputFlags)
+    /// <param name="isDryRun">Whether the kernel only checks the changes.</param>
+    public static (bool IsDone, string Output, string Errors) RunNftables(string text, uint outputFlags, bool isDryRun = false)
     {
         nint context = nft_ctx_new(0);
         if (context == 0) throw new OutOfMemoryException("no memory for nftables");
         try
         {
             nft_ctx_output_set_flags(context, outputFlags);
+            nft_ctx_set_dry_run(context, isDryRun);
             if (nft_ctx_buffer_output(context) != 0 || nft_ctx_buffer_error(context) != 0) throw new OutOfMemoryException("no memory for nftables");
             bool isDone = nft_run_cmd_from_buffer(context, text) == 0;
             return (isDone, ReadText(nft_ctx_get_output_buffer(context)), ReadText(nft_ctx_get_error_buffer(context)));
@@ -36,6 +38,9 @@ internal static partial class Interop
 
     [LibraryImport(Library)]
     private static partial void nft_ctx_free(nint context);
+
+    [LibraryImport(Library)]
+    private static partial void nft_ctx_set_dry_run(nint context, [MarshalAs(UnmanagedType.U1)] bool isDryRun);
 
     [LibraryImport(Library)]
     private static partial void nft_ctx_output_set_flags(nint context, uint flags);

@@ -36,6 +36,13 @@ internal static class Nftables
         if (!isDone) throw new IOException($"nftables cannot delete the chain {name} of table {family} {table}: {errors.Trim()}");
     }
 
+    /// <summary>Has the library and the kernel check a ruleset, without applying it.</summary>
+    public static void Check(string ruleset)
+    {
+        (bool isDone, _, string errors) = Run(ruleset, 0, isDryRun: true);
+        if (!isDone) throw new IOException($"nftables refuses the rules of the containers' network: {errors.Trim()}");
+    }
+
     /// <param name="what">Such as <c>chains</c>, or <c>table ip filter</c>.</param>
     public static string List(string what) => Ask($"list {what}", 0);
 
@@ -77,7 +84,7 @@ internal static class Nftables
         return isDone ? output : throw new IOException($"nftables cannot {command}: {errors.Trim()}");
     }
 
-    private static (bool IsDone, string Output, string Errors) Run(string text, uint outputFlags)
+    private static (bool IsDone, string Output, string Errors) Run(string text, uint outputFlags, bool isDryRun = false)
     {
         // If the kernel has no netfilter sockets, the library would kill this process.
         Interop.OpenNetlinkSocket((int)NetlinkProtocol.Netfilter).Dispose();
@@ -88,7 +95,7 @@ internal static class Nftables
                 return IsolatedThread.Run("nftables", () =>
                 {
                     Interop.LeaveFiles(KeptFiles);
-                    return Interop.RunNftables(text, outputFlags);
+                    return Interop.RunNftables(text, outputFlags, isDryRun);
                 });
             }
         }

@@ -23,7 +23,7 @@ public sealed partial class MethodAccessTests
     /// <summary>On the daemon's local socket only.</summary>
     private static readonly string[] OnTheMachine =
     [
-        "LocalVolumeData/RunOnVolume",
+        "LocalVolumeData/RunOnVolume", "LocalDoctor/CheckHost",
         "Builds/CommitContainer", "Builds/PruneSteps", "Images/LoadImage", "Images/PruneImages", "Images/PullImage",
         "LocalContainers/AttachContainer", "LocalContainers/CompareContainerFiles", "LocalContainers/CreateCommand",
         "LocalContainers/CreateContainer",
@@ -74,6 +74,7 @@ public sealed partial class MethodAccessTests
         "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
         "CsiVolumes/UpdateCsiVolume", "Control/NoteVolumeRestore", "Control/RestartVolumeTasks",
         "GitStacks/FollowGit", "GitStacks/SteerGit",
+        "Doctor/CheckNodes",
     ];
 
     private static readonly string[] ForAdministering =

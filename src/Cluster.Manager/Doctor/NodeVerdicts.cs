@@ -1,0 +1,80 @@
+using Cluster.Control.Dispatcher;
+using Cluster.Model.Doctor;
+using Cluster.Model.Objects;
+using Cluster.Model.Parsing;
+using NodeState = Cluster.Model.States.NodeState;
+
+namespace Cluster.Manager.Doctor;
+
+/// <summary>The findings about a node that only a manager can make. Pure.</summary>
+internal static class NodeVerdicts
+{
+    private static readonly TimeSpan FailingSkew = TimeSpan.FromMinutes(1);
+
+    /// <param name="node">A node that has not been checked.</param>
+    /// <param name="isOlder">Whether it responded that it does not know the checks.</param>
+    public static Finding NotChecked(NodeRecord node, bool isOlder)
+    {
+        if (node.Status.HasLeft)
+        {
+            return Finding.Warning(
+                Checks.Node,
+                "not checked: the node has left the cluster",
+                $"run 'cluster node rm {node.Name}'"
+            );
+        }
+
+        if (isOlder)
+        {
+            return Finding.Warning(
+                Checks.Node,
+                $"not checked: the node runs the older version {node.Description.EngineVersion}",
+                "upgrade the node"
+            );
+        }
+
+        return Finding.Failure(
+            Checks.Node,
+            node.Status.State == NodeState.Ready
+                ? "not checked: the node did not respond"
+                : "not checked: the node is down",
+            "start the machine, and run 'cluster doctor' on it"
+        );
+    }
+
+    /// <summary>
+    /// The node has read its clock after the question left and before the response arrived, which limits its skew on
+    /// both sides. Only the part of the skew that no delay can explain is reported.
+    /// </summary>
+    /// <param name="answer">Has the node's times.</param>
+    /// <param name="askedAtTicks">The leader's time before the question left.</param>
+    /// <param name="answeredAtTicks">The leader's time after the response arrived.</param>
+    public static Finding? CheckClock(V1.CheckAnswer answer, long askedAtTicks, long answeredAtTicks)
+    {
+        long minAhead = Math.Clamp(answer.AnsweredAtTicks, 0, DateTime.MaxValue.Ticks) - answeredAtTicks;
+        long minBehind = askedAtTicks - Math.Clamp(answer.ReceivedAtTicks, 0, DateTime.MaxValue.Ticks);
+        TimeSpan skew = new(Math.Max(minAhead, minBehind));
+        if (skew < ClockSkews.Alarming)
+        {
+            return null;
+        }
+
+        string amount = GoDuration.Format(TimeSpan.FromSeconds(Math.Round(skew.TotalSeconds)));
+        return new Finding(
+            Checks.Clock,
+            IsFailure: skew >= FailingSkew,
+            $"the clock is {amount} {(minAhead > minBehind ? "ahead of" : "behind")} the leader's",
+            "synchronize the clocks of this node and the leader: 'timedatectl set-ntp true'"
+        );
+    }
+
+    /// <summary>For a node of a cluster with several nodes.</summary>
+    public static Finding? CheckAddress(NodeRecord node) =>
+        ProbePlan.HasOverlayAddress(node)
+            ? null
+            : Finding.Failure(
+                Checks.Port,
+                $"other nodes cannot send overlay traffic to this node's address {node.DataPathAddress}",
+                "start clusterd there with --data-path-addr and an IPv4 address that other nodes can reach"
+            );
+}

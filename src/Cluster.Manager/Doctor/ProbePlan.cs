@@ -1,0 +1,82 @@
+using System.Net;
+using Cluster.Model.Addresses;
+using Cluster.Model.Objects;
+using Cluster.Rpc;
+
+namespace Cluster.Manager.Doctor;
+
+/// <summary>
+/// Chooses the paths to probe. Nodes form a ring, and each exchanges packets with its nearest neighbors, so the work
+/// for one node does not grow with the cluster. Up to seven nodes, that is every pair. Pure.
+/// </summary>
+internal static class ProbePlan
+{
+    public const int NeighborsOnEachSide = 3;
+
+    /// <param name="nodes">The nodes that can take part.</param>
+    /// <param name="subjects">Each path begins or ends at one of these.</param>
+    /// <param name="udpPorts">The ports of overlay traffic. The MTU is measured on the first.</param>
+    /// <returns>The paths, in the ring's order of their senders.</returns>
+    public static List<ProbePath> Create(
+        IEnumerable<NodeRecord> nodes,
+        IReadOnlySet<NodeId> subjects,
+        IReadOnlyList<int> udpPorts
+    )
+    {
+        NodeRecord[] ring = [.. nodes.OrderBy(static node => node.Id)];
+        NodeRecord[] managers = [.. ring.Where(static node => node.Manager is not null)];
+        List<ProbePath> paths = [];
+        for (int index = 0; index < ring.Length; index++)
+        {
+            NodeRecord from = ring[index];
+            NodeRecord[] neighbors =
+            [
+                .. NeighborsOf(ring, index).Where(to => subjects.Contains(from.Id) || subjects.Contains(to.Id)),
+            ];
+            foreach (NodeRecord to in neighbors.Where(to => HasOverlayAddress(from) && HasOverlayAddress(to)))
+            {
+                paths.AddRange(
+                    udpPorts.Select(port => new ProbePath(from, to, port) { MeasuresMtu = port == udpPorts[0] })
+                );
+            }
+
+            IEnumerable<NodeRecord> wanted = subjects.Contains(from.Id)
+                ? managers
+                : neighbors.Where(static to => to.Manager is not null);
+            foreach (NodeRecord to in wanted.Where(to => to.Id != from.Id))
+            {
+                paths.Add(new ProbePath(from, to, RpcAddress.Parse(to.Manager!.Address).Port) { IsTcp = true });
+            }
+        }
+
+        return paths;
+    }
+
+    /// <summary>Overlay traffic between nodes uses only IPv4.</summary>
+    public static bool HasOverlayAddress(NodeRecord node) =>
+        node.DataPathAddress is { IsNone: false, IsV4: true } address && !IPAddress.IsLoopback(address.ToIPAddress());
+
+    /// <summary>Returns the UDP ports that carry traffic between nodes.</summary>
+    /// <param name="dataPathPort">The cluster's port for VXLAN.</param>
+    /// <param name="hasClearTraffic">False if all traffic goes through WireGuard.</param>
+    /// <param name="hasEncryptedTraffic">Whether any does. Each key rotation moves it to another of three ports.</param>
+    public static List<int> UdpPorts(int dataPathPort, bool hasClearTraffic, bool hasEncryptedTraffic)
+    {
+        List<int> ports = hasClearTraffic ? [dataPathPort] : [];
+        if (hasEncryptedTraffic)
+        {
+            // The last of the reserved ports is used only inside the tunnel.
+            ports.AddRange(Enumerable.Range(dataPathPort + 1, ClusterPorts.ForEncryption - 1));
+        }
+
+        return ports;
+    }
+
+    private static IEnumerable<NodeRecord> NeighborsOf(NodeRecord[] ring, int index) =>
+        Enumerable
+            .Range(-NeighborsOnEachSide, (2 * NeighborsOnEachSide) + 1)
+            .Select(offset => (((index + offset) % ring.Length) + ring.Length) % ring.Length)
+            .Where(other => other != index)
+            .Distinct()
+            .Select(other => ring[other]);
+}

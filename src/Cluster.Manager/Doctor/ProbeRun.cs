@@ -1,0 +1,134 @@
+using Cluster.Model.Objects;
+using ProbeAnswer = Cluster.Api.V1.ProbeAnswer;
+using ProbePacket = Cluster.Api.V1.ProbePacket;
+using ProbeQuestion = Cluster.Api.V1.ProbeQuestion;
+
+namespace Cluster.Manager.Doctor;
+
+/// <summary>Puts a question to each node, and returns the responses of those that responded.</summary>
+internal delegate Task<Dictionary<NodeId, ProbeAnswer>> AskProbes(
+    IEnumerable<NodeRecord> nodes,
+    Func<NodeRecord, ProbeQuestion> question,
+    CancellationToken ct
+);
+
+/// <summary>
+/// Probes some paths in rounds: the senders send, and then the receivers say what has arrived. Each step waits for the
+/// nodes' responses instead of a time, so a busy node makes a run slower, but does not change its result.
+/// </summary>
+/// <param name="paths">They receive the results.</param>
+/// <param name="run">A random number that tells this run's packets from others.</param>
+/// <param name="ask">Reaches the nodes.</param>
+/// <param name="time">The clock for the packets' flight.</param>
+internal sealed class ProbeRun(IReadOnlyList<ProbePath> paths, ulong run, AskProbes ask, TimeProvider time)
+{
+    /// <summary>A node may miss a round without leaving its paths unjudged.</summary>
+    private const int MaxRounds = ProbePath.MinRounds + 1;
+
+    /// <summary>Each round waits longer. Packets that are later still count in the next round.</summary>
+    private static readonly TimeSpan FlightStep = TimeSpan.FromMilliseconds(150);
+
+    /// <summary>The index is the packet's id.</summary>
+    private readonly List<(ProbePath Path, Probe Probe)> _sent = [];
+
+    public async Task RunAsync(CancellationToken ct)
+    {
+        NodeRecord[] nodes =
+        [
+            .. paths.SelectMany(static path => (NodeRecord[])[path.From, path.To]).DistinctBy(static node => node.Id),
+        ];
+        Dictionary<NodeId, ProbeAnswer> listening = await ask(nodes, NewQuestion, ct);
+        ProbePath[] possible =
+        [
+            .. paths.Where(path => listening.ContainsKey(path.From.Id) && listening.ContainsKey(path.To.Id)),
+        ];
+        foreach (ProbePath path in possible)
+        {
+            path.SenderMtu = Math.Clamp(listening[path.From.Id].Mtu, ProbePath.SmallBytes, ushort.MaxValue);
+        }
+
+        for (int round = 1; round <= MaxRounds && possible.Any(static path => !path.IsJudged); round++)
+        {
+            await RunRoundAsync([.. possible.Where(static path => !path.IsJudged)], FlightStep * round, ct);
+        }
+
+        await ask(
+            nodes.Where(node => listening.ContainsKey(node.Id)),
+            _ => new ProbeQuestion { Run = run, Last = true },
+            ct
+        );
+    }
+
+    private async Task RunRoundAsync(ProbePath[] open, TimeSpan flight, CancellationToken ct)
+    {
+        NodeRecord[] senders = [.. open.Select(static path => path.From).DistinctBy(static node => node.Id)];
+        Dictionary<NodeId, ProbeQuestion> questions = senders.ToDictionary(static node => node.Id, NewQuestion);
+        foreach (ProbePath path in open)
+        {
+            AddProbes(path, questions[path.From.Id]);
+        }
+
+        Dictionary<NodeId, ProbeAnswer> sent = await ask(senders, node => questions[node.Id], ct);
+        await Task.Delay(flight, time, ct);
+        IEnumerable<NodeRecord> receivers = open.Select(static path => path.To).DistinctBy(static node => node.Id);
+        Dictionary<NodeId, ProbeAnswer> received = await ask(receivers, NewQuestion, ct);
+        foreach ((NodeId node, ProbeAnswer answer) in sent.Concat(received))
+        {
+            NoteArrivals(node, answer);
+        }
+
+        foreach (ProbePath path in open)
+        {
+            if (!sent.TryGetValue(path.From.Id, out ProbeAnswer? ofSender))
+            {
+                continue;
+            }
+
+            path.IsOpen |= path.IsTcp && ofSender.Connected.Contains(path.To.Manager!.Address);
+            if (received.ContainsKey(path.To.Id))
+            {
+                path.Rounds++;
+            }
+        }
+    }
+
+    private ProbeQuestion NewQuestion(NodeRecord node) =>
+        new() { Run = run, SourceAddress = node.DataPathAddress.ToString() };
+
+    private void AddProbes(ProbePath path, ProbeQuestion question)
+    {
+        if (path.IsTcp)
+        {
+            question.Connect.Add(path.To.Manager!.Address);
+            return;
+        }
+
+        foreach (Probe probe in path.NextProbes())
+        {
+            question.Packets.Add(
+                new ProbePacket
+                {
+                    Id = _sent.Count,
+                    Address = path.To.DataPathAddress.ToString(),
+                    Port = path.Port,
+                    SizeBytes = probe.SizeBytes,
+                    MayFragment = probe.MayFragment,
+                }
+            );
+            _sent.Add((path, probe));
+        }
+    }
+
+    /// <summary>A packet counts only at the node that it was meant for: two nodes may claim one address.</summary>
+    private void NoteArrivals(NodeId node, ProbeAnswer answer)
+    {
+        foreach (int id in answer.Arrived.Where(id => id >= 0 && id < _sent.Count))
+        {
+            (ProbePath path, Probe probe) = _sent[id];
+            if (path.To.Id == node)
+            {
+                path.NoteArrival(probe);
+            }
+        }
+    }
+}

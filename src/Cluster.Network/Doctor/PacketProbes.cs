@@ -1,0 +1,111 @@
+using System.Net.Sockets;
+using Cluster.Agent.Doctor;
+using Cluster.Model.Addresses;
+using Cluster.Network.Overlay;
+
+namespace Cluster.Network.Doctor;
+
+/// <summary>
+/// Sends probe packets as overlay traffic is sent, and listens for those of other nodes. No packet is a reply: a
+/// stateful firewall would let a reply through, but not the overlay's traffic.
+/// </summary>
+public sealed class PacketProbes(TimeProvider time) : IPacketProbes
+{
+    private const int MaxRuns = 16;
+    private const int IpLevel = 0;
+    private const int MtuDiscovery = 10;
+
+    /// <summary>IP_PMTUDISC_DONT, as VXLAN sends, and IP_PMTUDISC_PROBE, which also ignores a cached path MTU.</summary>
+    private const int MayFragment = 0;
+    private const int MustNotFragment = 3;
+
+    /// <summary>Ends a run whose manager has gone.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ulong, Listening> _runs = [];
+
+    public int Send(ulong run, NetworkAddress source, IEnumerable<OutgoingProbe> packets)
+    {
+        using RouteSocket routes = new();
+        Underlay underlay = Underlay.Find(source, port: 0, routes) ?? Underlay.Usual;
+        foreach (OutgoingProbe packet in packets)
+        {
+            Send(run, packet, underlay.Source);
+        }
+
+        return underlay.Mtu;
+    }
+
+    public IReadOnlySet<int> Receive(ulong run)
+    {
+        lock (_lock)
+        {
+            if (!_runs.TryGetValue(run, out Listening? listening))
+            {
+                listening = Listen(run);
+                _runs.Add(run, listening);
+            }
+
+            listening.Expiry.Change(IdleTimeout, Timeout.InfiniteTimeSpan);
+            return listening.Listener.Read();
+        }
+    }
+
+    public void StopListening(ulong run)
+    {
+        lock (_lock)
+        {
+            if (_runs.Remove(run, out Listening? listening))
+            {
+                listening.Expiry.Dispose();
+                listening.Listener.Dispose();
+            }
+        }
+    }
+
+    private Listening Listen(ulong run)
+    {
+        if (_runs.Count == MaxRuns)
+        {
+            throw new IOException($"this node takes part in at most {MaxRuns} probe runs at once");
+        }
+
+        try
+        {
+            return new Listening(
+                new ProbeListener(run),
+                time.CreateTimer(_ => StopListening(run), null, IdleTimeout, Timeout.InfiniteTimeSpan)
+            );
+        }
+        catch (SocketException e)
+        {
+            throw new IOException($"cannot listen for probes: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Each packet has its own socket, and so its own source port, as the flows of an overlay have.</summary>
+    private static void Send(ulong run, OutgoingProbe packet, IPAddress source)
+    {
+        try
+        {
+            using Socket socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp)
+            {
+                Blocking = false,
+            };
+            socket.SetRawSocketOption(
+                IpLevel,
+                MtuDiscovery,
+                BitConverter.GetBytes(packet.MayFragment ? MayFragment : MustNotFragment)
+            );
+            socket.Bind(new IPEndPoint(source, 0));
+            socket.SendTo(ProbePayload.Create(run, packet.Id, packet.SizeBytes), packet.Destination);
+        }
+        catch (SocketException)
+        {
+            // This host's firewall or route refuses the packet. That it does not arrive is the probe's result.
+        }
+    }
+
+    private sealed record Listening(ProbeListener Listener, ITimer Expiry);
+}

@@ -1,0 +1,185 @@
+using Cluster.Manager.Doctor;
+using Cluster.Model.Doctor;
+using Cluster.Model.Ids;
+using Cluster.Model.Objects;
+using Cluster.Model.States;
+using Xunit;
+using ProbeAnswer = Cluster.Api.V1.ProbeAnswer;
+using ProbePacket = Cluster.Api.V1.ProbePacket;
+using ProbeQuestion = Cluster.Api.V1.ProbeQuestion;
+
+namespace Cluster.UnitTests.Doctor;
+
+/// <summary>Plans, runs and judges probes on a network in memory. Node n1 is the manager.</summary>
+public sealed class ProbeTests
+{
+    private readonly Dictionary<string, List<int>> _inboxes = [];
+
+    /// <summary>Decides by the sender's and the receiver's name whether a packet arrives.</summary>
+    private Func<string, string, ProbePacket, bool> _arrives = static (_, _, _) => true;
+    private Func<string, bool> _connects = static _ => true;
+    private Func<string, bool> _responds = static _ => true;
+
+    [Fact]
+    public async Task Finds_nothing_when_a_round_and_then_half_of_the_packets_are_lost()
+    {
+        int count = 0;
+        _arrives = (_, _, _) => count++ >= 20 && count % 2 == 0;
+        Assert.Empty(await RunAsync(3));
+    }
+
+    [Fact]
+    public async Task Blames_only_the_node_that_receives_nothing()
+    {
+        _arrives = static (_, to, _) => to != "n2";
+        Assert.Equal(["n2 failure: n1, n3 cannot reach this node on 4789/udp"], await RunAsync(3));
+    }
+
+    [Fact]
+    public async Task Blames_only_the_node_that_reaches_nobody()
+    {
+        _arrives = static (from, _, _) => from != "n2";
+        _connects = static from => from != "n2";
+        Assert.Equal(["n2 failure: this node cannot reach n1, n3 on 2377/tcp, 4789/udp"], await RunAsync(3));
+    }
+
+    [Fact]
+    public async Task Tells_a_named_node_about_a_fault_at_the_other_end()
+    {
+        _arrives = static (_, to, _) => to != "n2";
+        Assert.Equal(["n3 failure: this node cannot reach n2 on 4789/udp"], await RunAsync(3, subject: "n3"));
+    }
+
+    [Theory]
+    [InlineData(1437, false, "failure", "are lost")]
+    [InlineData(1499, true, "warning", "are fragmented, which is slow")]
+    public async Task Measures_a_small_mtu(int mtu, bool fragments, string severity, string effect)
+    {
+        _arrives = (from, to, packet) =>
+            (from != "n3" && to != "n3") || packet.SizeBytes <= mtu || (fragments && packet.MayFragment);
+        Assert.Equal(
+            [
+                $"n3 {severity}: the path between this node and n1, n2 has an MTU of {mtu}, so overlay packets of 1500 bytes {effect}",
+            ],
+            await RunAsync(3)
+        );
+    }
+
+    [Fact]
+    public async Task Accuses_no_node_that_stops_responding()
+    {
+        int questions = 0;
+        _responds = node => node != "n2" || questions++ == 0;
+        string[] findings = await RunAsync(2);
+        Assert.Equal(2, findings.Length);
+        Assert.All(findings, finding =>
+            Assert.Contains("warning: ports and MTU were not probed", finding, StringComparison.Ordinal)
+        );
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    [InlineData(7, 6)]
+    [InlineData(200, 6)]
+    public void Probes_each_node_with_at_most_six_others(int count, int peers)
+    {
+        NodeRecord[] nodes = Nodes(count);
+        ProbePath[] udp =
+        [
+            .. ProbePlan
+                .Create(nodes, nodes.Select(static node => node.Id).ToHashSet(), [4789])
+                .Where(static path => !path.IsTcp),
+        ];
+        Assert.All(nodes, node =>
+            Assert.Equal(
+                (peers, peers),
+                (udp.Count(path => path.From.Id == node.Id), udp.Count(path => path.To.Id == node.Id))
+            )
+        );
+    }
+
+    [Theory]
+    [InlineData(true, false, "4789")]
+    [InlineData(true, true, "4789 4790 4791 4792")]
+    [InlineData(false, true, "4790 4791 4792")]
+    public void Probes_the_ports_that_carry_traffic(bool hasClear, bool hasEncrypted, string expected) =>
+        Assert.Equal(expected, string.Join(' ', ProbePlan.UdpPorts(4789, hasClear, hasEncrypted)));
+
+    [Fact]
+    public void Reports_a_node_without_checks_as_not_checked()
+    {
+        NodeRecord ready = Nodes(1)[0];
+        NodeRecord down = ready with { Status = ready.Status with { State = NodeState.Down } };
+        Finding[] findings =
+        [
+            NodeVerdicts.NotChecked(down, false),
+            NodeVerdicts.NotChecked(ready, false),
+            NodeVerdicts.NotChecked(ready, true),
+        ];
+        Assert.Equal([true, true, false], findings.Select(static finding => finding.IsFailure));
+        Assert.All(findings, finding => Assert.StartsWith("not checked", finding.Problem, StringComparison.Ordinal));
+    }
+
+    private static NodeRecord[] Nodes(int count) =>
+        [
+            .. Enumerable
+                .Range(1, count)
+                .Select(static number => new NodeRecord
+                {
+                    Id = new NodeId((UInt128)number),
+                    Spec = new() { Name = $"n{number}" },
+                    Status = new() { State = NodeState.Ready, Address = $"10.0.0.{number}" },
+                    Certificate = new([], [], NodeRole.Worker),
+                    Manager = number == 1 ? new ManagerInfo(1, "10.0.0.1:2377") : null,
+                }),
+        ];
+
+    private async Task<string[]> RunAsync(int count, string? subject = null)
+    {
+        NodeRecord[] nodes = Nodes(count);
+        NodeRecord[] reported = [.. nodes.Where(node => subject is null || node.Name == subject)];
+        HashSet<NodeId> subjects = [.. reported.Select(static node => node.Id)];
+        List<ProbePath> paths = ProbePlan.Create(nodes, subjects, [4789]);
+        await new ProbeRun(paths, run: 1, AskAsync, TimeProvider.System).RunAsync(CancellationToken.None);
+        ILookup<NodeId, Finding> findings = new ProbeVerdicts(paths, subjects).Judge();
+        return
+        [
+            .. reported.SelectMany(node =>
+                findings[node.Id].Select(one => $"{node.Name} {(one.IsFailure ? "failure" : "warning")}: {one.Problem}")
+            ),
+        ];
+    }
+
+    private Task<Dictionary<NodeId, ProbeAnswer>> AskAsync(
+        IEnumerable<NodeRecord> nodes,
+        Func<NodeRecord, ProbeQuestion> question,
+        CancellationToken ct
+    ) =>
+        Task.FromResult(
+            nodes
+                .Where(node => _responds(node.Name))
+                .ToDictionary(static node => node.Id, node => Answer(node.Name, question(node)))
+        );
+
+    private ProbeAnswer Answer(string node, ProbeQuestion question)
+    {
+        ProbeAnswer answer = new()
+        {
+            Mtu = 1500,
+            Arrived = { _inboxes.GetValueOrDefault(node, []) },
+            Connected = { question.Connect.Where(_ => _connects(node)) },
+        };
+        _inboxes[node] = [];
+        foreach (ProbePacket packet in question.Packets)
+        {
+            string receiver = "n" + packet.Address.Split('.')[^1];
+            if (_arrives(node, receiver, packet))
+            {
+                _inboxes[receiver].Add(packet.Id);
+            }
+        }
+
+        return answer;
+    }
+}

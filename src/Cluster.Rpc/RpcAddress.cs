@@ -24,6 +24,11 @@ public sealed record RpcAddress
 
     public string? UnixPath { get; }
 
+    /// <summary>The name of a server that is reached through <see cref="RpcChannelOptions.Dial"/>; otherwise null.</summary>
+    public string? RelayName { get; private init; }
+
+    public static RpcAddress Relayed(string name) => new("localhost", port: 0, unixPath: null) { RelayName = name };
+
     public static RpcAddress Tcp(string host, int port)
     {
         ArgumentException.ThrowIfNullOrEmpty(host);
@@ -67,14 +72,14 @@ public sealed record RpcAddress
             : throw new SocketException((int)SocketError.HostNotFound);
     }
 
-    public override string ToString() =>
-        UnixPath is not null ? UnixPrefix + UnixPath : string.Create(CultureInfo.InvariantCulture, $"{BracketedHost}:{Port}");
+    public override string ToString() => RelayName
+        ?? (UnixPath is not null ? UnixPrefix + UnixPath : string.Create(CultureInfo.InvariantCulture, $"{BracketedHost}:{Port}"));
 
     /// <summary>
     /// The authority that calls carry. TLS is below HTTP (see <see cref="Client.Connector"/>), so the scheme is always
     /// http.
     /// </summary>
-    internal Uri BaseUri => UnixPath is not null ? new Uri("http://localhost/") : new Uri($"http://{this}/");
+    internal Uri BaseUri => Port == 0 ? new Uri("http://localhost/") : new Uri($"http://{this}/");
 
     private string BracketedHost => Host.Contains(':') ? $"[{Host}]" : Host;
 }

@@ -11,6 +11,9 @@ public sealed record RpcChannelOptions
 
     public required RpcAddress Address { get; init; }
 
+    /// <summary>Opens a connection in place of a socket, for an address from <see cref="RpcAddress.Relayed"/>.</summary>
+    public Func<CancellationToken, Task<Stream>>? Dial { get; init; }
+
     /// <summary>Null for plain HTTP/2: unix sockets and tests.</summary>
     public RpcClientTls? Tls { get; init; }
 

@@ -53,7 +53,8 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new NodeInitCommand(context), new NodeJoinCommand(context), new NodeJoinTokenCommand(context), new NodeLeaveCommand(context),
             new NodeListCommand(context), new NodeInspectCommand(context), new NodeUpdateCommand(context), NodeRoleCommand.Promote(context),
             NodeRoleCommand.Demote(context), new NodeUnlockCommand(context), new NodeUnlockKeyCommand(context), new NodeTasksCommand(context),
-            new NodeRemoveCommand(context), new NodeCaCommand(context),
+            new NodeRemoveCommand(context), new NodeCaCommand(context), new Setup.NodeAddCommand(context),
+            new Maintenance.NodeRebootCommand(context),
         ]),
         Noun("service", "Manage services: containers that the cluster keeps running", () =>
         [
@@ -126,6 +127,8 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             [new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)]),
         Noun("debug", "Show internal state for troubleshooting", () =>
             [new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)]),
+        new Maintenance.UpgradeCommand(context),
+        new Ssh.DialStdioCommand(context),
         new ExplainCommand(context),
         new Doctor.DoctorCommand(context),
         new ForwardCommand(context),

@@ -83,6 +83,7 @@ internal static class CompletionValues
             Task<IEnumerable<string>> asking = Task.Run(async () =>
             {
                 using DaemonConnection daemon = ConnectionChoice.Open(parsed, context);
+                daemon.MayPrompt = false;
                 return await ask(daemon, timeout.Token);
             });
 #pragma warning disable VSTHRD002 // A shell waits for the answer, and this program has no context to deadlock with.

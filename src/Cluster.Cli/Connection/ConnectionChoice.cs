@@ -1,4 +1,5 @@
 using Cluster.Cli.Contexts;
+using Cluster.Cli.Ssh;
 using Cluster.Rpc;
 
 namespace Cluster.Cli.Connection;
@@ -18,7 +19,7 @@ internal static class ConnectionChoice
         Flag(Socket, $"Unix socket of the daemon (default: ${CliContext.SocketVariable}, or {CliContext.DefaultSocket})"),
         Flag(Context, $"Context to use (default: ${ContextVariable}, then the one set by 'cluster context use', then this machine's daemon)"),
         Flag(Identity, "Identity file from 'cluster cert issue', to use instead of a context"),
-        Flag(Host, "Manager addresses, HOST:PORT,HOST:PORT (default: those in the identity or context)", "-H"),
+        Flag(Host, "Manager addresses, HOST:PORT,HOST:PORT or ssh://HOST,ssh://HOST (default: those in the identity or context)", "-H"),
     ];
 
     public static DaemonConnection Open(ParseResult flags, CliContext context)
@@ -28,6 +29,7 @@ internal static class ConnectionChoice
         string? identity = ValueOf(flags, Identity);
         if (new[] { ValueOf(flags, Socket), name, identity }.Count(way => way is not null) > 1)
             throw new CliException("give one of --socket, --context and --identity");
+        if (ValueOf(flags, Host) is { } sshHosts && SshAddress.HasScheme(sshHosts)) return OpenSshHosts(flags, context, sshHosts);
         IReadOnlyList<string>? hosts = ValueOf(flags, Host) is { } host ? ParseHosts(host) : null;
         if (identity is not null) return new DaemonConnection(context, identity, () => At(IdentityBundle.Read(identity), hosts));
 
@@ -38,6 +40,13 @@ internal static class ConnectionChoice
             throw new CliException("--host needs an identity: give --identity FILE too ('cluster cert issue' creates one), or a context");
         if (name == ContextStore.Default) return new DaemonConnection(context, socket ?? CliContext.DefaultSocket);
         if (hosts is not null) return new DaemonConnection(context, name, () => At(contexts.Load(name), hosts));
+        if (contexts.IsSsh(name))
+        {
+            return new DaemonConnection(context, name, () => contexts.FindSsh(name)!.StartingWith(contexts.BuildManagerOf(name)))
+            {
+                StoreManager = manager => contexts.SetBuildManager(name, manager),
+            };
+        }
 
         // Builds stay on one manager while it is up, because it has their files and steps.
         return new DaemonConnection(context, name, () => StartingWith(contexts.Load(name), contexts.BuildManagerOf(name)))
@@ -49,6 +58,20 @@ internal static class ConnectionChoice
     /// <summary>Returns the connection flags that were given, for a command that runs other commands.</summary>
     public static IEnumerable<string> Repeat(ParseResult flags) => new[] { Socket, Context, Identity, Host }.SelectMany(
         name => ValueOf(flags, name) is { } value ? (string[])[name, value] : []);
+
+    /// <summary>Returns the value of <c>--context</c>, or null.</summary>
+    public static string? ContextNamedIn(ParseResult flags) => ValueOf(flags, Context);
+
+    private static DaemonConnection OpenSshHosts(ParseResult flags, CliContext context, string hosts)
+    {
+        if ((ValueOf(flags, Identity) ?? ValueOf(flags, Socket)) is not null)
+            throw new CliException("--host ssh://… uses the login of ssh, and cannot be combined with --identity or --socket");
+        string? name = ValueOf(flags, Context);
+        string clusterId = name is null ? "" : new ContextStore(context.Environment).FindSsh(name)?.ClusterId
+            ?? throw new CliException($"--host ssh://… cannot be combined with --context {name}, which is not an SSH context");
+        SshContext given = SshContext.Of(clusterId, SshAddress.ParseAll(hosts.Split(',')));
+        return new DaemonConnection(context, name ?? hosts, () => given);
+    }
 
     private static Option<string> Flag(string name, string description, params string[] aliases) =>
         new(name, aliases) { Description = description, Recursive = true };

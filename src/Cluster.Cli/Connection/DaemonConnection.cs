@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Cluster.Api.V1;
 using Cluster.Cli.Contexts;
+using Cluster.Cli.Ssh;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Grpc.Core;
@@ -16,6 +17,7 @@ internal sealed class DaemonConnection : ClusterConnection
 
     private readonly CliContext _context;
     private readonly Func<IdentityBundle>? _identity;
+    private readonly Func<SshContext>? _ssh;
     private readonly string? _socket;
     private readonly string _contextName;
     private readonly Func<RpcChannel> _open;
@@ -34,6 +36,15 @@ internal sealed class DaemonConnection : ClusterConnection
         : this(context, name, socket: null, daemon => daemon.Connect(context, identity()))
     {
         _identity = identity;
+        IsRemote = true;
+    }
+
+    /// <summary>Connects on first use to the first manager of an SSH context that responds.</summary>
+    public DaemonConnection(CliContext context, string name, Func<SshContext> ssh)
+        : this(context, name, socket: null, daemon => daemon.Connect(context, ssh()))
+    {
+        _ssh = ssh;
+        IsRemote = true;
     }
 
     private DaemonConnection(CliContext context, string name, string? socket, Func<DaemonConnection, RpcChannel> open)
@@ -44,7 +55,19 @@ internal sealed class DaemonConnection : ClusterConnection
     }
 
     /// <summary>Whether the connection is remote, in which case machine-local calls are unavailable.</summary>
-    public bool IsRemote => _socket is null;
+    public bool IsRemote { get; }
+
+    /// <summary>The socket of the daemon on this machine, or null if the connection goes elsewhere.</summary>
+    public string? SocketPath => _socket;
+
+    /// <summary>The nodes of an SSH context, or null for other connections.</summary>
+    public SshContext? Ssh => _ssh?.Invoke();
+
+    /// <summary>The name of the context, or the path of the identity.</summary>
+    public string ContextName => _contextName;
+
+    /// <summary>Whether ssh may ask for passphrases and about host keys.</summary>
+    public bool MayPrompt { get; set; } = true;
 
     /// <summary>
     /// The user whose permissions apply, set once a remote call was made. Null means root on this machine.
@@ -88,6 +111,10 @@ internal sealed class DaemonConnection : ClusterConnection
 
     protected override ChannelBase Channel => _channel.Value;
 
+    /// <summary>Selects the daemon of another machine, through a channel to its local socket.</summary>
+    public static DaemonConnection Through(CliContext context, Func<RpcChannel> open) =>
+        new(context, ContextStore.Default, socket: null, _ => open());
+
     public DateTime Within(TimeSpan timeout) => _context.Time.GetUtcNow().UtcDateTime + timeout;
 
     /// <summary>For a call whose answer only adds a hint, and is not worth a longer wait.</summary>
@@ -127,6 +154,8 @@ internal sealed class DaemonConnection : ClusterConnection
     /// <summary>Returns a new connection for each manager of the context, and none for the local daemon.</summary>
     public IReadOnlyList<DaemonConnection> OpenEachManager()
     {
+        if (Ssh is { } ssh)
+            return [.. ssh.Managers.Select(manager => new DaemonConnection(_context, _contextName, () => SshContext.Of(ssh.ClusterId, [manager])))];
         if (_identity?.Invoke() is not { } identity) return [];
         return [.. identity.Managers.Select(manager => new DaemonConnection(_context, _contextName, () => identity with { Managers = [manager] }))];
     }
@@ -138,6 +167,17 @@ internal sealed class DaemonConnection : ClusterConnection
 
     public CliException OnlyHere() => new(
         $"this command works only on the local machine, but context {_contextName} is a remote cluster: use --context {ContextStore.Default}");
+
+    private RpcChannel Connect(CliContext context, SshContext ssh)
+    {
+        SshNode[] nodes = [.. ssh.Nodes.OrderBy(node => node.Address.ToString() == _avoided)];
+        RpcChannel channel = SshManagerProbe.Connect(context, ssh with { Nodes = nodes }, MayPrompt);
+        Manager = channel.Target;
+
+        // Otherwise every command would wait for the timeout of a machine that is down.
+        if (Manager != nodes[0].Address.ToString()) RememberManager();
+        return channel;
+    }
 
     private RpcChannel Connect(CliContext context, IdentityBundle identity)
     {

@@ -1,28 +1,49 @@
+using Cluster.Cli.Ssh;
+
 namespace Cluster.Cli.Contexts;
 
-/// <summary><c>context create</c>: stores an identity under a name.</summary>
+/// <summary><c>context create</c>: stores an identity or SSH addresses under a name.</summary>
 internal sealed class ContextCreateCommand : CliCommand
 {
     private readonly Option<string> _identity;
     private readonly Option<string> _host;
     private readonly Argument<string> _name;
+    private readonly Argument<string[]> _addresses;
 
     public ContextCreateCommand(CliContext context)
         : base(context, "create", "Create a context: a named connection to a cluster")
     {
         _identity = Text("--identity", "Identity file written by 'cluster cert issue'");
-        _identity.Required = true;
         _host = Text("--host", "Manager addresses, host:port, comma-separated (default: those in the file)");
         _name = One("NAME", "Context name");
+        _addresses = Added(SshAddress.CreateArgument("Instead of --identity: the nodes to reach through SSH, at least one of them a manager"));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        IdentityBundle bundle = IdentityBundle.Read(flags.GetRequiredValue(_identity));
-        if (flags.GetValue(_host) is { } hosts) bundle = bundle with { Managers = ConnectionChoice.ParseHosts(hosts) };
         string name = flags.GetRequiredValue(_name);
-        await new ContextStore(Context.Environment).CreateAsync(name, bundle);
+        ContextStore contexts = new(Context.Environment);
+        SshAddress[] addresses = SshAddress.ParseAll(flags.GetValue(_addresses) ?? []);
+        if (addresses.Length == 0)
+        {
+            await contexts.CreateAsync(name, ReadIdentity(flags));
+        }
+        else
+        {
+            if ((flags.GetValue(_identity) ?? flags.GetValue(_host)) is not null)
+                throw new CliException("SSH addresses cannot be combined with --identity or --host");
+            contexts.RequireUnused(name);
+            await contexts.SaveAsync(name, await SshContextCreation.DiscoverAsync(Context, addresses, ct));
+        }
+
         await Output.WriteLineAsync(name);
+    }
+
+    private IdentityBundle ReadIdentity(ParseResult flags)
+    {
+        string path = flags.GetValue(_identity) ?? throw new CliException($"give --identity FILE, or the addresses of nodes as {SshAddress.Form}");
+        IdentityBundle bundle = IdentityBundle.Read(path);
+        return flags.GetValue(_host) is { } hosts ? bundle with { Managers = ConnectionChoice.ParseHosts(hosts) } : bundle;
     }
 }
 
@@ -64,9 +85,12 @@ internal sealed class ContextListCommand : CliCommand
         ContextStore store = new(Context.Environment);
         string current = store.Current, format = flags.GetValue(_format) ?? "";
         bool isTable = ListFormat.IsTable(format);
-        IEnumerable<JsonObject> rows = store.List().Select(name => Row(name, string.Join(",", store.Load(name).Managers)))
+        IEnumerable<JsonObject> rows = store.List().Select(name => Row(name, ManagersOf(name)))
             .Prepend(Row(ContextStore.Default, "the daemon of this machine"));
         await Format.WriteAsync(Output, format, flags.GetValue(_quiet), rows);
+
+        string ManagersOf(string name) =>
+            store.FindSsh(name) is { } ssh ? string.Join(",", ssh.Managers) : string.Join(",", store.Load(name).Managers);
 
         JsonObject Row(string name, string managers) => new()
         {

@@ -1,3 +1,5 @@
+using Cluster.Cli.Ssh;
+
 namespace Cluster.Cli.Contexts;
 
 /// <summary>
@@ -10,7 +12,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
     /// <summary>Selects the daemon on this machine.</summary>
     public const string Default = "default";
 
-    private const string Extension = ".pem", BuildManagerExtension = ".manager";
+    private const string Extension = ".pem", SshExtension = ".ssh", BuildManagerExtension = ".manager";
 
     private string Root => Path.Combine(
         environment("XDG_CONFIG_HOME") is { Length: > 0 } config
@@ -24,11 +26,32 @@ internal sealed class ContextStore(Func<string, string?> environment)
 
     public IReadOnlyList<string> List() =>
         Directory.Exists(Path.Combine(Root, "contexts"))
-            ? [.. Directory.EnumerateFiles(Path.Combine(Root, "contexts"), "*" + Extension).Select(path => Path.GetFileNameWithoutExtension(path))
-                .Order(StringComparer.Ordinal)]
+            ? [.. Directory.EnumerateFiles(Path.Combine(Root, "contexts")).Where(static path => Path.GetExtension(path) is Extension or SshExtension)
+                .Select(path => Path.GetFileNameWithoutExtension(path)).Distinct().Order(StringComparer.Ordinal)]
             : [];
 
-    public IdentityBundle Load(string name) => IdentityBundle.Read(Existing(name));
+    public bool Has(string name) => File.Exists(PathOf(name)) || File.Exists(SshPathOf(name));
+
+    public IdentityBundle Load(string name) => Existing(name) == PathOf(name)
+        ? IdentityBundle.Read(PathOf(name))
+        : throw new CliException($"context {name} uses SSH and has no identity: give its managers as {SshAddress.Form}");
+
+    /// <summary>Returns null if there is no such context, or if it has an identity.</summary>
+    public SshContext? FindSsh(string name) => IsSsh(name) ? SshContext.Read(SshPathOf(name)) : null;
+
+    public bool IsSsh(string name) => IsName(name) && File.Exists(SshPathOf(name));
+
+    /// <summary>Creates or replaces an SSH context.</summary>
+    public Task SaveAsync(string name, SshContext context)
+    {
+        CreateDirectory();
+        return context.WriteAsync(SshPathOf(name));
+    }
+
+    public void RequireUnused(string name)
+    {
+        if (Has(name)) throw new CliException($"context {name} already exists: run 'cluster context rm {name}' first");
+    }
 
     /// <summary>Returns the address of the manager that last built or loaded an image for the context, if it is known.</summary>
     public string? BuildManagerOf(string name)
@@ -57,10 +80,9 @@ internal sealed class ContextStore(Func<string, string?> environment)
 
     public async Task CreateAsync(string name, IdentityBundle bundle)
     {
-        string path = PathOf(name);
-        if (File.Exists(path)) throw new CliException($"context {name} already exists: run 'cluster context rm {name}' first");
-        PrivateFiles.CreateDirectory(Path.GetDirectoryName(path)!);
-        await bundle.WriteAsync(path);
+        RequireUnused(name);
+        CreateDirectory();
+        await bundle.WriteAsync(PathOf(name));
     }
 
     public void Use(string name)
@@ -84,21 +106,27 @@ internal sealed class ContextStore(Func<string, string?> environment)
         File.Delete(BuildManagerPathOf(name));
     }
 
+    private void CreateDirectory() => PrivateFiles.CreateDirectory(Path.Combine(Root, "contexts"));
+
+    private string SshPathOf(string name) => Path.ChangeExtension(PathOf(name), SshExtension);
+
     private string BuildManagerPathOf(string name) => Path.ChangeExtension(PathOf(name), BuildManagerExtension);
 
     private string Existing(string name)
     {
-        string path = PathOf(name);
+        string path = File.Exists(SshPathOf(name)) ? SshPathOf(name) : PathOf(name);
         return File.Exists(path)
             ? path
             : throw new CliException($"no such context: {name}; 'cluster context ls' lists them, 'cluster context create' creates one");
     }
 
+    private static bool IsName(string name) =>
+        name.Length is > 0 and <= 64 && name != Default && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
+            && char.IsAsciiLetterOrDigit(name[0]);
+
     private string PathOf(string name)
     {
-        bool isFit = name.Length is > 0 and <= 64 && name != Default && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
-            && char.IsAsciiLetterOrDigit(name[0]);
-        return isFit
+        return IsName(name)
             ? Path.Combine(Root, "contexts", name + Extension)
             : throw new CliException($"'{name}' is not a valid context name: you can use 1-64 letters, digits, '-', '_' and '.', and not 'default'");
     }

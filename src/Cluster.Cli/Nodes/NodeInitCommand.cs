@@ -1,10 +1,11 @@
 using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Certificates;
+using Cluster.Cli.Setup;
 
 namespace Cluster.Cli.Nodes;
 
-/// <summary><c>node init</c>: makes this machine the first manager of a new cluster.</summary>
+/// <summary><c>node init</c>: makes this machine the first manager of a new cluster, or sets up other machines through SSH.</summary>
 internal sealed class NodeInitCommand : CliCommand
 {
     public const string DataPathHelp =
@@ -22,16 +23,18 @@ internal sealed class NodeInitCommand : CliCommand
     private readonly Option<bool> _forceNewCluster;
     private readonly Option<string> _rootCertificate;
     private readonly Option<string> _rootKey;
+    private readonly SshInit _ssh;
 
     public NodeInitCommand(CliContext context)
-        : base(context, "init", "Create a new cluster, with this machine as its first manager")
+        : base(context, "init", "Create a new cluster, with this machine as its first manager; or install one on other machines through SSH")
     {
-        _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique");
+        _name = Text("--name", "Name of this node in the cluster (default: its host name); it must be unique" + PerHostValue.Help);
         _advertise = Text(
             "--advertise-addr",
-            "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, with the listen port)");
-        _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)");
-        _dataPath = Text("--data-path-addr", DataPathHelp);
+            "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, with the listen port)"
+                + PerHostValue.Help);
+        _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)" + PerHostValue.Help);
+        _dataPath = Text("--data-path-addr", DataPathHelp + PerHostValue.Help);
         _availability = Text("--availability", "Availability of the node: active (default), pause or drain");
         _settings = new ClusterSettingFlags(this);
         _overlays = new OverlaySettingFlags(this);
@@ -40,6 +43,7 @@ internal sealed class NodeInitCommand : CliCommand
         _rootCertificate = Text("--ca-cert", "Path of a PEM root certificate for the cluster (default: the cluster generates one)");
         _rootKey = Text("--ca-key", "Path of the root's PEM key; without it, --external-ca signs certificates");
         ValueNotNeededSince(SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
+        _ssh = new SshInit(this, new NodeFlags(_name, _advertise, _listen, _dataPath));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -60,6 +64,7 @@ internal sealed class NodeInitCommand : CliCommand
         if (flags.GetValue(_rootCertificate) is { } root) request.RootCertificateDer = PemFile.ReadCertificate(root);
         else if (flags.GetValue(_rootKey) is not null) throw new CliException("--ca-key requires --ca-cert");
         if (flags.GetValue(_rootKey) is { } key) request.RootKeyPkcs8 = PemFile.ReadKey(key);
+        if (await _ssh.TryRunAsync(Context, flags, request, ct)) return;
         if (request.ForceNewCluster) RefuseOthers(flags);
         if (spec.EncryptTraffic) await Encryption.EncryptionSupport.RequireAsync(daemon, ct);
         await Doctor.HostWarnings.WriteAsync(Context, daemon, ct);

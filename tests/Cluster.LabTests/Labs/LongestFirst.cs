@@ -9,7 +9,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly string[] Longest =
     [
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
-        Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, Doctor.DoctorTests.Name,
+        Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, Doctor.DoctorTests.Name, Ssh.SshTests.Collection,
         SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
     ];
 

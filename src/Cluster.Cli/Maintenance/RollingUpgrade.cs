@@ -1,0 +1,66 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Setup;
+using Cluster.Cli.Ssh;
+
+namespace Cluster.Cli.Maintenance;
+
+/// <summary>A node to upgrade.</summary>
+internal sealed record UpgradeStep(Node Node, SshHost Host, PackageFile Package);
+
+/// <summary>
+/// Installs a package on one node after the other. It keeps no state: the versions of the nodes say what is left.
+/// </summary>
+internal sealed class RollingUpgrade(CliContext context, RestartGuard guard, MaintenanceLock maintenance)
+{
+    public async Task RunAsync(IReadOnlyList<UpgradeStep> steps, CancellationToken ct)
+    {
+        Dictionary<string, UpgradeStep> left = steps.ToDictionary(static step => step.Node.Id);
+        ClusterState before = await guard.ReadAsync(ct);
+        while (left.Count > 0)
+        {
+            // The leader may have changed.
+            ClusterState state = await guard.ReadAsync(ct);
+            Node node = RestartRules.InOrder(left.Keys.Select(state.NodeWith)).First();
+            try
+            {
+                await UpgradeAsync(left[node.Id], before, ct);
+            }
+            catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+            {
+                throw new CliException(
+                    $"the upgrade stopped at node {node.Spec.Name}, after {steps.Count - left.Count} of {steps.Count}: "
+                        + $"{failure}; run the same command again to resume"
+                );
+            }
+
+            left.Remove(node.Id);
+        }
+    }
+
+    private async Task UpgradeAsync(UpgradeStep step, ClusterState before, CancellationToken ct)
+    {
+        (Node node, SshHost host, PackageFile package) = step;
+        await context.Error.WriteLineAsync($"{node.Spec.Name}: installing {package.Name}");
+
+        // The copy comes first, so that little time passes between the checks and the restart.
+        await PackageInstaller.UploadAsync(host, package, ct);
+        await guard.WaitUntilSafeAsync(node.Id, ct);
+        await maintenance.ConfirmAsync(ct);
+        await PackageInstaller.InstallAsync(host, package, isFirst: false, ct);
+        await PackageInstaller.EnsureRunningAsync(host, package.Version.Text, guard.Polling, ct);
+        await guard.WaitUntilBackAsync(host, node, package.Version.Text, ct);
+        await guard.WaitUntilHealthyAsync(host, node, before, ct);
+        await WarnAsync(host, ct);
+        await context.Error.WriteLineAsync($"{node.Spec.Name}: upgraded");
+    }
+
+    /// <summary>Findings do not stop the upgrade: the node may have had them before, when no check existed.</summary>
+    private async Task WarnAsync(SshHost host, CancellationToken ct)
+    {
+        DoctorFindings findings = await HostDoctor.RunAsync(host, [], ct);
+        foreach (string finding in findings.Failures.Concat(findings.Warnings))
+        {
+            await context.Error.WriteLineAsync($"warning: {finding}");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+#!/usr/bin/env bash
+# Sets up four hosts over SSH, uses their context, upgrades them under load, and reboots two. Needs CLUSTER_PROGRAMS.
+# shellcheck source=tests/Cluster.LabTests/Ssh/hosts.sh
+source "${0%/*}/hosts.sh"
+with_sudo=(--sudo-password-file "$work/shared/password")
+
+nodes() { cluster node ls --format "$1"; }
+requests() { cluster service logs --raw app | grep -c "$1" || true; }
+
+step "making packages and hosts"
+version=$(make_package "$CLUSTER_PROGRAMS" "$work/current")
+next=${version%?}z
+cp -r "$CLUSTER_PROGRAMS" "$work/patched"
+grep -rlZF "$version" "$work/patched" | LC_ALL=C xargs -0 sed -i "s/$version/$next/g"
+expect "$next" make_package "$work/patched" "$work/next"
+rm -r "$work/patched"
+
+# a and b need a password for sudo, and b has tcsh. c is root behind a jump host. d needs no password, and is named by IPv6.
+make_host a 1
+make_host b 2
+make_host c 3
+echo "    ProxyJump a" >>"$work/shared/ssh_config"
+make_host d 4
+on b 'usermod --shell /usr/bin/tcsh ann'
+on d 'echo "ann ALL=(ALL) NOPASSWD: ALL" >/etc/sudoers.d/ann'
+init=(cluster node init ssh://a ssh://b ssh://root@c --context shop --package "$work/current")
+
+step "checks that change nothing"
+refused 'sudo needs a password' "${init[@]}" </dev/null
+refused 'ssh://b: sudo does not accept the password' "${init[@]}" --sudo-password-file - <<<wrong
+refused 'ssh://a and ssh://192.168.50.11:22 are the same machine' "${init[@]}" "${with_sudo[@]}" ssh://192.168.50.11:22
+[[ -z $(find "$work"/?/upper/usr/bin -name 'cluster*') ]] || fail "a refused setup installed something"
+
+step "a setup that fails at the last join, and its repetition"
+refused 'ssh://root@c: *nosuch' "${init[@]}" "${with_sudo[@]}" --data-path-addr c=nosuch
+first=$(on a 'cluster info --format {{.Cluster}}')
+"${init[@]}" "${with_sudo[@]}"
+expect "$first" on c 'cluster info --format {{.Cluster}}'
+expect on on c 'cluster info --format {{.TrafficEncryption}}'
+cluster node add 'ssh://[fd00:50::14]' --package "$work/current"
+expect 'a Ready Manager 192.168.50.11 b Ready Manager 192.168.50.12 c Ready Manager 192.168.50.13 d Ready Worker 192.168.50.14' \
+    nodes '{{.Hostname}} {{.Status}} {{.Role}} {{.Address}}'
+refused 'ssh://b is a node of cluster' cluster node init ssh://d ssh://b "${with_sudo[@]}"
+
+step "the context, with port 2377 closed"
+nft -f - <<<'table inet closed { chain out { type filter hook output priority 0; tcp dport 2377 reject; }; }'
+mkdir -p image/bin
+cp /bin/busybox image/bin
+for applet in sh sleep wget httpd cat; do ln -s busybox "image/bin/$applet"; done
+printf 'FROM scratch\nCOPY bin /bin\nRUN echo rows >/index.html\nSTOPSIGNAL SIGKILL\n' >image/Dockerfile
+cluster image build --quiet --tag test/app:1 image
+cluster node update --dispatcher-heartbeat 60s # a busy machine must not move tasks away from a restarting daemon
+cluster network create inner
+cluster service create --quiet --name db --network inner --constraint node.hostname==c test/app:1 httpd -f -h /
+# Each request resolves the name, and a query is not repeated. The tasks stop asking when the database says so.
+# shellcheck disable=SC2016 # expanded in the tasks
+cluster service create --quiet --name app --network inner --mode global --dns-option attempts:1 --dns-option timeout:30 test/app:1 sh -c '
+    until wget -q -O /dev/null http://db/; do sleep 1; done 2>/dev/null
+    echo started
+    while [ "$rows" != end ]; do rows=$(wget -q -O - http://db/) || echo lost; sleep 0.2; done
+    echo ended
+    sleep 3600'
+soon prints 4 requests started
+
+step "an upgrade that stops at its second node, and resumes"
+upgrade=(cluster upgrade --package "$work/next" --passphrase-file "$work/shared/password" "${with_sudo[@]}")
+containers=$(cluster service ps app db --quiet)
+leader=$(nodes '{{.ManagerStatus}} {{.Hostname}}' | sed -n 's/^Leader //p')
+follower=$(nodes '{{.ManagerStatus}} {{.Hostname}}' | sed -n 's/^Reachable //p' | head -n 1)
+plan=$("${upgrade[@]}" --dry-run | cut -d ' ' -f 1 | xargs)
+[[ $plan == "d $follower "?" $leader" ]] || fail "the plan does not begin with the worker and end with the leader: $plan"
+expect "$version $version $version $version" nodes '{{.EngineVersion}}'
+on "$follower" 'touch /etc/refuse-restart'
+refused "stopped at node $follower, after 1 of 4" "${upgrade[@]}"
+expect "$version $version $version $next" nodes '{{.EngineVersion}}'
+cluster backup inspect --passphrase-file "$work/shared/password" cluster-*.backup | grep -qF "$first" ||
+    fail "the backup is not of this cluster"
+on "$follower" 'rm /etc/refuse-restart'
+# As if the installation of an interrupted upgrade were still running. The next one waits for it, with the cluster's lock.
+on "$follower" 'flock /run/cluster-install.lock sh -c "touch /srv/busy; while [ -e /srv/busy ]; do sleep 0.2; done"' &
+soon test -e "$work/shared/busy"
+"${upgrade[@]}" &
+upgrading=$!
+soon prints cluster-maintenance-lock cluster config ls --format '{{.Name}}'
+refused "'cluster upgrade' by * is in progress" cluster node reboot b "${with_sudo[@]}"
+rm "$work/shared/busy"
+wait $upgrading
+expect "$next $next $next $next" nodes '{{.EngineVersion}}'
+expect '' cluster config ls --quiet
+cluster task exec -i db.1 sh -c 'cat >/next && busybox mv /next /index.html' <<<end
+soon prints 4 requests ended
+[[ $(cluster service ps app db --quiet) == "$containers" ]] || fail "the upgrade replaced tasks"
+expect 0 requests lost
+cluster service rm app
+
+step "a rolling reboot that is interrupted, and resumes"
+cluster node update --availability pause d
+reboot=(cluster node reboot c d "${with_sudo[@]}")
+"${reboot[@]}" &
+rebooting=$!
+soon test -s "$work/reboots"
+kill -TERM $rebooting
+! wait $rebooting || fail "an interrupted reboot reported success"
+expect 'Active Active Active Pause' nodes '{{.Availability}}'
+soon on d 'cluster info >/dev/null'
+"${reboot[@]}" 2>&1 | tee reboot.log
+grep -q 'service db has no other node for its tasks on c' reboot.log || fail "the reboot did not warn about db"
+expect 'd c' cat "$work/reboots"
+expect 'Ready Active Ready Active Ready Active Ready Pause' nodes '{{.Status}} {{.Availability}}'
+expect 1/1 cluster service ls --format '{{.Replicas}}'
+! cluster node inspect c d | grep -F cluster.reboot || fail "the reboot left its label"
+
+step "with a manager down"
+on a 'systemctl stop clusterd'
+soon prints db cluster service ls --format '{{.Name}}'
+soon cluster node update --label-add elected=yes b
+refused 'restarting b could lose the quorum: no response from a' cluster node reboot b "${with_sudo[@]}"
+
+! grep -F -e "$password" -e SWMTKN "$work/ssh.log" "$work"/[abd]/root/var/log/sudo.log || fail "a secret was in a command line"
+step "done"

@@ -35,7 +35,7 @@ internal sealed record SshContext(string ClusterId, IReadOnlyList<SshNode> Nodes
                 throw new CliException($"{path} was written by a newer version of 'cluster'");
             }
 
-            JsonArray nodes = file["Nodes"]?.AsArray() ?? [];
+            JsonArray nodes = file["Hosts"]?.AsArray() ?? [];
             return new SshContext(Field<string>(file, "Cluster"), [.. nodes.Select(ReadNode)]);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
@@ -66,7 +66,7 @@ internal sealed record SshContext(string ClusterId, IReadOnlyList<SshNode> Nodes
         {
             ["Version"] = FormatVersion,
             ["Cluster"] = ClusterId,
-            ["Nodes"] = new JsonArray([.. Nodes.Select(ToJson)]),
+            ["Hosts"] = new JsonArray([.. Nodes.Select(ToJson)]),
         };
         byte[] bytes = Encoding.UTF8.GetBytes($"{file}\n");
         return WholeFile.WriteAsync(path, replaces: true, mode: null, stream => stream.WriteAsync(bytes).AsTask());

@@ -32,3 +32,16 @@ compile_release() {
     as_caller rm -rf "$tree" "$log"
     as_caller mv "$staging" "$directory"
 }
+
+# Sets $released_package to the release's Debian package, made by the release's own script.
+build_released_package() {
+    local tree
+    build_released_programs
+    [[ -n $released_programs ]] || die "git lacks the release $release: fetch the full history, then try again"
+    released_package=$released_programs.deb
+    [[ ! -e $released_package ]] || return 0
+    tree=$(as_caller mktemp -d)
+    as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
+    as_caller mv "$(CLUSTER_OUT=$tree/out CLUSTER_PROGRAMS=$released_programs "$tree/deploy/package")" "$released_package"
+    rm -rf "$tree"
+}

@@ -21,6 +21,7 @@ public sealed class NeedsLabAttribute : PrerequisiteAttribute
             "Containers" or "Network" or "Packages" => "hosts",
             "Machines" => "machines",
             "Long" => "long",
+            "Stock" => "stock",
             _ => "lab",
         };
     }

@@ -50,17 +50,17 @@ internal sealed class RollingUpgrade(CliContext context, RestartGuard guard, Mai
         await PackageInstaller.EnsureRunningAsync(host, package.Version.Text, guard.Polling, ct);
         await guard.WaitUntilBackAsync(host, node, package.Version.Text, ct);
         await guard.WaitUntilHealthyAsync(host, node, before, ct);
-        await WarnAsync(host, ct);
+        await ExamineAsync(host, ct);
         await context.Error.WriteLineAsync($"{node.Spec.Name}: upgraded");
     }
 
-    /// <summary>Findings do not stop the upgrade: the node may have had them before, when no check existed.</summary>
-    private async Task WarnAsync(SshHost host, CancellationToken ct)
+    /// <summary>Running tasks do not show that the new version can also start tasks on this host.</summary>
+    private async Task ExamineAsync(SshHost host, CancellationToken ct)
     {
-        DoctorFindings findings = await HostDoctor.RunAsync(host, [], ct);
-        foreach (string finding in findings.Failures.Concat(findings.Warnings))
+        IReadOnlyList<string> failures = await HostDoctor.WaitUntilPassedAsync(context, host, [], ct);
+        if (failures.Count > 0)
         {
-            await context.Error.WriteLineAsync($"warning: {finding}");
+            throw new CliException($"'cluster doctor' fails there: {string.Join("; ", failures)}");
         }
     }
 }

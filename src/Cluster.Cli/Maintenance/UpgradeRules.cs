@@ -9,9 +9,11 @@ namespace Cluster.Cli.Maintenance;
 /// <param name="allowsDowngrade">Whether the user has asked for an older version.</param>
 internal sealed class UpgradeRules(PackageSet packages, int featureLevel, bool allowsDowngrade)
 {
-    /// <summary>A node that runs the version and is Ready needs no SSH address, and no second look.</summary>
+    /// <summary>A node that runs the version and can start tasks needs no SSH address, and no second look.</summary>
     public bool IsDone(Node node) =>
-        node.Description.EngineVersion == packages.Version.Text && node.Status.State == NodeState.Ready;
+        node.Description.EngineVersion == packages.Version.Text
+        && node.Status.State == NodeState.Ready
+        && node.Description.TaskObstacle.Length == 0;
 
     /// <summary>Returns why the node cannot be upgraded, or null.</summary>
     public string? FindObstacle(Node node, HostFacts facts)

@@ -148,12 +148,12 @@ internal sealed class ClusterSetup(CliContext context, SetupOptions options, Ini
     {
         List<Node> nodes = await _managers.ListNodesAsync(ct);
         int managers = nodes.Count(static node => node.Spec.Role == NodeRole.Manager);
+        int workers = nodes.Count - managers;
         ClusterInfo cluster = await _managers.GetClusterAsync(ct);
         string encryption = cluster.Spec.EncryptTraffic ? "encrypted" : "not encrypted";
         await context.Output.WriteLineAsync(
             $"""
-            The cluster is ready. Managers: {managers}. Workers: {nodes.Count
-                - managers}. Traffic between nodes is {encryption}.
+            The cluster is ready. Managers: {managers}. Workers: {workers}. Traffic between nodes is {encryption}.
             Commands now use context {name}: try 'cluster node ls'. 'cluster context use default' returns to this machine.
             """
         );

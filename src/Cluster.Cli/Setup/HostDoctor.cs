@@ -9,6 +9,34 @@ internal sealed record DoctorFindings(IReadOnlyList<string> Failures, IReadOnlyL
 /// <summary>Runs a host's own <c>cluster doctor</c>, which knows the checks of the version that is installed there.</summary>
 internal static class HostDoctor
 {
+    /// <summary>Tunnels and firewall rules follow a join or a restart within seconds.</summary>
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>Repeats the checks for a while if they fail. Prints the warnings, and returns the failures that remain.</summary>
+    public static async Task<IReadOnlyList<string>> WaitUntilPassedAsync(
+        CliContext context,
+        SshHost host,
+        string[] arguments,
+        CancellationToken ct
+    )
+    {
+        DoctorFindings? findings = null;
+        string? obstacle = await new Polling(context, SettleTimeout).TryUntilAsync(
+            async () =>
+            {
+                findings = await RunAsync(host, arguments, ct);
+                return findings.Failures is [var first, ..] ? first : null;
+            },
+            ct
+        );
+        foreach (string warning in findings?.Warnings ?? [])
+        {
+            await context.Error.WriteLineAsync($"warning: {warning}");
+        }
+
+        return findings?.Failures ?? [obstacle!];
+    }
+
     /// <param name="host">The host that runs the command.</param>
     /// <param name="arguments">None for this host, <c>--all</c>, or nodes.</param>
     /// <param name="ct">Cancels the operation.</param>

@@ -6,9 +6,6 @@ namespace Cluster.Cli.Setup;
 /// <summary>Joins prepared hosts to a cluster, and checks the result. Tokens travel only inside gRPC calls.</summary>
 internal sealed class NodeEnrolment(CliContext context, ManagerPool managers)
 {
-    /// <summary>Tunnels and firewall rules follow a join within seconds.</summary>
-    private static readonly TimeSpan DoctorTimeout = TimeSpan.FromMinutes(1);
-
     private readonly Polling _polling = new(context, Polling.DefaultTimeout);
 
     /// <summary>Does nothing for a host that is a node already.</summary>
@@ -71,22 +68,8 @@ internal sealed class NodeEnrolment(CliContext context, ManagerPool managers)
     public async Task ExamineAsync(SshHost manager, string[] arguments, CancellationToken ct)
     {
         await context.Error.WriteLineAsync("checking the nodes and the network between them");
-        DoctorFindings? findings = null;
-        string? obstacle = await new Polling(context, DoctorTimeout).TryUntilAsync(
-            async () =>
-            {
-                findings = await HostDoctor.RunAsync(manager, arguments, ct);
-                return findings.Failures is [var first, ..] ? first : null;
-            },
-            ct
-        );
-        foreach (string warning in findings?.Warnings ?? [])
-        {
-            await context.Error.WriteLineAsync($"warning: {warning}");
-        }
-
         Problems problems = new(context);
-        problems.AddRange(findings?.Failures ?? [obstacle!]);
+        problems.AddRange(await HostDoctor.WaitUntilPassedAsync(context, manager, arguments, ct));
         await problems.ThrowIfAnyAsync("the nodes have joined: 'cluster doctor --all' checks them again");
     }
 

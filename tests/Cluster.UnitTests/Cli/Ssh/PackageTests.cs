@@ -105,6 +105,30 @@ public sealed class PackageTests : IDisposable
         Assert.Contains(reason ?? "", obstacle ?? "", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("0.2.0", "", true)]
+    [InlineData("0.1.0", "", false)]
+    [InlineData("0.2.0", "containerd does not respond", false)]
+    public void A_resumed_upgrade_skips_only_nodes_that_work_with_the_new_version(
+        string running,
+        string obstacle,
+        bool isDone
+    )
+    {
+        UpgradeRules rules = new(
+            PackageSet.Find([Write("cluster_0.2.0_amd64.deb")])!,
+            featureLevel: 2,
+            allowsDowngrade: false
+        );
+        ApiNode node = new()
+        {
+            Status = new() { State = NodeState.Ready },
+            Description = new NodeDescription { EngineVersion = running, TaskObstacle = obstacle },
+        };
+
+        Assert.Equal(isDone, rules.IsDone(node));
+    }
+
     private static void AssertRefused(string reason, Func<object?> action) =>
         Assert.Contains(reason, Assert.Throws<CliException>(action).Message, StringComparison.Ordinal);
 

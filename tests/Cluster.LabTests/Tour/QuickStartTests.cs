@@ -17,8 +17,7 @@ public sealed class QuickStartTests(SmallLabFixture fixture, ITestOutputHelper o
     {
         ["sudo deploy/lab up"] = nameof(LabFixture),
         ["sudo deploy/lab shell m1"] = nameof(LabFixture),
-        ["sudo apt install ./cluster_0.2.0+*.deb"] = nameof(Packages.PackageTests),
-        ["sudo cluster node init"] = nameof(Packages.PackageTests),
+        ["cluster node init ssh://a ssh://b ssh://c"] = nameof(Ssh.SshTests),
     };
 
     [Fact]

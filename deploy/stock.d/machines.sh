@@ -59,7 +59,8 @@ answers() { (exec_in_network ssh "root@vm$1" true </dev/null 2>/dev/null); }
 # boot_machine NUMBER ARCHITECTURE
 boot_machine() {
     local deadline=$((SECONDS + boot_timeout_seconds))
-    create_network
+    mkdir -p "$directory"
+    (flock 9; create_network) 9>"$directory/lock" # several machines may boot at once
     is_running "$1" || start_qemu "$1" "$2"
     until answers "$1"; do
         is_running "$1" || die "QEMU of vm$1 has ended: see '$program console $1'"

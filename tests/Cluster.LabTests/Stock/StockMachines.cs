@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Tour;
@@ -25,7 +26,7 @@ internal sealed class StockMachines
 
     private readonly ITestOutputHelper _output;
     private readonly string _home = Directory.CreateTempSubdirectory("cluster-stock-").FullName;
-    private readonly List<int> _booted = [];
+    private readonly ConcurrentQueue<int> _booted = [];
 
     private StockMachines(ITestOutputHelper output) => _output = output;
 
@@ -64,7 +65,7 @@ internal sealed class StockMachines
 
     public async Task BootAsync(int machine, string architecture, CancellationToken ct)
     {
-        _booted.Add(machine);
+        _booted.Enqueue(machine);
         (await RunScriptAsync(["up", $"{machine}", architecture], "", ct)).OrThrow();
     }
 

@@ -31,11 +31,8 @@ public sealed class StockSetupTests(ITestOutputHelper output)
 
     private static async Task PrepareHostsAsync(StockMachines machines, CancellationToken ct)
     {
-        foreach (int machine in All)
-        {
-            await machines.BootAsync(machine, "amd64", ct);
-            await machines.AsRootAsync(machine, "ufw allow ssh; ufw --force enable", ct);
-        }
+        await Task.WhenAll(All.Select(machine => machines.BootAsync(machine, "amd64", ct)));
+        await Task.WhenAll(All.Select(machine => machines.AsRootAsync(machine, "ufw allow ssh; ufw --force enable", ct)));
 
         const string InstallDocker = "apt-get update -q; apt-get install -qy docker.io; systemctl is-active docker";
         await machines.AsRootAsync(3, InstallDocker, ct);

@@ -21,8 +21,7 @@ public sealed class StockUpgradeTests(ITestOutputHelper output)
     [Fact]
     public Task An_upgrade_keeps_the_tasks_and_their_data() => StockMachines.RunAsync(output, async (machines, ct) =>
         {
-            await InstallReleaseAsync(machines, 1, ct);
-            await InstallReleaseAsync(machines, 2, ct);
+            await Task.WhenAll(InstallReleaseAsync(machines, 1, ct), InstallReleaseAsync(machines, 2, ct));
             await FormClusterAsync(machines, ct);
             string tasks = await machines.AsRootAsync(1, Tasks, ct);
 

@@ -65,8 +65,7 @@ internal static class ProbePlan
         List<int> ports = hasClearTraffic ? [dataPathPort] : [];
         if (hasEncryptedTraffic)
         {
-            // The last of the reserved ports is used only inside the tunnel.
-            ports.AddRange(Enumerable.Range(dataPathPort + 1, ClusterPorts.ForEncryption - 1));
+            ports.AddRange(Enumerable.Range(dataPathPort + 1, NodeDevices.EncryptedPorts));
         }
 
         return ports;

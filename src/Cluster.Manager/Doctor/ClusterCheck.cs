@@ -23,8 +23,7 @@ internal sealed class ClusterCheck
     private readonly NodeRecord? _self;
     private readonly TimeProvider _time;
     private readonly NodeQuestions _questions;
-    private readonly bool _encryptsAll;
-    private readonly bool _encryptsAny;
+    private readonly bool _hasEncryptedNetworks;
 
     /// <summary>The findings of each node that has been checked.</summary>
     private readonly Dictionary<NodeId, List<V1.HostFinding>> _checked = [];
@@ -39,8 +38,7 @@ internal sealed class ClusterCheck
         _self = view.GetNode(self);
         _time = time;
         _questions = new NodeQuestions(ReadAsync, time);
-        _encryptsAll = view.Cluster?.Spec.EncryptsTraffic == true;
-        _encryptsAny = _encryptsAll || view.Networks.Any(static network => network.Spec.IsEncrypted);
+        _hasEncryptedNetworks = view.Networks.Any(static network => network.Spec.IsEncrypted);
     }
 
     public async Task<IEnumerable<V1.HostReport>> RunAsync(IReadOnlyList<NodeRecord> subjects, CancellationToken ct)
@@ -71,7 +69,8 @@ internal sealed class ClusterCheck
 
     private async Task CheckAsync(NodeRecord[] batch, CancellationToken ct)
     {
-        V1.NodeQuestion question = new() { Check = new() { NeedsWireguard = _encryptsAny } };
+        bool needsWireGuard = _hasEncryptedNetworks || _view.Cluster is { NeedsWireGuard: true };
+        V1.NodeQuestion question = new() { Check = new() { NeedsWireguard = needsWireGuard } };
         bool hasPeers = _view.CountOf(Table.Nodes) > 1;
         long askedAt = LeaderTicks();
         await _questions.AskAsync(batch, _ => question, Take, ct);
@@ -96,11 +95,10 @@ internal sealed class ClusterCheck
     {
         HashSet<NodeId> reported = [.. _checked.Keys];
         HashSet<NodeId> silent = [.. subjects.Select(static node => node.Id).Except(reported)];
-        int dataPathPort = _view.Cluster?.Spec.Overlays.DataPathPort ?? Model.Addresses.ClusterPorts.Tunnel;
         List<ProbePath> paths = ProbePlan.Create(
             _view.Nodes.Where(node => IsReady(node) && !silent.Contains(node.Id)),
             reported,
-            ProbePlan.UdpPorts(dataPathPort, hasClearTraffic: !_encryptsAll, hasEncryptedTraffic: _encryptsAny)
+            ProbePlan.UdpPorts(_view.Cluster, _hasEncryptedNetworks)
         );
         foreach (IGrouping<NodeId, ProbePath>[] senders in paths.GroupBy(static path => path.From.Id).Chunk(BatchNodes))
         {

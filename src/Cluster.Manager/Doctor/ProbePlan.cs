@@ -1,5 +1,6 @@
 using System.Net;
 using Cluster.Model.Addresses;
+using Cluster.Model.Encryption;
 using Cluster.Model.Objects;
 using Cluster.Rpc;
 
@@ -56,14 +57,18 @@ internal static class ProbePlan
     public static bool HasOverlayAddress(NodeRecord node) =>
         node.DataPathAddress is { IsNone: false, IsV4: true } address && !IPAddress.IsLoopback(address.ToIPAddress());
 
-    /// <summary>Returns the UDP ports that carry traffic between nodes.</summary>
-    /// <param name="dataPathPort">The cluster's port for VXLAN.</param>
-    /// <param name="hasClearTraffic">False if all traffic goes through WireGuard.</param>
-    /// <param name="hasEncryptedTraffic">Whether any does. Each key rotation moves it to another of three ports.</param>
-    public static List<int> UdpPorts(int dataPathPort, bool hasClearTraffic, bool hasEncryptedTraffic)
+    /// <summary>
+    /// Returns the UDP ports that carry traffic between nodes now, or will once encryption has been turned on or off.
+    /// Each key rotation moves WireGuard to another of its ports.
+    /// </summary>
+    public static List<int> UdpPorts(ClusterRecord? cluster, bool hasEncryptedNetworks)
     {
-        List<int> ports = hasClearTraffic ? [dataPathPort] : [];
-        if (hasEncryptedTraffic)
+        int dataPathPort = cluster?.Spec.Overlays.DataPathPort ?? ClusterPorts.Tunnel;
+
+        // In every earlier stage, some node may still send in clear.
+        bool staysEncrypted = cluster is { Spec.EncryptsTraffic: true, Encryption: EncryptionStage.Required };
+        List<int> ports = staysEncrypted ? [] : [dataPathPort];
+        if (hasEncryptedNetworks || cluster is { NeedsWireGuard: true })
         {
             ports.AddRange(Enumerable.Range(dataPathPort + 1, NodeDevices.EncryptedPorts));
         }

@@ -1,5 +1,6 @@
 using Cluster.Manager.Doctor;
 using Cluster.Model.Doctor;
+using Cluster.Model.Encryption;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -100,11 +101,26 @@ public sealed class ProbeTests
     }
 
     [Theory]
-    [InlineData(true, false, "4789")]
-    [InlineData(true, true, "4789 4790 4791 4792")]
-    [InlineData(false, true, "4790 4791 4792")]
-    public void Probes_the_ports_that_carry_traffic(bool hasClear, bool hasEncrypted, string expected) =>
-        Assert.Equal(expected, string.Join(' ', ProbePlan.UdpPorts(4789, hasClear, hasEncrypted)));
+    [InlineData(false, EncryptionStage.Off, false, "4789")]
+    [InlineData(false, EncryptionStage.Off, true, "4789 4790 4791 4792")]
+    [InlineData(true, EncryptionStage.Off, false, "4789 4790 4791 4792")]
+    [InlineData(true, EncryptionStage.Accepting, false, "4789 4790 4791 4792")]
+    [InlineData(true, EncryptionStage.Sending, false, "4789 4790 4791 4792")]
+    [InlineData(true, EncryptionStage.Required, false, "4790 4791 4792")]
+    [InlineData(false, EncryptionStage.Required, false, "4789 4790 4791 4792")]
+    [InlineData(false, EncryptionStage.Accepting, false, "4789 4790 4791 4792")]
+    public void Probes_the_ports_that_carry_traffic_now_or_soon(bool encrypts, EncryptionStage stage, bool hasEncryptedNetworks, string expected)
+    {
+        ClusterRecord cluster = new()
+        {
+            Id = new(1),
+            Root = new RootAuthority([], []),
+            JoinSecrets = new JoinSecrets(11, 22),
+            Spec = new() { EncryptsTraffic = encrypts },
+            Encryption = stage,
+        };
+        Assert.Equal(expected, string.Join(' ', ProbePlan.UdpPorts(cluster, hasEncryptedNetworks)));
+    }
 
     [Fact]
     public void Reports_a_node_without_checks_as_not_checked()

@@ -113,7 +113,7 @@ public sealed class ContainerEngine : IDisposable
             loggers.CreateLogger<ContainerdRuntime>());
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
         Parts = new EngineParts(options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes);
-        Checks = new Doctor.EngineChecks(Parts, () => maker.FailedCreations, timeProvider);
+        Checks = new Doctor.EngineChecks(Parts, () => _supervisor.IsStarting, () => maker.FailedCreations, timeProvider);
     }
 
     public ILocalRuntime Runtime => _runtime;
@@ -169,6 +169,9 @@ public sealed class ContainerEngine : IDisposable
 
     /// <summary>Completes as soon as containerd answers.</summary>
     public Task WaitReadyAsync(CancellationToken ct) => _supervisor.WaitReadyAsync(ct);
+
+    /// <summary>Completes when containerd has started, or has failed to. Call it after <see cref="RunAsync"/> has begun.</summary>
+    public Task WaitForStartAsync(CancellationToken ct) => _supervisor.WaitForStartAsync(ct);
 
     /// <summary>Verifies that a registry accepts the given settings.</summary>
     /// <exception cref="RuntimeException">The registry rejects them, or is unreachable.</exception>

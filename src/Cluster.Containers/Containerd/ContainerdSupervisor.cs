@@ -31,6 +31,11 @@ internal sealed partial class ContainerdSupervisor(
     /// <summary>How long an upgrade waits for a moment without calls.</summary>
     private static readonly TimeSpan QuietTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>A start that takes longer is a fault, and not a slow host.</summary>
+    private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(5);
+
+    private volatile Task _start = Task.CompletedTask;
+
     private volatile TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private volatile TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -39,17 +44,28 @@ internal sealed partial class ContainerdSupervisor(
 
     public ContainerdUpgrades Upgrades { get; } = new(options.ContainerdBinary, paths, timeProvider, logger);
 
+    /// <summary>
+    /// Whether containerd is being started with clusterd or after an upgrade, so that its silence means nothing yet.
+    /// </summary>
+    public bool IsStarting => !_start.IsCompleted;
+
     private bool IsExternal => options.ExternalSocket is not null;
 
     /// <summary>Completes as soon as containerd answers, or at once if it answered the last check.</summary>
     public Task WaitReadyAsync(CancellationToken ct) => _ready.Task.WaitAsync(ct);
 
+    /// <summary>Completes when <see cref="IsStarting"/> ends, whether containerd has started or not.</summary>
+    public Task WaitForStartAsync(CancellationToken ct) => _start.WaitAsync(ct);
+
     /// <summary>
     /// Holds back the calls of containerd until the first try to reach it has ended, or has taken too long. Users'
     /// commands arrive as soon as clusterd listens, which is earlier.
     /// </summary>
-    public void HoldCalls(CancellationToken ct) =>
+    public void HoldCalls(CancellationToken ct)
+    {
         client.Start = Task.WhenAny(_tried.Task, Task.Delay(StartTimeout, timeProvider, ct));
+        _start = Task.WhenAny(_tried.Task, Task.Delay(LongestStart, timeProvider, ct));
+    }
 
     /// <summary>
     /// Runs until it is cancelled, which leaves containerd running, or until containerd has been shut down.

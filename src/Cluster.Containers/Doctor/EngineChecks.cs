@@ -10,9 +10,15 @@ namespace Cluster.Containers.Doctor;
 /// other, only the first is reported.
 /// </summary>
 /// <param name="engine">The engine that is checked.</param>
+/// <param name="isStarting">Returns whether containerd is still being started.</param>
 /// <param name="countFailedCreations">Returns how often containerd has failed to create a container.</param>
 /// <param name="time">The clock for timeouts.</param>
-internal sealed class EngineChecks(EngineParts engine, Func<int> countFailedCreations, TimeProvider time) : IHostChecks
+internal sealed class EngineChecks(
+    EngineParts engine,
+    Func<bool> isStarting,
+    Func<int> countFailedCreations,
+    TimeProvider time
+) : IHostChecks
 {
     /// <summary>A manager waits 20 s for all checks of a node.</summary>
     private const int CheckSeconds = 14;
@@ -55,6 +61,11 @@ internal sealed class EngineChecks(EngineParts engine, Func<int> countFailedCrea
     {
         Finding? found = DiskChecks.Check(DirectoriesOfTasks).Find(static finding => finding.BlocksTasks)
             ?? FindMissingProgram();
+        if (found is null && isStarting())
+        {
+            return null;
+        }
+
         found ??= await CheckContainerdAsync(new Patience(SampleSeconds, time), ct);
         if (found is { BlocksTasks: true })
         {
@@ -86,6 +97,8 @@ internal sealed class EngineChecks(EngineParts engine, Func<int> countFailedCrea
 
     private async Task<Finding?> CheckContainerdAsync(Patience patience, CancellationToken ct)
     {
+        // Read first, because the start may end between the last call and the verdict.
+        bool wasStarting = isStarting();
         do
         {
             using AsyncUnaryCall<Wire.Version.VersionResponse> call = engine.Client.Version.VersionAsync(
@@ -97,6 +110,11 @@ internal sealed class EngineChecks(EngineParts engine, Func<int> countFailedCrea
                 return RuntimePrograms.JudgeContainerd((await call).Version);
             }
         } while (await patience.PauseAsync(ct));
+
+        if (wasStarting)
+        {
+            return TooSlow(Checks.Containerd, "the start of containerd");
+        }
 
         string fix = IsSupervised
             ? $"clusterd keeps restarting it: remove the cause that {engine.Paths.ContainerdLog} names"

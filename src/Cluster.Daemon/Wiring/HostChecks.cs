@@ -11,8 +11,11 @@ namespace Cluster.Daemon.Wiring;
 /// <summary>Connects the checks of the container engine and the network driver to those who ask for them.</summary>
 internal sealed class HostChecks
 {
+    private readonly ContainerEngine _engine;
+
     public HostChecks(ContainerEngine engine, NetworkDriver network, TimeProvider time, ILoggerFactory loggers)
     {
+        _engine = engine;
         IHostChecks[] parts = [engine.Checks, new NetworkChecks(network)];
         Doctor = new HostDoctor(parts, new PacketProbes(time), time, loggers.CreateLogger<HostDoctor>());
         Obstacles = new TaskObstacleMonitor(parts, time, loggers.CreateLogger<TaskObstacleMonitor>());
@@ -40,5 +43,11 @@ internal sealed class HostChecks
 
     /// <summary>Logs the host's problems, and watches whether it can start tasks until cancelled.</summary>
     public Task RunAsync(CancellationToken ct) =>
-        Task.WhenAll(Task.Run(() => Doctor.LogFindingsAsync(ct), ct), Obstacles.RunAsync(ct));
+        Task.WhenAll(Task.Run(() => LogFindingsAsync(ct), ct), Obstacles.RunAsync(ct));
+
+    private async Task LogFindingsAsync(CancellationToken ct)
+    {
+        await _engine.WaitForStartAsync(ct);
+        await Doctor.LogFindingsAsync(ct);
+    }
 }

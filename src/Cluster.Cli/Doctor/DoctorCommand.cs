@@ -108,8 +108,8 @@ internal sealed class DoctorCommand : CliCommand
         {
             // An older daemon passes an unknown call to its manager role, and refuses it if it has none.
             return NotChecked(
-                Finding.Warning(
-                    Checks.Daemon,
+                Finding.Failure(
+                    Checks.Version,
                     "not checked: clusterd runs an older version",
                     "upgrade it, and restart it"
                 )

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cluster.Cli.Ssh;
+using Cluster.Model.Doctor;
 
 namespace Cluster.Cli.Setup;
 
@@ -70,7 +71,9 @@ internal static class HostDoctor
         {
             foreach (JsonNode? finding in node?["Findings"]?.AsArray() ?? [])
             {
-                List<string> list = $"{finding?["Severity"]}" == "failure" ? failures : warnings;
+                // A node of an older version cannot be checked, but may well be part of the cluster.
+                bool isFault = $"{finding?["Severity"]}" == "failure" && $"{finding?["Check"]}" != Checks.Version;
+                List<string> list = isFault ? failures : warnings;
                 list.Add($"{node?["Name"]}: {finding?["Problem"]} (fix: {finding?["Fix"]})");
             }
         }

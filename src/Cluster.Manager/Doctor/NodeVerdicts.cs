@@ -26,8 +26,8 @@ internal static class NodeVerdicts
 
         if (isOlder)
         {
-            return Finding.Warning(
-                Checks.Node,
+            return Finding.Failure(
+                Checks.Version,
                 $"not checked: the node runs the older version {node.Description.EngineVersion}",
                 "upgrade the node"
             );

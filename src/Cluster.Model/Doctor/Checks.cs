@@ -5,6 +5,7 @@ public static class Checks
 {
     public const string Daemon = "daemon";
     public const string Node = "node";
+    public const string Version = "version";
     public const string Kernel = "kernel";
     public const string Cgroups = "cgroups";
     public const string Clock = "clock";

@@ -109,7 +109,12 @@ public sealed class ProbeTests
     [InlineData(true, EncryptionStage.Required, false, "4790 4791 4792")]
     [InlineData(false, EncryptionStage.Required, false, "4789 4790 4791 4792")]
     [InlineData(false, EncryptionStage.Accepting, false, "4789 4790 4791 4792")]
-    public void Probes_the_ports_that_carry_traffic_now_or_soon(bool encrypts, EncryptionStage stage, bool hasEncryptedNetworks, string expected)
+    public void Probes_the_ports_that_carry_traffic_now_or_soon(
+        bool encrypts,
+        EncryptionStage stage,
+        bool hasEncryptedNetworks,
+        string expected
+    )
     {
         ClusterRecord cluster = new()
         {
@@ -133,7 +138,8 @@ public sealed class ProbeTests
             NodeVerdicts.NotChecked(ready, false),
             NodeVerdicts.NotChecked(ready, true),
         ];
-        Assert.Equal([true, true, false], findings.Select(static finding => finding.IsFailure));
+        Assert.Equal([Checks.Node, Checks.Node, Checks.Version], findings.Select(static finding => finding.Check));
+        Assert.All(findings, finding => Assert.True(finding.IsFailure));
         Assert.All(findings, finding => Assert.StartsWith("not checked", finding.Problem, StringComparison.Ordinal));
     }
 

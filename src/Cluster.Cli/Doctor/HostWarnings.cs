@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Grpc.Core;
+using NodeRecord = Cluster.Model.Objects.NodeRecord;
 
 namespace Cluster.Cli.Doctor;
 
@@ -31,23 +32,29 @@ internal static class HostWarnings
     }
 
     /// <summary>Returns the notes below a list of nodes, whose columns are fixed.</summary>
-    public static IEnumerable<string> OfObstructed(IEnumerable<Node> nodes)
+    public static IEnumerable<string> OfObstructed(IEnumerable<Node> nodes) =>
+        Describe(nodes.Select(static node => node.ToModel()).Where(static node => node.IsObstructed))
+            .Select(static line => $"Warning: {line}");
+
+    /// <summary>Returns the warning about the nodes without which a global service has converged, or nothing.</summary>
+    public static IReadOnlyList<string> OfLeftOut(string service, IEnumerable<NodeRecord> obstructed)
     {
-        Node[] obstructed =
-        [
-            .. nodes
-                .Where(static node => node is { Status.State: NodeState.Ready, Description.TaskObstacle.Length: > 0 })
-                .OrderBy(static node => node.Spec.Name, StringComparer.Ordinal),
-        ];
-        foreach (Node node in obstructed.Take(MaxNodes))
+        string[] reasons = [.. Describe(obstructed).Select(static line => $"  {line}")];
+        return reasons.Length == 0 ? [] : [$"warning: service {service} was not deployed to every node:", .. reasons];
+    }
+
+    private static IEnumerable<string> Describe(IEnumerable<NodeRecord> nodes)
+    {
+        NodeRecord[] obstructed = [.. nodes.OrderBy(static node => node.Spec.Name, StringComparer.Ordinal)];
+        foreach (NodeRecord node in obstructed.Take(MaxNodes))
         {
             string name = node.Spec.Name;
-            yield return $"Warning: {name} cannot start tasks: {node.Description.TaskObstacle}. 'cluster doctor {name}' shows the fix.";
+            yield return $"{name} cannot start tasks: {node.Description.TaskObstacle}. 'cluster doctor {name}' shows the fix.";
         }
 
         if (obstructed.Length > MaxNodes)
         {
-            yield return $"Warning: {obstructed.Length - MaxNodes} more nodes cannot start tasks. 'cluster doctor --all' shows them.";
+            yield return $"{obstructed.Length - MaxNodes} more nodes cannot start tasks. 'cluster doctor --all' shows them.";
         }
     }
 }

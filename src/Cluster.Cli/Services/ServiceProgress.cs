@@ -32,6 +32,11 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     /// </summary>
     public int Wanted => IsGlobal ? _nodes.Values.Count(Fits) : Service.Spec.Replicas;
 
+    /// <summary>The nodes that lack the current task of a global service only because they cannot start tasks.</summary>
+    public IEnumerable<NodeRecord> LeftOut => IsGlobal
+        ? _nodes.Values.Where(node => node.IsObstructed && IsEligible(node) && !IsDoneOn(node.Id))
+        : [];
+
     public void Put(ServiceRecord changed)
     {
         if (changed.Meta.Version > Service.Meta.Version) Service = changed;
@@ -120,8 +125,11 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     /// <summary>A global service's task on a down or paused node stays unchanged until the node is back.</summary>
     private bool IsWaitedFor(TaskRecord task) => !IsGlobal || (_nodes.TryGetValue(task.SlotNode, out NodeRecord? node) && Fits(node));
 
-    private bool Fits(NodeRecord node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
-        && !node.IsObstructed
+    private bool IsDoneOn(NodeId node) => _tasks.Values.Any(task => task.SlotNode == node && IsOfPresentRun(task) && IsDone(task));
+
+    private bool Fits(NodeRecord node) => IsEligible(node) && !node.IsObstructed;
+
+    private bool IsEligible(NodeRecord node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
         && Service.Spec.Placement.Platforms.Suit(node.Description)
         && Service.Spec.Placement.Constraints.All(
             text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));

@@ -267,6 +267,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         if (givenUp is not null) throw new CliException(Describe(progress.Service.Spec.Name, givenUp, progress.IsJob));
         display.Finish(progress.IsJob ? $"job {progress.Service.Spec.Name} complete" : $"verify: service {progress.Service.Spec.Name} converged");
         if (FindWarning(progress) is { } warning) display.Say([$"warning: service {progress.Service.Spec.Name} {warning}"]);
+        if (Doctor.HostWarnings.OfLeftOut(progress.Service.Spec.Name, progress.LeftOut) is [_, ..] leftOut) display.Say(leftOut);
         return true;
     }
 

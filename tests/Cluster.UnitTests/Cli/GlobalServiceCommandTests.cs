@@ -58,6 +58,34 @@ public sealed class GlobalServiceCommandTests : IAsyncLifetime
         Assert.Equal((1, true), (progress.Wanted, progress.IsConverged));
     }
 
+    [Fact]
+    public async Task Warns_of_the_nodes_that_cannot_start_its_task_even_when_quiet()
+    {
+        _daemon.Control.Nodes[0].Description.TaskObstacle = "the disk is full";
+        _daemon.Control.OnService = _ => _daemon.Control.Tasks.Add(OnNode(1, Records.M1, TaskState.Running));
+        _daemon.Control.Services.Clear();
+        CliResult result = await _daemon.RunAsync("service", "create", "--quiet", "--name", "web", "--mode", "global", "lab/web:1");
+        Assert.Equal(0, result.ExitCode);
+        Assert.EndsWith(
+            "warning: service web was not deployed to every node:\n"
+                + "  w1 cannot start tasks: the disk is full. 'cluster doctor w1' shows the fix.\n",
+            result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Leaves_out_only_an_eligible_node_without_the_current_task()
+    {
+        var node = Records.Node(Records.W1, "w1").ToModel();
+        node = node with { Description = node.Description with { TaskObstacle = "the disk is full" } };
+        var current = OnNode(1, Records.W1, TaskState.Running).ToModel();
+        var outdated = current with { Template = new Cluster.Model.Ids.TemplateId(9) };
+        var otherPlatform = node with { Description = node.Description with { Architecture = "arm64" } };
+        Assert.Equal([node], new ServiceProgress(Global().ToModel(), [outdated], [node]).LeftOut);
+        Assert.Empty(new ServiceProgress(Global().ToModel(), [current], [node]).LeftOut);
+        Assert.Empty(new ServiceProgress(Global().ToModel(), [], [otherPlatform]).LeftOut);
+        Assert.Empty(new ServiceProgress(Records.Web(1).ToModel(), [], [node]).LeftOut);
+    }
+
     private static Service Global()
     {
         Service service = Records.Web(1);

@@ -44,6 +44,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.node }} is down, and its tasks run elsewhere
+      - alert: ClusterNodeCannotStartTasks
+        expr: max by (node) (cluster_node_cannot_start_tasks and on (instance) cluster_raft_is_leader == 1) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} cannot start tasks
+          description: "'cluster doctor {{ $labels.node }}' shows the cause and the fix."
       - alert: ClusterNodeNotScraped
         # Prometheus keeps the last list of a manager that is gone, so only nodes of the cluster count.
         expr: >-

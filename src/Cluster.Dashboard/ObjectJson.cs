@@ -40,6 +40,7 @@ internal static class ObjectJson
         json["state"] = Word(node.Status.State);
         json["since"] = Milliseconds(node.Status.Since);
         json["message"] = node.Status.Message;
+        json["taskObstacle"] = node.IsObstructed ? node.Description.TaskObstacle : null;
         json["address"] = node.Status.Address;
         json["isManager"] = node.Manager is not null;
         json["cpus"] = node.Description.Resources.NanoCpus / 1e9;

@@ -43,6 +43,7 @@ export default {
   'canary': 'Canary',
   'Cancel': 'Abbrechen',
   'cancelled': 'abgebrochen',
+  'cannot start tasks': 'kann keine Tasks starten',
   'Capabilities': 'Capabilities',
   'catching up': 'holt auf',
   'Certificate': 'Zertifikat',
@@ -450,6 +451,8 @@ export default {
     'Das letzte funktionierende Release wird wiederhergestellt, und alles seitdem Hinzugefügte wird entfernt.',
   'The last update is reverted, and containers are replaced according to the rollback policy.':
     'Das letzte Update wird rückgängig gemacht, und die Container werden gemäß der Rollback-Richtlinie ersetzt.',
+  'The node cannot start tasks: {reason}. “cluster doctor {name}” shows the fix.':
+    'Der Knoten kann keine Tasks starten: {reason}. „cluster doctor {name}“ zeigt die Abhilfe.',
   'The node is not responding. Check its power, its network and “systemctl status clusterd”.':
     'Der Knoten antwortet nicht. Prüfen Sie Strom, Netzwerk und „systemctl status clusterd“.',
   'The service is rolled back to its previous revision.': 'Der Dienst wird auf die vorherige Revision zurückgerollt.',

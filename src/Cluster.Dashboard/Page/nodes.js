@@ -9,7 +9,7 @@ import {t, tn} from './language.js';
 import {imageTable, volumeTables} from './lists.js';
 import {managers} from './overview.js';
 import {bar, card, facts, filter, gone, lazy, meter, nodeLink, table, tabs, title} from './parts.js';
-import {bytesOf, nodeSilence, nodeTags, sharesOf, usageOf} from './picture.js';
+import {bytesOf, nodeSilence, nodeTags, obstacleText, sharesOf, usageOf} from './picture.js';
 import {endedTasks, taskTable} from './tasks.js';
 import {bytes, code, duration, fact, lines, nothing, number, percent, quiet, state, when} from './text.js';
 
@@ -95,6 +95,7 @@ class NodeView extends View {
       }),
       node.state !== 'ready' && h('p', {class: 'banner bad', key: 'silence'}, node.message && `${node.message}. `,
         t('The node is not responding. Check its power, its network and “systemctl status clusterd”.')),
+      node.taskObstacle && h('p', {class: 'banner bad', key: 'obstacle'}, obstacleText(node)),
       this.drain(node),
       tabs(`#/nodes/${node.id}`, this.getAttribute('tab'), [
         ['', t('Overview'), () => this.overview(node)],

@@ -8,7 +8,7 @@ import {gitTroubles} from './git.js';
 import {complaintOf, healthOf, quorum, severity} from './judgement.js';
 import {t, tn} from './language.js';
 import {bar, card, icon, lazy, link, nodeLink, serviceLink, title} from './parts.js';
-import {bytesOf, nodeSilence, picture, sharesOf, usageOf} from './picture.js';
+import {bytesOf, nodeSilence, obstacleText, picture, sharesOf, usageOf} from './picture.js';
 import {byName, compareNames, mark, nothing, number, percent, quiet, reason, state} from './text.js';
 
 const mostTroubles = 6;
@@ -88,6 +88,7 @@ function* nodeTroubles() {
       ...about, tone: 'bad', word: nodeSilence(node),
       text: t('The node is not responding. Check its power, its network and “systemctl status clusterd”.'),
     };
+    else if (node.taskObstacle) yield {...about, tone: 'bad', word: t('cannot start tasks'), text: obstacleText(node)};
     else if (sharesOf(node).disk >= fullDisk) yield {
       ...about, isHint: true, tone: 'waiting', word: t('disk {share} full', {share: percent(sharesOf(node).disk)}),
       text: t('Run “cluster image prune” on the node to remove unused images.'),

@@ -58,7 +58,11 @@ export const nodeTags = node => [
   cluster.managers?.leader === node.id ? tag(t('leader')) : node.isManager && tag(t('manager')),
   node.availability !== 'active' && h('span', {class: 'tag waiting', title: t('No new tasks are scheduled on this node')},
     node.availability === 'drain' && loadOf(node.id).tasks > 0 ? t('draining') : stateWord(node.availability)),
+  node.taskObstacle && h('span', {class: 'tag waiting', title: node.taskObstacle}, t('cannot start tasks')),
 ];
+
+export const obstacleText = node => t('The node cannot start tasks: {reason}. “cluster doctor {name}” shows the fix.',
+  {reason: node.taskObstacle, name: node.name});
 
 /** One chip for each service, the worst first. */
 function chips(id) {

@@ -37,6 +37,9 @@ internal static class ClusterMetrics
             "cluster_node_ready", "1 for a node that is ready for tasks.",
             nodes.Select(static node => new Sample(node.Status.State == NodeState.Ready ? 1 : 0, ("node", node.Spec.Name))));
         text.Gauge(
+            "cluster_node_cannot_start_tasks", "1 for a node that is ready, but cannot start tasks.",
+            nodes.Select(static node => new Sample(node.IsObstructed ? 1 : 0, ("node", node.Spec.Name))));
+        text.Gauge(
             "cluster_node_clock_skew_seconds", "How far a node's clock is ahead of the leader's; negative: behind.",
             nodes.Select(static node => new Sample(node.Status.ClockSkew.TotalSeconds, ("node", node.Spec.Name))));
     }

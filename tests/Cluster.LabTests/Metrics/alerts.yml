@@ -15,7 +15,10 @@ tests:
       - {series: 'cluster_raft_peer_active{instance="m1",peer="m3"}', values: 1x4 0x16}
       - {series: 'cluster_node_ready{instance="m1",node="w1"}', values: 1x20}
       - {series: 'cluster_node_ready{instance="m1",node="w2"}', values: 0x20}
+      - {series: 'cluster_node_cannot_start_tasks{instance="m1",node="w1"}', values: 1x20}
+      - {series: 'cluster_node_cannot_start_tasks{instance="m1",node="w2"}', values: 0x20}
       # What a follower tells is older.
+      - {series: 'cluster_node_cannot_start_tasks{instance="m2",node="w2"}', values: 1x20}
       - {series: 'cluster_node_ready{instance="m2",node="w1"}', values: 0x20}
       - {series: 'cluster_service_tasks_wanted{instance="m1",service="web",mode="replicated"}', values: 3x20}
       - {series: 'cluster_service_tasks_running{instance="m1",service="web",mode="replicated"}', values: 1x20}
@@ -47,6 +50,11 @@ tests:
         alertname: ClusterNodeDown
         exp_alerts:
           - {exp_labels: {severity: warning, node: w2}, exp_annotations: {summary: 'Node w2 is down, and its tasks run elsewhere'}}
+      - eval_time: 18m
+        alertname: ClusterNodeCannotStartTasks
+        exp_alerts:
+          - exp_labels: {severity: warning, node: w1}
+            exp_annotations: {summary: Node w1 cannot start tasks, description: "'cluster doctor w1' shows the cause and the fix."}
       - eval_time: 18m
         alertname: ClusterServiceIncomplete
         exp_alerts:

@@ -46,6 +46,7 @@ public sealed class ManagerMetricsTests
             metrics["""cluster_service_tasks_running{service="web",mode="replicated"}"""],
             metrics["""cluster_service_update_paused{service="web"}"""], metrics["""cluster_service_task_failures_total{service="web"}"""]));
         Assert.Equal((0, 0), (metrics["""cluster_node_ready{node="m1"}"""], metrics["""cluster_node_clock_skew_seconds{node="m1"}"""]));
+        Assert.Equal(0, metrics["""cluster_node_cannot_start_tasks{node="m1"}"""]);
         Assert.Equal((2, 0), (metrics["""cluster_tasks{state="pending"}"""], metrics["""cluster_tasks{state="running"}"""]));
         Assert.Equal((1, 0, 0), (
             metrics["""cluster_nodes{state="unknown"}"""], metrics["cluster_agent_sessions"], metrics["cluster_control_waiting_changes"]));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.UnitTests.Cli.Fakes;
 using Grpc.Core;
@@ -40,6 +41,15 @@ public sealed class DashboardTests : IAsyncLifetime
         JsonNode placement = JsonNode.Parse(await _dashboard.Browser.GetStringAsync(new Uri("placement?of=web", UriKind.Relative)))!;
         Assert.Equal(
             """[{"id":"used","tasks":2,"obstacles":[]},{"id":"full","tasks":0,"obstacles":["no memory"]}]""", placement["listed"]!.ToJsonString());
+    }
+
+    [Fact]
+    public void Tells_the_page_why_a_node_cannot_start_tasks()
+    {
+        var node = Records.Node(Records.W1, "w1");
+        Assert.Null(Cluster.Dashboard.ObjectJson.Of(node.ToModel())["taskObstacle"]);
+        node.Description.TaskObstacle = "the disk is full";
+        Assert.Equal("the disk is full", (string?)Cluster.Dashboard.ObjectJson.Of(node.ToModel())["taskObstacle"]);
     }
 
     [Theory]

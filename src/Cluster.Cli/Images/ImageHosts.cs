@@ -69,7 +69,7 @@ internal sealed class ImageHosts : IDisposable
             ?? throw new CliException("the images are on different managers: save each of them by its name and tag");
     }
 
-    /// <summary>Lists each name once.</summary>
+    /// <summary>Lists each name once, and no copy of an image beside its tag.</summary>
     public async Task<IEnumerable<Image>> ListAsync(ListImagesRequest request, CancellationToken ct)
     {
         if (!_daemon.IsRemote)
@@ -80,7 +80,7 @@ internal sealed class ImageHosts : IDisposable
         HostedImage[] current = [.. _images.DistinctBy(static found => found.Image.Reference)];
         if (request.Filter.CalculateSize() == 0)
         {
-            return current.Select(static found => found.Image);
+            return DistinctImages.Of(current.Select(static found => found.Image));
         }
 
         // Only a manager that has an image can compare others with it.
@@ -97,7 +97,7 @@ internal sealed class ImageHosts : IDisposable
             matching.AddRange((await ListAsync(host, request, ct)).Where(image => names.Contains(image.Reference)));
         }
 
-        return matching;
+        return DistinctImages.Of(matching);
     }
 
     public void Dispose()

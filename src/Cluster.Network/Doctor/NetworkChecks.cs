@@ -1,5 +1,6 @@
 using Cluster.Agent.Doctor;
 using Cluster.Model.Doctor;
+using Cluster.Network.Encryption;
 using Cluster.Network.Forwarding;
 using Cluster.Network.Mesh;
 using Cluster.Network.Rules;
@@ -35,7 +36,7 @@ public sealed class NetworkChecks(NetworkDriver driver) : IHostChecks
         Finding?[] findings =
         [
             scope.IsQuick && _hasPassedDeviceTrial ? null : await TryDevicesAsync(trial),
-            needsWireGuard ? await NetworkTrial.TryWireGuardAsync() : null,
+            needsWireGuard ? WireGuardSupport.Check() : null,
             CheckForwarding(state.Options),
             .. await Task.Run(() => CheckFirewalls(state.Options, scope), ct),
         ];

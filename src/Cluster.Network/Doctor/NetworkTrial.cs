@@ -60,37 +60,6 @@ internal sealed class NetworkTrial(NetworkOptions options)
             return TryDevice("vxlan", () => routes.AddVxlan("overlay", overlay)) ?? TryMesh(routes);
         });
 
-    public static Task<Finding?> TryWireGuardAsync() =>
-        InNewNamespaceAsync(() =>
-        {
-            const string need = "which encrypted traffic needs";
-            if (!DeviceSettings.HasIpv6)
-            {
-                return Finding.Failure(Checks.Kernel, $"the kernel has no IPv6, {need}", "boot without ipv6.disable=1");
-            }
-
-            if (!Tool.IsInstalled("wg"))
-            {
-                return Finding.Failure(
-                    Checks.Kernel,
-                    $"WireGuard's program wg is missing, {need}",
-                    "run 'apt-get install wireguard-tools'"
-                );
-            }
-
-            using WireGuardSocket wireGuard = new();
-            if (Tool.IsInstalled("wireguard-go") || wireGuard.TryAddDevice("wireguard"))
-            {
-                return null;
-            }
-
-            return Finding.Failure(
-                Checks.Kernel,
-                $"the kernel has no WireGuard, {need}",
-                "run 'modprobe wireguard', or 'apt-get install wireguard-go'"
-            );
-        });
-
     private static Task<Finding?> InNewNamespaceAsync(Func<Finding?> trial) =>
         IsolatedThread.RunAsync("network trial", () =>
         {

@@ -1,4 +1,5 @@
 using Cluster.Agent.Hosting;
+using Cluster.Model.Doctor;
 
 namespace Cluster.Network.Encryption;
 
@@ -8,16 +9,22 @@ internal static class WireGuardSupport
     private static volatile bool _isInKernel;
 
     /// <summary>Returns what the machine lacks, or null.</summary>
-    public static string? FindObstacle()
+    public static Finding? Check()
     {
         if (!DeviceSettings.HasIpv6)
-            return "the kernel has no IPv6, which the WireGuard tunnel needs";
+            return Lack("the kernel has no IPv6", "boot without ipv6.disable=1");
         if (!Tool.IsInstalled("wg"))
-            return "wg is not installed: install the package wireguard-tools";
+            return Lack("the machine has no program wg", "run 'apt-get install wireguard-tools'");
         if (Tool.IsInstalled("wireguard-go") || IsInKernel())
             return null;
-        return "the kernel has no WireGuard: install its module, or the package wireguard-go";
+        return Lack("the kernel has no WireGuard", "run 'modprobe wireguard', or 'apt-get install wireguard-go'");
     }
+
+    /// <summary>Returns the result of <see cref="Check"/> as one line.</summary>
+    public static string? FindObstacle() => Check() is { } lack ? $"{lack.Problem}: {lack.Fix}" : null;
+
+    private static Finding Lack(string problem, string fix) =>
+        Finding.Failure(Checks.Kernel, $"{problem}, which encrypted traffic needs", fix);
 
     private static bool IsInKernel()
     {

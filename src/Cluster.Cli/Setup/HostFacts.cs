@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Cluster.Cli.Ssh;
+using Cluster.Model.Doctor;
 
 namespace Cluster.Cli.Setup;
 
@@ -38,9 +39,6 @@ internal sealed class HostFacts(string output)
 
     private const int DefaultSshPort = 22;
     private const int AddressBits = 32;
-
-    /// <summary>The routing mesh needs the egress hook of nftables.</summary>
-    private static readonly Version MinKernel = new(5, 16);
 
     private readonly ILookup<string, string> _values = ShellText
         .Lines(output)
@@ -112,9 +110,12 @@ internal sealed class HostFacts(string output)
         }
 
         string release = string.Concat(Value("kernel").TakeWhile(static c => char.IsAsciiDigit(c) || c == '.'));
-        if (Version.TryParse(string.Join('.', release.Split('.').Take(2)), out Version? kernel) && kernel < MinKernel)
+        if (
+            Version.TryParse(string.Join('.', release.Split('.').Take(2)), out Version? kernel)
+            && kernel < HostRequirements.MinKernel
+        )
         {
-            yield return $"it runs Linux {Value("kernel")}, and a node needs {MinKernel} or later";
+            yield return $"it runs Linux {Value("kernel")}, and a node needs {HostRequirements.MinKernel} or later";
         }
 
         if (!_values.Contains("systemd"))

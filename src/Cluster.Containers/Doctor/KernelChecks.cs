@@ -17,9 +17,6 @@ internal sealed record KernelFacts(Version Version, ValueList<string> MissingCon
 /// <summary>Checks the kernel's version, its overlay file system, its cgroup controllers and its clock.</summary>
 internal static class KernelChecks
 {
-    /// <summary>The routing mesh needs the egress hook of nftables.</summary>
-    private static readonly Version MinVersion = new(5, 16);
-
     /// <summary>A time service gets this long after a boot.</summary>
     private static readonly TimeSpan SynchronizationTime = TimeSpan.FromMinutes(5);
 
@@ -33,11 +30,11 @@ internal static class KernelChecks
     public static IEnumerable<Finding> Judge(KernelFacts kernel)
     {
         // Distributions backport features, so only the trial of the routing mesh proves a failure.
-        if (kernel.Version < MinVersion)
+        if (kernel.Version < HostRequirements.MinKernel)
         {
             yield return Finding.Warning(
                 Checks.Kernel,
-                $"Linux {kernel.Version.ToString(2)} is older than {MinVersion}, which published ports and routes need",
+                $"Linux {kernel.Version.ToString(2)} is older than {HostRequirements.MinKernel}, which published ports and routes need",
                 "install a newer kernel (Ubuntu 22.04: 'apt-get install linux-generic-hwe-22.04'), and reboot"
             );
         }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Model.Parsing;
 
 namespace Cluster.Agent.Hosting;
 
@@ -24,8 +25,11 @@ public static class Tool
         return (process.ExitCode, await output, await errors);
     }
 
-    public static bool IsInstalled(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(directory => File.Exists(Path.Combine(directory, program)));
+    public static bool IsInstalled(string program) => Find(program) is not null;
+
+    /// <summary>Returns the path of a program, or null if it is not installed.</summary>
+    public static string? Find(string program) =>
+        SearchPath.Candidates(program, Environment.GetEnvironmentVariable("PATH")).FirstOrDefault(File.Exists);
 
     /// <summary>Starts a program with pipes for its input, output and errors.</summary>
     /// <exception cref="MissingProgramException">The program is not installed.</exception>

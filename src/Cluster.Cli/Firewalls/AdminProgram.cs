@@ -8,11 +8,7 @@ internal static class AdminProgram
 {
     /// <summary>Returns null if it is not installed. A shell from <c>su</c> lacks the sbin directories in its PATH.</summary>
     public static string? Find(string program) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin"
-            .Split(':')
-            .Where(Path.IsPathRooted)
-            .Select(directory => Path.Combine(directory, program))
-            .FirstOrDefault(File.Exists);
+        SearchPath.Candidates(program, $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin").FirstOrDefault(File.Exists);
 
     /// <summary>Returns the lines of its output.</summary>
     /// <exception cref="CliException">It failed.</exception>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Model.Parsing;
 
 namespace Cluster.Containers.Containerd;
 
@@ -19,9 +20,9 @@ internal sealed record ContainerdPrograms(string Containerd, string Shim)
     /// <param name="binary">The name or path of containerd.</param>
     public static ContainerdPrograms Find(string binary)
     {
-        string[] searchPath = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
+        string? searchPath = Environment.GetEnvironmentVariable("PATH");
         FileInfo? containerd = FindFile(binary, searchPath);
-        FileInfo? shim = FindFile(ShimName, [.. searchPath, containerd?.DirectoryName ?? ""]);
+        FileInfo? shim = FindFile(ShimName, $"{searchPath}:{containerd?.DirectoryName}");
         return new ContainerdPrograms(Describe(containerd), Describe(shim));
     }
 
@@ -31,13 +32,14 @@ internal sealed record ContainerdPrograms(string Containerd, string Shim)
 
     public void Save(string file) => File.WriteAllLines(file, [Containerd, Shim]);
 
-    private static FileInfo? FindFile(string name, string[] directories)
+    /// <summary>Follows links, because an upgrade may replace only their target.</summary>
+    private static FileInfo? FindFile(string name, string? directories)
     {
-        foreach (string directory in directories.Where(Path.IsPathRooted))
+        foreach (string candidate in SearchPath.Candidates(name, directories))
         {
             try
             {
-                FileInfo file = new(Path.Combine(directory, name));
+                FileInfo file = new(candidate);
                 if (
                     file.Exists
                     && (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Exists: true } target

@@ -62,12 +62,7 @@ internal sealed class CredentialHelperProgram(string searchPath, TimeProvider ti
         ClusterError.FailedPrecondition($"{name} {reason}");
 
     /// <summary>Given only a name, .NET would also search the working directory and that of clusterd.</summary>
-    private string? Find(string name) =>
-        searchPath
-            .Split(':')
-            .Where(static directory => directory.StartsWith('/'))
-            .Select(directory => Path.Combine(directory, name))
-            .FirstOrDefault(File.Exists);
+    private string? Find(string name) => SearchPath.Candidates(name, searchPath).FirstOrDefault(File.Exists);
 
     private async Task<ProgramResult> RunAsync(string program, string input)
     {

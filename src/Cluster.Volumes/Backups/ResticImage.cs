@@ -27,8 +27,8 @@ internal static class ResticImage
     /// <summary>Returns a text that changes when a program or the certificates do. Null if restic is not installed.</summary>
     public static string? Fingerprint()
     {
-        if (Find("restic") is null) return null;
-        IEnumerable<string> paths = Programs.Append(Ssh).Select(Find).OfType<string>().Append(Certificates).Where(File.Exists);
+        if (Tool.Find("restic") is null) return null;
+        IEnumerable<string> paths = Programs.Append(Ssh).Select(Tool.Find).OfType<string>().Append(Certificates).Where(File.Exists);
         return string.Join(' ', paths.Select(static path => File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path))
             .Select(static file => FormattableString.Invariant($"{file.FullName}:{file.LastWriteTimeUtc.Ticks}")));
     }
@@ -75,9 +75,9 @@ internal static class ResticImage
     private static async Task<SortedDictionary<string, string>> FilesAsync(CancellationToken ct)
     {
         SortedDictionary<string, string> files = new(StringComparer.Ordinal);
-        foreach (string program in Find(Ssh) is null ? Programs : [.. Programs, Ssh])
+        foreach (string program in Tool.Find(Ssh) is null ? Programs : [.. Programs, Ssh])
         {
-            string path = files["/bin/" + program] = Find(program)
+            string path = files["/bin/" + program] = Tool.Find(program)
                 ?? throw new RuntimeException(
                     $"this node lacks {program} for backups: install it (Debian: apt-get install restic), or use "
                         + "--image restic/restic",
@@ -92,9 +92,6 @@ internal static class ResticImage
         if (File.Exists(Certificates)) files[Certificates] = Certificates;
         return files;
     }
-
-    private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-        .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists);
 
     private static UstarTarEntry Entry(TarEntryType type, string name, Stream? content)
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 
 namespace Cluster.Cli.Firewalls;
@@ -8,7 +7,9 @@ internal static class AdminProgram
 {
     /// <summary>Returns null if it is not installed. A shell from <c>su</c> lacks the sbin directories in its PATH.</summary>
     public static string? Find(string program) =>
-        SearchPath.Candidates(program, $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin").FirstOrDefault(File.Exists);
+        SearchPath
+            .Candidates(program, $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin")
+            .FirstOrDefault(File.Exists);
 
     /// <summary>Returns the lines of its output.</summary>
     /// <exception cref="CliException">It failed.</exception>
@@ -27,26 +28,14 @@ internal static class AdminProgram
         CancellationToken ct
     )
     {
-        ProcessStartInfo start = new(Find(program) ?? program, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        ProcessStartInfo start = new(Find(program) ?? program, arguments);
         start.Environment["LC_ALL"] = "C";
         start.Environment["LANGUAGE"] = "C";
-        try
-        {
-            using Process process = Process.Start(start)!;
-            process.StandardInput.Close();
-            Task<string> output = process.StandardOutput.ReadToEndAsync(ct);
-            Task<string> errors = process.StandardError.ReadToEndAsync(ct);
-            await process.WaitForExitAsync(ct);
-            return (process.ExitCode, await output, await errors);
-        }
-        catch (Win32Exception e)
-        {
-            throw new CliException($"cannot run {program}: {e.Message}");
-        }
+        using Process process = PipedProcess.Start(start);
+        process.StandardInput.Close();
+        Task<string> output = process.StandardOutput.ReadToEndAsync(ct);
+        Task<string> errors = process.StandardError.ReadToEndAsync(ct);
+        await process.WaitForExitAsync(ct);
+        return (process.ExitCode, await output, await errors);
     }
 }

@@ -29,7 +29,12 @@ internal sealed class SshHosts(CliContext context, SudoPassword sudo) : IAsyncDi
     /// <summary>The machine that the command runs on. In a session of their own, its scripts outlast Ctrl-C.</summary>
     public SshHost Local(DaemonConnection daemon)
     {
-        HostShell shell = new("this machine", () => SshProgram.StartPiped("setsid", ["-w", "sh"]), sudo, context.Time);
+        HostShell shell = new(
+            "this machine",
+            () => PipedProcess.Start(new("setsid", ["-w", "sh"])),
+            sudo,
+            context.Time
+        );
         return new SshHost(address: null, shell, daemon, ssh: null);
     }
 

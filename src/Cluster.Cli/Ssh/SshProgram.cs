@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 
@@ -49,24 +48,6 @@ internal sealed class SshProgram(CliContext context, SshAddress address)
         await ssh.WaitForExitAsync(CancellationToken.None);
     }
 
-    public static Process StartPiped(string program, IEnumerable<string> arguments)
-    {
-        ProcessStartInfo start = new(program, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception e)
-        {
-            throw new CliException($"cannot run '{program}', which must be installed on this machine: {e.Message}");
-        }
-    }
-
     private Process Start(string[] options, string[] command)
     {
         List<string> settings = [.. Settings];
@@ -92,6 +73,6 @@ internal sealed class SshProgram(CliContext context, SshAddress address)
         }
 
         string program = context.Environment(Variable) is { Length: > 0 } other ? other : "ssh";
-        return StartPiped(program, [.. arguments, "--", address.Host, .. command]);
+        return PipedProcess.Start(new ProcessStartInfo(program, [.. arguments, "--", address.Host, .. command]));
     }
 }

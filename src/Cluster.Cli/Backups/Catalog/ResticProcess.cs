@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Cluster.Cli.Volumes.Backups;
 
@@ -27,7 +26,7 @@ internal static class ResticProcess
     )
     {
         ct.ThrowIfCancellationRequested();
-        using Process restic = Start(start);
+        using Process restic = PipedProcess.Start(start, "install it (Debian: apt-get install restic)");
         try
         {
             Task<string> errors = restic.StandardError.ReadToEndAsync(CancellationToken.None);
@@ -41,21 +40,6 @@ internal static class ResticProcess
         finally
         {
             await StopAsync(restic, time);
-        }
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
-        start.RedirectStandardInput = true;
-        start.RedirectStandardOutput = true;
-        start.RedirectStandardError = true;
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception e)
-        {
-            throw new CliException($"cannot run restic ({e.Message}): install it (Debian: apt-get install restic)");
         }
     }
 

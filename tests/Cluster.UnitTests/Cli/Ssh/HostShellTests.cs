@@ -57,7 +57,7 @@ public sealed class HostShellTests
     private static HostShell ShellAfter(string login) =>
         new(
             "ssh://a",
-            () => SshProgram.StartPiped("sh", ["-c", $"{login}; exec sh"]),
+            () => PipedProcess.Start(new("sh", ["-c", $"{login}; exec sh"])),
             SudoPassword.None,
             TimeProvider.System
         );

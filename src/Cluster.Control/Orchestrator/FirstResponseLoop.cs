@@ -188,8 +188,7 @@ internal sealed class FirstResponseLoop : IControlLoop
 
     private static IEnumerable<TaskId> ServingTasks(StoreView view, ServiceRecord service) =>
         view.TasksOfService(service.Id)
-            .Where(task => task.Template == service.Template && task.IsCurrent())
-            .Where(task => task.Status.State == TaskState.Running && TaskTraffic.Of(service, task).TakesRequests)
+            .Where(task => task.Template == service.Template && ResponseCheck.Serves(service, task))
             .Select(static task => task.Id);
 
     /// <summary>Whether another service of the stack, which this one may need, is still pulling or starting.</summary>

@@ -51,6 +51,10 @@ internal sealed class ResponseCheck(ServiceRecord updated, ClusterTime since)
             && !IsOfPreviousSpec(view, service, service.Template);
     }
 
+    /// <summary>Whether routes lead to the task now, so that its responses say something about its version.</summary>
+    public static bool Serves(ServiceRecord service, TaskRecord task) =>
+        task.IsCurrent() && task.Status.State == TaskState.Running && TaskTraffic.Of(service, task).TakesRequests;
+
     /// <summary>Adds the requests that a task has had since the last look.</summary>
     public void Count(StoreView view, TaskRecord task, RequestCounts added)
     {
@@ -165,7 +169,7 @@ internal sealed class ResponseCheck(ServiceRecord updated, ClusterTime since)
         TaskSides sides = default;
         foreach (TaskRecord task in view.TasksOfService(service.Id).Where(static task => task.IsCurrent()))
         {
-            bool serves = task.Status.State == TaskState.Running && TaskTraffic.Of(service, task).TakesRequests;
+            bool serves = Serves(service, task);
             int status = serves && load is not null ? load.ProbeOf(task.Id, now) : ProbeStatus.Unknown;
             if (task.Template == updated.Template)
             {

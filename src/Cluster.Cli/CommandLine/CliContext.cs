@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Cluster.Cli.Terminals;
 using Cluster.Model.Ids;
+using Cluster.Model.Validation;
 
 namespace Cluster.Cli.CommandLine;
 
@@ -89,7 +90,7 @@ internal sealed class CliContext
     /// <summary>
     /// Truncates a progress line so that it does not wrap on a terminal, because cursor movement counts lines.
     /// </summary>
-    public string Fit(string line) => IsTerminal ? HumanText.Shorten(Visible.Value(line), Math.Max(1, Width() - 1)) : Visible.Value(line);
+    public string Fit(string line) => IsTerminal ? TextRules.Truncate(Visible.Value(line), Math.Max(1, Width() - 1)) : Visible.Value(line);
 
     public static CliContext ForProcess() => new()
     {

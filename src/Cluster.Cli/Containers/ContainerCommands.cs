@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Model.Time;
+using Cluster.Model.Validation;
 using Grpc.Core;
 using Labels = Cluster.Model.Specs.Labels;
 
@@ -82,7 +83,7 @@ internal sealed class ContainerListCommand : CliCommand
         {
             ["ID"] = isShort ? HumanText.ShortId(container.Id) : container.Id,
             ["Image"] = container.Spec.Container.Image,
-            ["Command"] = command.Length == 0 ? "" : $"\"{(isShort ? HumanText.Shorten(command, ShortCommand) : command)}\"",
+            ["Command"] = command.Length == 0 ? "" : $"\"{(isShort ? TextRules.Truncate(command, ShortCommand) : command)}\"",
             ["CreatedAt"] = HumanText.Rfc3339(created),
             ["RunningFor"] = HumanText.Ago(created, Context.Time),
             ["Status"] = LocalContainerText.Status(container, ClusterTime.FromUtc(Context.Time.GetUtcNow())),

@@ -2,6 +2,7 @@ using System.Text;
 using Cluster.Api.V1;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
+using Cluster.Model.Validation;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
 
@@ -50,7 +51,7 @@ internal static class LastLines
                 {
                     if (begun.Length < LongestLine) begun.Append(line.Data.ToStringUtf8().TrimEnd('\r', '\n'));
                     if (line.GoesOn) continue;
-                    if (!string.IsNullOrWhiteSpace(begun.ToString())) lines.Add(Visible.Value(HumanText.Shorten(begun.ToString(), LongestLine)));
+                    if (!string.IsNullOrWhiteSpace(begun.ToString())) lines.Add(Visible.Value(TextRules.Truncate(begun.ToString(), LongestLine)));
                     begun.Clear();
                 }
             }

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Model.Time;
+using Cluster.Model.Validation;
 
 namespace Cluster.Cli.Images;
 
@@ -51,7 +52,7 @@ internal sealed class ImageHistoryCommand : CliCommand
             ["ID"] = noTrunc ? id : ImageId.Short(id),
             ["CreatedSince"] = HumanText.Ago(created, Context.Time),
             ["CreatedAt"] = HumanText.Rfc3339(created),
-            ["CreatedBy"] = noTrunc ? by : HumanText.Shorten(by, StepWidth),
+            ["CreatedBy"] = noTrunc ? by : TextRules.Truncate(by, StepWidth),
             ["Size"] = HumanText.DecimalSize((long)step["Size"]!),
             ["Comment"] = (string)step["Comment"]!,
         };

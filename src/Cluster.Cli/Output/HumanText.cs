@@ -43,9 +43,6 @@ internal static class HumanText
 
     public static string ShortId(string id) => id.Length <= ShortIdLength ? id : id[..ShortIdLength];
 
-    /// <summary>Truncates the text to the length, ending with an ellipsis.</summary>
-    public static string Shorten(string text, int length) => text.Length <= length ? text : string.Concat(text.AsSpan(0, length - 1), "\u2026");
-
     /// <summary>Formats labels for lists: <c>a=1,b=2</c>.</summary>
     public static string Labels(Labels labels) => string.Join(',', labels.Items.Select(static label => $"{label.Key}={label.Value}"));
 

@@ -3,6 +3,7 @@ using Cluster.Cli.Stacks;
 using Cluster.DockerFormat.Events;
 using Cluster.Model.Scaling;
 using Cluster.Model.Time;
+using Cluster.Model.Validation;
 using Revision = Cluster.Model.Objects.Revision;
 
 namespace Cluster.Cli.Revisions;
@@ -98,7 +99,7 @@ internal sealed partial class HistoryCommand : CliCommand
                 ["Revision"] = number,
                 ["CreatedAt"] = HumanText.Ago(at, Context.Time),
                 ["By"] = isTable ? ActorText.Of(by, id => hosts.GetValueOrDefault(id, id)) : NameOf(by, hosts),
-                ["Changes"] = (isWhole ? changes : Cut(isTable ? Shorten(changes) : changes)) + outcome,
+                ["Changes"] = (isWhole ? changes : TextRules.Truncate(isTable ? Shorten(changes) : changes, ShownChanges)) + outcome,
             });
     }
 
@@ -111,8 +112,6 @@ internal sealed partial class HistoryCommand : CliCommand
 
     /// <summary>Paths and digests would take the room of the new values.</summary>
     private static string Shorten(string changes) => changes.Length <= ShownChanges ? changes : LongParts().Replace(changes, "");
-
-    private static string Cut(string changes) => changes.Length <= ShownChanges ? changes : $"{changes[..(ShownChanges - 1)]}…";
 
     [GeneratedRegex(@"(?<=^|; )TaskTemplate\.(?:ContainerSpec\.)?|(?<=@sha256:[0-9a-f]{8})[0-9a-f]{56}", RegexOptions.None, 1000)]
     private static partial Regex LongParts();

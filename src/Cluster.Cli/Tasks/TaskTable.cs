@@ -3,6 +3,7 @@ using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
+using Cluster.Model.Validation;
 using Grpc.Core;
 using PublishMode = Cluster.Model.States.PublishMode;
 using TaskState = Cluster.Model.States.TaskState;
@@ -83,7 +84,7 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         string id = task.Id.ToString(), node = NodeOf(task).ToString();
         string name = TaskName.Short(flags.NoResolve ? task.ServiceId.ToString() : service.Spec.Name, task.Slot, task.SlotNode);
         string error = task.Status.Error.ReplaceLineEndings(" ");
-        if (error.Length > 0) error = $"\"{(noTrunc ? error : HumanText.Shorten(error, ErrorLength))}\"";
+        if (error.Length > 0) error = $"\"{(noTrunc ? error : TextRules.Truncate(error, ErrorLength))}\"";
         string since = HumanText.Ago(task.Status.Since.IsNone ? task.Meta.CreatedAt : task.Status.Since, time).ToLowerInvariant();
         return new JsonObject
         {

@@ -3,6 +3,7 @@ using Cluster.Api.V1;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
+using Cluster.Model.Validation;
 
 namespace Cluster.Cli.Tasks;
 
@@ -77,7 +78,7 @@ internal static class TimelineTable
                 ["Time"] = at.ToUtc().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
                 ["After"] = Duration(step.AtTicks - timeline.Steps[0].AtTicks),
                 ["Took"] = i + 1 < timeline.Steps.Count ? Duration(timeline.Steps[i + 1].AtTicks - step.AtTicks) : "",
-                ["Detail"] = flags.NoTrunc ? detail : HumanText.Shorten(detail, DetailLength),
+                ["Detail"] = flags.NoTrunc ? detail : TextRules.Truncate(detail, DetailLength),
             };
         });
 

@@ -20,11 +20,12 @@ public static class TextRules
     public static string Printable(string text) =>
         IsObeyedByTerminals(text) ? string.Concat(text.Select(static c => Obeyed.Contains(c) ? '\uFFFD' : c)) : text;
 
-    /// <summary>Cuts a longer text to the length, between characters, and adds an ellipsis.</summary>
+    /// <summary>Cuts a longer text between characters. The length, at least 1, includes the ellipsis that ends it.</summary>
     public static string Truncate(string text, int length)
     {
         if (text.Length <= length) return text;
-        int end = char.IsHighSurrogate(text[length - 1]) ? length - 1 : length;
+        int end = length - 1;
+        if (end > 0 && char.IsHighSurrogate(text[end - 1])) end--;
         return $"{text[..end]}…";
     }
 

@@ -1,3 +1,5 @@
+using Cluster.Model.Validation;
+
 namespace Cluster.Cli.Volumes.Backups;
 
 /// <summary>Makes one readable line of what restic prints when it fails.</summary>
@@ -35,5 +37,5 @@ internal static class ResticErrors
             : words;
     }
 
-    public static string Shorten(string line) => HumanText.Shorten(line.Trim(), MaxLineLength);
+    public static string Shorten(string line) => TextRules.Truncate(line.Trim(), MaxLineLength);
 }

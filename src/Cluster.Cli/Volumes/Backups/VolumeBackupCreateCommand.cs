@@ -91,7 +91,7 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
     }
 
     private static string NameOf(string volume) =>
-        HumanText.Shorten($"backup-{volume.Replace('.', '-')}", SpecLimits.MaxName).TrimEnd('\u2026', '-', '_');
+        TextRules.Truncate($"backup-{volume.Replace('.', '-')}", SpecLimits.MaxName).TrimEnd('\u2026', '-', '_');
 
     private async Task WarnOfFullCopiesAsync(VolumeNode node, string volume)
     {

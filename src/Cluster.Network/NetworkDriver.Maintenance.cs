@@ -117,7 +117,7 @@ public sealed partial class NetworkDriver
         if (DevicesOfContainers() is { Length: > 0 } devices) _firewalls.Check(devices, NeededInput());
     }
 
-    private IReadOnlyList<string> FindFirewalls() =>
+    private IReadOnlyList<FirewallObstacle> FindFirewalls() =>
         DevicesOfContainers() is { Length: > 0 } devices ? OtherFirewalls.Find(devices, NeededInput()) : [];
 
     /// <summary>Returns the traffic that passes the host's input rules.</summary>

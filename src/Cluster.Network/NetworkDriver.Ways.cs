@@ -22,6 +22,6 @@ public sealed partial class NetworkDriver
             return Task.FromResult(new KernelTrace(
                 [.. ports.Select(port => kernel.Follow(port.Protocol, port.PublishedPort))],
                 [.. kernel.Arrivals([.. arriving])],
-                OtherFirewalls.Find([_options.BridgeName, MeshRuleset.Tunnel])));
+                [.. OtherFirewalls.Find([_options.BridgeName, MeshRuleset.Tunnel]).Select(static obstacle => obstacle.Line)]));
         }, ct);
 }

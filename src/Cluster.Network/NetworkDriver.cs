@@ -132,7 +132,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
             await ReconcileLockedAsync(wanted, ct);
             await ApplyLockedAsync(ct);
             FollowDocker();
-            string[] obstacles = [.. FindFirewalls(), .. _apart is null ? (string[])[] : [_apart]];
+            string[] obstacles = [.. FindFirewalls().Select(static firewall => firewall.Line), .. _apart is null ? (string[])[] : [_apart]];
             return [
                 .. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(NetworkObstacle.Blocking),
                 .. _fastPathObstacles.Select(NetworkObstacle.OfFastPath)];

@@ -95,7 +95,7 @@ public sealed class NetworkChecks(NetworkDriver driver) : IHostChecks
         [
             .. OtherFirewalls
                 .Find([options.BridgeName, MeshRuleset.Tunnel])
-                .Select(static line => ToFinding(line, isFailure: true)),
+                .Select(static found => Finding.Failure(Checks.Firewall, found.Problem, found.Fix)),
         ];
         if (!scope.ReadsPortRules)
         {
@@ -110,18 +110,10 @@ public sealed class NetworkChecks(NetworkDriver driver) : IHostChecks
 
         // A cluster of one node needs no open port, so these are warnings.
         findings.AddRange(
-            OtherFirewalls.FindClosedPorts(ports).Select(static line => ToFinding(line, isFailure: false))
+            OtherFirewalls
+                .FindClosedPorts(ports)
+                .Select(static found => Finding.Warning(Checks.Firewall, found.Problem, found.Fix))
         );
         return findings;
-    }
-
-    /// <summary>A line has the form "TABLE: chain NAME drops TRAFFIC: REMEDY".</summary>
-    private static Finding ToFinding(string line, bool isFailure)
-    {
-        int verb = Math.Max(0, line.IndexOf(" drops ", StringComparison.Ordinal));
-        int end = line.IndexOf(": ", verb, StringComparison.Ordinal);
-        return end < 0
-            ? new Finding(Checks.Firewall, isFailure, line, "allow that traffic")
-            : new Finding(Checks.Firewall, isFailure, line[..end], line[(end + 2)..]);
     }
 }

@@ -9,7 +9,7 @@ namespace Cluster.Network.Firewalls;
 /// </summary>
 internal sealed partial class FirewallWatch(ILogger logger)
 {
-    private IReadOnlyList<string> _logged = [];
+    private IReadOnlyList<FirewallObstacle> _logged = [];
 
     /// <summary>The version of the rules and the traffic at the last check.</summary>
     private (uint Version, ValueList<string> Traffic) _checked = (0, []);
@@ -37,9 +37,9 @@ internal sealed partial class FirewallWatch(ILogger logger)
         if (now == _checked && Iptables.InUse([]).Count == 0)
             return;
 
-        IReadOnlyList<string> found = OtherFirewalls.Find(devices, needed);
-        foreach (string obstacle in found.Except(_logged))
-            LogObstacle(obstacle);
+        IReadOnlyList<FirewallObstacle> found = OtherFirewalls.Find(devices, needed);
+        foreach (FirewallObstacle obstacle in found.Except(_logged))
+            LogObstacle(obstacle.Line);
         _logged = found;
         _checked = now;
     }

@@ -128,8 +128,8 @@ internal sealed record NeededTraffic(string Name, string Advice, IReadOnlyList<P
         }
     }
 
-    /// <summary>Returns a line for each chain that drops this traffic. It ends with the remedy.</summary>
-    public IEnumerable<string> ObstaclesIn(FirewallTable table)
+    /// <summary>Returns the chains that drop this traffic.</summary>
+    public IEnumerable<FirewallObstacle> ObstaclesIn(FirewallTable table)
     {
         bool hasCommand = IsOpenedByCommand && (table.IsUfw || table.IsFirewalld);
         string advice = hasCommand ? "run 'sudo cluster firewall allow' on this node" : Advice;
@@ -137,7 +137,7 @@ internal sealed record NeededTraffic(string Name, string Advice, IReadOnlyList<P
             .Where(probe => !MayBeRestricted || !table.AllowsPortForSome(probe))
             .SelectMany(table.ChainsThatDrop)
             .Distinct()
-            .Select(chain => $"{table.Name}: chain {chain} drops {Name}: {advice}");
+            .Select(chain => new FirewallObstacle($"{table.Name}: chain {chain} drops {Name}", advice));
     }
 
     private static Probe ToPort(PortProtocol protocol, int port) =>

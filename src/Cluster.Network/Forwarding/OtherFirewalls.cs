@@ -5,17 +5,17 @@ namespace Cluster.Network.Forwarding;
 
 /// <summary>
 /// Detects firewalls, such as ufw and firewalld, that drop traffic which the node needs. Our rules cannot override
-/// them. It works in the calling thread's network namespace, and each line of a result ends with the remedy.
+/// them. It works in the calling thread's network namespace.
 /// </summary>
 internal static class OtherFirewalls
 {
     private static readonly IPNetwork GlobalIpv6 = IPNetwork.Parse("2000::/3");
 
     /// <summary>Describes the chains that drop forwarded traffic of these devices, which need not exist yet.</summary>
-    public static IReadOnlyList<string> Find(IReadOnlyCollection<string> devices) => Find(devices, []);
+    public static IReadOnlyList<FirewallObstacle> Find(IReadOnlyCollection<string> devices) => Find(devices, []);
 
     /// <summary>Describes the chains that drop forwarded traffic of the devices, or the other traffic.</summary>
-    public static IReadOnlyList<string> Find(IReadOnlyCollection<string> devices, IEnumerable<NeededTraffic> others)
+    public static IReadOnlyList<FirewallObstacle> Find(IReadOnlyCollection<string> devices, IEnumerable<NeededTraffic> others)
     {
         List<FirewallTable> tables = HostFirewalls.Read(devices);
         if (tables.Count == 0) return [];
@@ -28,7 +28,7 @@ internal static class OtherFirewalls
     }
 
     /// <summary>Describes the chains that close these ports of the machine for everybody.</summary>
-    public static IReadOnlyList<string> FindClosedPorts(IEnumerable<(PortProtocol Protocol, int Port)> ports) =>
+    public static IReadOnlyList<FirewallObstacle> FindClosedPorts(IEnumerable<(PortProtocol Protocol, int Port)> ports) =>
         Find([], ports.Select(static port => NeededTraffic.OfPort(port.Protocol, port.Port)));
 
     /// <summary>Returns the device that leads to clients: that of the default route, or else the first with an address.</summary>

@@ -103,7 +103,7 @@ public sealed class FirewallTableTests
             "table ip filter: chain INPUT drops connections to the published port 8080/tcp for tasks on other nodes: "
             + "allow that port there";
         string[] expected = isNamed ? [obstacle] : [];
-        Assert.Equal(expected, needed.ObstaclesIn(table));
+        Assert.Equal(expected, needed.ObstaclesIn(table).Select(static found => found.Line));
     }
 
     [Fact]

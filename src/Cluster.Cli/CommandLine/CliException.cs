@@ -5,7 +5,7 @@ namespace Cluster.Cli.CommandLine;
 /// <summary>Ends a command with one line that says what was rejected, why, and what to do.</summary>
 /// <param name="message">The line.</param>
 /// <param name="exitCode">Null means the command's usual failure code.</param>
-internal sealed class CliException(string message, int? exitCode = null) : Exception(message)
+internal class CliException(string message, int? exitCode = null) : Exception(message)
 {
     public int? ExitCode { get; } = exitCode;
 }

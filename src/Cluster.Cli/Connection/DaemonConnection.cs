@@ -128,11 +128,11 @@ internal sealed class DaemonConnection : ClusterConnection
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && WhyNobodyListens() is { } reason)
         {
-            throw new CliException(reason);
+            throw reason;
         }
     }
 
-    public override CliException Explain(RpcException e) => new(WhyNobodyListens() ?? RpcErrorText.Of(e));
+    public override CliException Explain(RpcException e) => WhyNobodyListens() ?? new CliException(RpcErrorText.Of(e));
 
     /// <summary>
     /// Reconnects to the first manager of the context that accepts a connection now. No other call may be in progress.
@@ -206,14 +206,14 @@ internal sealed class DaemonConnection : ClusterConnection
         });
     }
 
-    private string? WhyNobodyListens()
+    private CliException? WhyNobodyListens()
     {
         if (_distrust is { } distrust)
         {
-            if (distrust.IsAboutTime) return distrust.Message;
-            return $"{distrust.Message}. If the cluster's root CA was rotated, "
+            if (distrust.IsAboutTime) return new CliException(distrust.Message);
+            return new CliException($"{distrust.Message}. If the cluster's root CA was rotated, "
                 + $"context {_contextName} needs a new identity: 'cluster cert issue' on a manager, "
-                + "then 'cluster context rm' and 'cluster context create' here";
+                + "then 'cluster context rm' and 'cluster context create' here");
         }
 
         if (_socket is null) return null;
@@ -225,16 +225,15 @@ internal sealed class DaemonConnection : ClusterConnection
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AccessDenied)
         {
-            return OperatingSystem.IsLinux() && Interop.GroupOf(_socket) is { } group
+            return new CliException(OperatingSystem.IsLinux() && Interop.GroupOf(_socket) is { } group
                 ? $"permission denied at {_socket}: use sudo, or 'sudo usermod -aG {group} $USER' and log in again"
-                : $"permission denied at {_socket}: the daemon's socket is for root; use sudo";
+                : $"permission denied at {_socket}: the daemon's socket is for root; use sudo");
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
             return _context.IsDaemonInstalled()
-                ? $"clusterd is not running on this machine: nothing listens at {_socket}; start it with 'systemctl start clusterd', "
-                    + "or name another socket with --socket"
-                : $"this machine is not a node (it has no clusterd): {WayElsewhere()}";
+                ? new DaemonNotRunningException(_socket)
+                : new CliException($"this machine is not a node (it has no clusterd): {WayElsewhere()}");
         }
     }
 

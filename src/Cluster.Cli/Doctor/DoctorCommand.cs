@@ -88,11 +88,9 @@ internal sealed class DoctorCommand : CliCommand
             CallOptions options = new(deadline: daemon.Within(LocalTimeout), cancellationToken: ct);
             return await daemon.CallAsync(() => daemon.LocalDoctor.CheckHostAsync(new CheckHostRequest(), options));
         }
-        catch (CliException e) when (e.Message.StartsWith("clusterd is not running", StringComparison.Ordinal))
+        catch (DaemonNotRunningException e)
         {
-            return NotChecked(
-                Finding.Failure(Checks.Daemon, e.Message.Split(';')[0], $"run 'systemctl start clusterd'; {logHint}")
-            );
+            return NotChecked(Finding.Failure(Checks.Daemon, e.Problem, $"run 'systemctl start clusterd'; {logHint}"));
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.DeadlineExceeded or StatusCode.Unavailable)
         {

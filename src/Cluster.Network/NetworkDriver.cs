@@ -132,10 +132,10 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
             await ReconcileLockedAsync(wanted, ct);
             await ApplyLockedAsync(ct);
             FollowDocker();
-            string[] obstacles = [.. FindFirewalls().Select(static firewall => firewall.Line), .. _apart is null ? (string[])[] : [_apart]];
-            return [
-                .. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(NetworkObstacle.Blocking),
-                .. _fastPathObstacles.Select(NetworkObstacle.OfFastPath)];
+            List<NetworkObstacle> obstacles = [.. FindFirewalls().Select(static found => new NetworkObstacle(found.Line, BlocksTraffic: true))];
+            if (_apart is not null) obstacles.Add(new NetworkObstacle(_apart, BlocksTraffic: true));
+            obstacles.AddRange(_fastPathObstacles.Select(static found => new NetworkObstacle(found, BlocksTraffic: false)));
+            return [.. (await ReadKernelAsync(ct)).Since(before), .. obstacles.Select(static obstacle => obstacle.ToLine())];
         }, ct);
 
     public Task ApplyAsync(NetworkTable table, CancellationToken ct) => LockedAsync("apply the network configuration of the managers", async () =>

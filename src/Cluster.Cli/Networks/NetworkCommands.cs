@@ -224,11 +224,11 @@ internal sealed class NetworkVerifyCommand(CliContext context)
             await daemon.CallAsync(
                 () => daemon.Node.VerifyNetworksAsync(new VerifyNetworksRequest(), deadline: daemon.Within(Timeout), cancellationToken: ct));
         foreach (string difference in response.Differences) await Output.WriteLineAsync(difference);
-        int others = response.Differences.Count(NetworkObstacle.IsObstacle);
-        if (response.Differences.Any(NetworkObstacle.BlocksTraffic)) ExitCode = 1;
-        await Output.WriteLineAsync((response.Differences.Count - others) switch
+        NetworkObstacle[] obstacles = [.. response.Differences.Select(NetworkObstacle.FromLine).OfType<NetworkObstacle>()];
+        if (obstacles.Any(static obstacle => obstacle.BlocksTraffic)) ExitCode = 1;
+        await Output.WriteLineAsync((response.Differences.Count - obstacles.Length) switch
         {
-            0 when others > 0 => "No other differences found. This node cannot remove these obstacles itself.",
+            0 when obstacles.Length > 0 => "No other differences found. This node cannot remove these obstacles itself.",
             0 => "No differences found: this node's kernel is configured correctly.",
             1 => "1 difference was repaired.",
             int count => $"{count} differences were repaired.",

@@ -94,7 +94,7 @@ public sealed class FastPathTests : IAsyncLifetime
     public async Task A_node_with_an_unsuited_device_says_so_and_serves()
     {
         await Entry.Thread.RunScriptAsync("ip link set eth0 mtu 1400");
-        string obstacle = Assert.Single(await VerifyAsync(), Model.Addresses.NetworkObstacle.IsObstacle);
+        string obstacle = Assert.Single(await VerifyAsync(), static line => Model.Addresses.NetworkObstacle.FromLine(line) is not null);
         Assert.EndsWith("has an MTU of 1400, and the fast path needs 1500 (only the fast path is affected)", obstacle, StringComparison.Ordinal);
         Assert.Equal((ToClient, ToTask), await AskBothAsync());
     }

@@ -108,7 +108,7 @@ public sealed class NetworkCommandTests : IAsyncLifetime
         Assert.Equal(1, blocked.ExitCode);
         Assert.EndsWith(
             "FORWARD\nNo other differences found. This node cannot remove these obstacles itself.\n", blocked.Output, StringComparison.Ordinal);
-        _daemon.Node.NetworkDifferences[0] = Cluster.Model.Addresses.NetworkObstacle.OfFastPath("all packets take the normal path");
+        _daemon.Node.NetworkDifferences[0] = "in the way: all packets take the normal path (only the fast path is affected)";
         Assert.StartsWith("in the way: all packets", await _daemon.OkAsync("network", "verify"), StringComparison.Ordinal);
     }
 

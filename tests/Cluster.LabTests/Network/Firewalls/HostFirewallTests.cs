@@ -210,7 +210,7 @@ public sealed class HostFirewallTests : IAsyncLifetime
     {
         RouteSpec route = new() { Port = TestCluster.TargetPort };
         await Node.ApplyAsync(_cluster.Table with { Routes = [new ServiceRoutes(_web.Id, _web.Name, [route])] });
-        return [.. (await VerifyAsync()).Where(NetworkObstacle.IsObstacle)];
+        return [.. (await VerifyAsync()).Where(static line => NetworkObstacle.FromLine(line) is not null)];
     }
 
     private Task<IReadOnlyList<string>> VerifyAsync() =>

@@ -24,14 +24,13 @@ public sealed class StockArmTests(ITestOutputHelper output)
     public Task An_arm64_node_joins_and_serves_its_image_on_a_published_port() =>
         StockMachines.RunAsync(output, async (machines, ct) =>
         {
-            await machines.BootAsync(1, "amd64", ct);
+            await Task.WhenAll(machines.BootAsync(1, "amd64", ct), machines.BootAsync(2, "arm64", ct));
             await machines.AsRootAsync(1, "apt-get update -q; apt-get install -qy firewalld", ct);
             await machines.WaitForAsync("ssh root@vm1 firewall-cmd --state", "running", ct);
-            await machines.BootAsync(2, "arm64", ct);
             await machines.OperateAsync(
                 $"""
-                cluster node init ssh://vm1 --package {StockMachines.Packages} {StockMachines.SudoPassword}
-                cluster node update --dispatcher-heartbeat 30s
+                cluster node init ssh://vm1 {StockMachines.SlowHeartbeat} \
+                    --package {StockMachines.Packages} {StockMachines.SudoPassword}
                 cluster node add ssh://vm2 --package {StockMachines.Packages} {StockMachines.SudoPassword}
                 """,
                 ct

@@ -18,6 +18,9 @@ internal sealed class StockMachines
     /// <summary>The option that gives commands the password of the machines' user.</summary>
     public const string SudoPassword = "--sudo-password-file sudo-password";
 
+    /// <summary>With the default of 5 s, a busy emulated machine would count as down.</summary>
+    public const string SlowHeartbeat = "--dispatcher-heartbeat 60s";
+
     /// <summary>The limit of one step under emulation.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 

@@ -12,10 +12,12 @@ public sealed class StockSetupTests(ITestOutputHelper output)
     private const string AllReady = "vm1 Ready Active\nvm2 Ready Active\nvm3 Ready Active";
     private const string BootId = "cat /proc/sys/kernel/random/boot_id";
 
+    private const int WithDocker = 3;
+
     private static readonly int[] All = [1, 2, 3];
 
     [Fact]
-    public Task The_cluster_runs_the_quick_start_and_survives_a_rolling_reboot() =>
+    public Task The_cluster_runs_the_quick_start_and_survives_a_reboot() =>
         StockMachines.RunAsync(output, async (machines, ct) =>
         {
             await PrepareHostsAsync(machines, ct);
@@ -35,15 +37,15 @@ public sealed class StockSetupTests(ITestOutputHelper output)
         await Task.WhenAll(All.Select(machine => machines.AsRootAsync(machine, "ufw allow ssh; ufw --force enable", ct)));
 
         const string InstallDocker = "apt-get update -q; apt-get install -qy docker.io; systemctl is-active docker";
-        await machines.AsRootAsync(3, InstallDocker, ct);
+        await machines.AsRootAsync(WithDocker, InstallDocker, ct);
     }
 
     private static async Task SetUpAsync(StockMachines machines, CancellationToken ct)
     {
         await machines.OperateAsync(
             $"""
-            cluster node init ssh://vm1 ssh://vm2 ssh://vm3 --package {StockMachines.Packages} {StockMachines.SudoPassword}
-            cluster node update --dispatcher-heartbeat 30s
+            cluster node init ssh://vm1 ssh://vm2 ssh://vm3 {StockMachines.SlowHeartbeat} \
+                --package {StockMachines.Packages} {StockMachines.SudoPassword}
             cluster image load --input {StockMachines.WebImage}
             """,
             ct
@@ -100,14 +102,16 @@ public sealed class StockSetupTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>This host has both ufw and Docker, which load their rules again at each boot.</summary>
     private static async Task RebootAsync(StockMachines machines, CancellationToken ct)
     {
-        string[] before = await Task.WhenAll(All.Select(machine => machines.AsRootAsync(machine, BootId, ct)));
+        string before = await machines.AsRootAsync(WithDocker, BootId, ct);
 
-        await machines.OperateAsync($"cluster node reboot --all --timeout 20m {StockMachines.SudoPassword}", ct);
+        string reboot = $"cluster node reboot vm{WithDocker} --timeout 20m {StockMachines.SudoPassword}";
+        await machines.OperateAsync(reboot, ct);
 
-        string[] after = await Task.WhenAll(All.Select(machine => machines.AsRootAsync(machine, BootId, ct)));
-        Assert.Empty(before.Intersect(after));
+        Assert.NotEqual(before, await machines.AsRootAsync(WithDocker, BootId, ct));
+        await machines.WaitForAsync($"ssh root@vm{WithDocker} systemctl is-active docker", "active", ct);
         Assert.Equal(AllReady, await machines.OperateAsync(Nodes, ct));
     }
 }

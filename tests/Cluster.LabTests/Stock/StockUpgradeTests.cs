@@ -56,7 +56,7 @@ public sealed class StockUpgradeTests(ITestOutputHelper output)
 
     private static async Task FormClusterAsync(StockMachines machines, CancellationToken ct)
     {
-        await machines.AsRootAsync(1, "cluster node init --advertise-addr eth1 --dispatcher-heartbeat 30s", ct);
+        await machines.AsRootAsync(1, $"cluster node init --advertise-addr eth1 {StockMachines.SlowHeartbeat}", ct);
         string token = await machines.AsRootAsync(1, "cluster node join-token --quiet worker", ct);
         await machines.AsRootAsync(2, $"cluster node join --token {token} {StockMachines.AddressOf(1)}:2377", ct);
         await machines.OperateAsync($"ssh root@vm1 cluster image load <{StockMachines.WebImage}", ct);

@@ -92,7 +92,14 @@ public sealed class AgentCore
 
     /// <summary>Returns the hello for the next session.</summary>
     public SessionHello Hello(NodeDescription description) => new(
-        description, _assignments.Incarnation, _assignments.Version, _session.Mismatches >= MismatchLimit ? UInt128.Zero : _assignments.Digest);
+        WithAssignedEncryption(description), _assignments.Incarnation, _assignments.Version,
+        _session.Mismatches >= MismatchLimit ? UInt128.Zero : _assignments.Digest);
+
+    /// <summary>Lets managers that were restored from an older backup keep the traffic encrypted.</summary>
+    private NodeDescription WithAssignedEncryption(NodeDescription description) =>
+        description.Encryption is { } report && _assignments.EncryptsTraffic
+            ? description with { Encryption = report with { EncryptingIncarnation = _assignments.Incarnation } }
+            : description;
 
     /// <summary>
     /// Returns a task's last status, or null if the task is unknown. For tests and the local debug call.

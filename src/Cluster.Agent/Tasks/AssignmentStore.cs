@@ -50,6 +50,10 @@ internal sealed class AssignmentStore
 
     public IEnumerable<AssignmentKey> Keys => _items.Keys;
 
+    /// <summary>Whether the node is told to send all traffic through WireGuard.</summary>
+    public bool EncryptsTraffic =>
+        _items.Values.Any(static item => item.Content is NodeEndpoint { Encryption: >= Model.Encryption.EncryptionStage.Sending });
+
     public bool Contains(TaskId taskId) => _items.ContainsKey(AssignmentKey.Of(taskId));
 
     public TaskAssignment? Find(TaskId taskId) => _items.GetValueOrDefault(AssignmentKey.Of(taskId))?.Content as TaskAssignment;

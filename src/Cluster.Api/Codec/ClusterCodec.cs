@@ -40,6 +40,7 @@ public static class ClusterCodec
         Registries = { model.Registries.Select(RegistryCodec.ToProto) },
         Sites = model.Routes.ToStorageProto(),
         Encryption = model.Encryption.ToProto(),
+        EncryptionSetIn = model.EncryptionSetIn,
         SecretIdentities = { model.SecretIdentities.Select(static identity => identity.Key.ToProto()) },
     };
 
@@ -63,6 +64,7 @@ public static class ClusterCodec
             Registries = FieldReader.List(proto.Registries, "registries", RegistryCodec.ToModel),
             Routes = RouteCodec.ToModel(proto.Sites),
             Encryption = proto.Encryption.ToModel("encryption"),
+            EncryptionSetIn = proto.EncryptionSetIn,
             SecretIdentities = [.. proto.SecretIdentities.Select(static key => new SecretIdentity(key.ToModel()))],
         };
 

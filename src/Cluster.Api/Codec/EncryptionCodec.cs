@@ -34,6 +34,7 @@ public static class EncryptionCodec
             Stage = model.Stage.ToProto(),
             Obstacle = model.Obstacle,
             Unreachable = { model.Unreachable.Select(static id => id.ToString()) },
+            EncryptingIncarnation = model.EncryptingIncarnation,
         };
 
     public static NodeEncryption ToModel(this V1.NodeEncryption proto) =>
@@ -42,5 +43,6 @@ public static class EncryptionCodec
             Stage = proto.Stage.ToModel("stage"),
             Obstacle = proto.Obstacle,
             Unreachable = [.. proto.Unreachable.Select(static id => FieldReader.RequiredId<NodeId>(id, "unreachable"))],
+            EncryptingIncarnation = proto.EncryptingIncarnation,
         };
 }

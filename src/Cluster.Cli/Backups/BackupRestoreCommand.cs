@@ -51,7 +51,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         BackupFile backup = await OpenAsync(flags, ct);
         backup.Check(ct);
         await using Stream content = backup.OpenContent();
-        string address = await StateUpload.SendAsync(daemon, settings, content, Output, ct);
+        string address = await StateUpload.SendAsync(daemon, settings, content, Context, ct);
         await Context.Error.WriteLineAsync(StateUpload.AdviceFor(address));
     }
 }

@@ -8,17 +8,22 @@ internal static class StateUpload
 {
     private const int PartBytes = 256 << 10;
 
+    private const string EncryptionNote =
+        "Traffic encryption is off in this backup. If you turned it on later, the first node that reconnects turns it "
+        + "on again. New nodes, and nodes that join again, cannot: "
+        + "run 'cluster node update --encrypt-traffic' before they join.";
+
     /// <param name="daemon">This machine's daemon.</param>
     /// <param name="settings">The node's name and addresses.</param>
     /// <param name="content">The unencrypted backup.</param>
-    /// <param name="output">Gets the result.</param>
+    /// <param name="context">Gets the result.</param>
     /// <param name="ct">After a cancellation, the machine has all of the state or none.</param>
     /// <returns>The manager's address.</returns>
     public static async Task<string> SendAsync(
         DaemonConnection daemon,
         RestoreRequest settings,
         Stream content,
-        TextWriter output,
+        CliContext context,
         CancellationToken ct
     )
     {
@@ -31,10 +36,15 @@ internal static class StateUpload
             part => new RestoreRequest(settings) { Data = part },
             ct
         );
-        await output.WriteLineAsync(
+        await context.Output.WriteLineAsync(
             $"Cluster restored: this node ({response.NodeId}) is its only manager, at {response.ManagerAddress}."
         );
-        await output.FlushAsync(ct);
+        await context.Output.FlushAsync(ct);
+        if (response.TrafficUnencrypted)
+        {
+            await context.Error.WriteLineAsync(EncryptionNote);
+        }
+
         return response.ManagerAddress;
     }
 

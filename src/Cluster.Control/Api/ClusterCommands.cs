@@ -84,6 +84,7 @@ public static class ClusterCommands
             return ClusterError.FailedPrecondition("restore: only 'cluster backup restore --from' starts a restore");
         ClusterLock present = cluster.Lock;
         if (spec.Autolock != cluster.Spec.Autolock) present = new ClusterLock(present.Generation + 1, spec.Autolock ? unlockKey : []);
+        if (spec.EncryptsTraffic != cluster.Spec.EncryptsTraffic) cluster = cluster with { EncryptionSetIn = transaction.Incarnation };
         transaction.Put(cluster with { Spec = spec, Lock = present });
         return transaction.Cluster!;
     }

@@ -43,6 +43,7 @@ public static class NodeStatusUpdates
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false, IsPoolNearlyFull = false };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
+        if (description.Encryption is { } report) description = description with { Encryption = report with { EncryptingIncarnation = 0 } };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { TaskObstacle = "", MissingControllers = [] };
         NodeRecord after = node with { Description = description, Status = status with { IsUnheard = false } };

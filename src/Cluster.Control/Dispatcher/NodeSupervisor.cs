@@ -84,6 +84,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     {
         // First, so that the attempts of a refused node do not count as heartbeats.
         if (Encryption.EncryptionChecks.CheckAgent(transaction, description) is { } tooOld) return tooOld;
+        if (Encryption.EncryptionRecovery.Keep(transaction, session.NodeId, description, warn) is { } tooEarly) return tooEarly;
         MustEnd(session, transaction.Now);
         return NodeStatusUpdates.MarkReady(transaction, session.NodeId, description, address);
     }

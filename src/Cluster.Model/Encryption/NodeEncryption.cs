@@ -16,4 +16,10 @@ public sealed record NodeEncryption
     /// <see cref="MaxUnreachable"/>.
     /// </summary>
     public ValueList<NodeId> Unreachable { get; init; } = [];
+
+    /// <summary>
+    /// The incarnation of the node's assignments if they tell it to send through WireGuard, else 0. It is set only when
+    /// a session opens, and is never stored.
+    /// </summary>
+    public ulong EncryptingIncarnation { get; init; }
 }

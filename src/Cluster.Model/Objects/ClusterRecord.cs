@@ -43,6 +43,9 @@ public sealed record ClusterRecord
     /// <summary>Follows <see cref="ClusterSpec.EncryptsTraffic"/>, one stage at a time.</summary>
     public EncryptionStage Encryption { get; init; }
 
+    /// <summary>The incarnation in which a user last changed <see cref="ClusterSpec.EncryptsTraffic"/>, or 0.</summary>
+    public ulong EncryptionSetIn { get; init; }
+
     /// <summary>Whether a node must be able to use WireGuard.</summary>
     public bool NeedsWireGuard => Spec.EncryptsTraffic || Encryption != EncryptionStage.Off;
 

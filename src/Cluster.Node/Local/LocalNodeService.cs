@@ -76,6 +76,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
     {
         InitResponse response = new() { NodeId = outcome.NodeId.ToString(), ManagerAddress = outcome.ManagerAddress };
         if (outcome.Cluster is not { } cluster) return response;
+        response.TrafficUnencrypted = !cluster.Spec.EncryptsTraffic;
         ReadOnlySpan<byte> root = cluster.Root.CertificateDer.AsSpan();
         response.WorkerToken = JoinToken.Create(root, cluster.JoinSecrets.Worker).Reveal();
         response.ManagerToken = JoinToken.Create(root, cluster.JoinSecrets.Manager).Reveal();

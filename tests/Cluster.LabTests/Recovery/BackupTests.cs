@@ -32,11 +32,17 @@ public sealed class BackupTests(QuorumLabFixture fixture, ITestOutputHelper outp
                 var counts = load.Counts();
                 (await lab.ClusterAsync(["backup", "create", "--passphrase-file", passphrase, backup], ct)).OrThrow();
                 await load.StopAsync();
+                (await lab.ClusterAsync(["node", "update", "--encrypt-traffic", "--timeout", "5m"], ct)).OrThrow();
 
                 var lost = await LoseAllManagersAsync(lab, ct);
                 string[] flags = ["--passphrase-file", passphrase, "--advertise-addr", Lab.AddressOf(lab.Managers[0])];
-                (await lab.ClusterAsync(["backup", "restore", backup, .. flags], ct)).OrThrow();
+                var restored = (await lab.ClusterAsync(["backup", "restore", backup, .. flags], ct)).OrThrow();
+                Assert.Contains("Traffic encryption is off in this backup", restored.Errors, StringComparison.Ordinal);
                 await TakeBackAsync(lab, lost, ct);
+
+                // The nodes remember the setting that the backup lacks.
+                Assert.Equal("on", (await lab.ClusterAsync(["info", "--format", "{{.TrafficEncryption}}"], ct)).OrThrow().Output);
+                (await lab.ClusterAsync(["node", "update", "--encrypt-traffic=false", "--timeout", "5m"], ct)).OrThrow();
                 output.WriteLine($"{counts.Sum()} of {load.Acknowledged} labels were acknowledged before the backup");
                 await load.CheckAsync(managers, counts, ct);
                 await load.RemoveAsync(managers, ct);

@@ -43,7 +43,7 @@ internal sealed class ClusterRestore(
             if (options.IsStateOnly)
             {
                 await using MemoryStream content = new(source.State.Content.ToArray());
-                string address = await StateUpload.SendAsync(daemon, options.Node, content, context.Output, ct);
+                string address = await StateUpload.SendAsync(daemon, options.Node, content, context, ct);
                 await context.Error.WriteLineAsync(StateUpload.AdviceFor(address));
                 return;
             }
@@ -51,7 +51,7 @@ internal sealed class ClusterRestore(
             if (begun is null)
             {
                 await using MemoryStream content = new(source.State.WithRestore(source.NewRestore()));
-                await StateUpload.SendAsync(daemon, options.Node, content, context.Output, ct);
+                await StateUpload.SendAsync(daemon, options.Node, content, context, ct);
             }
 
             await CompleteAsync(source, ct);

@@ -10,12 +10,18 @@ internal sealed class MaintenanceFlags
         Description = "Run the checks and print the plan, but change nothing",
     };
 
+    private readonly Option<bool> _acceptDegraded = new(HealthBaseline.AcceptFlag)
+    {
+        Description = "Continue although services have not recovered from an earlier upgrade or reboot",
+    };
+
     private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
 
     public MaintenanceFlags(Command command)
     {
         _timeout.Description = "Maximum time to wait for a node, or for services to recover (default: 10m)";
         command.Add(_dryRun);
+        command.Add(_acceptDegraded);
         command.Add(_timeout);
         command.Add(SudoPasswordFile);
     }
@@ -23,6 +29,8 @@ internal sealed class MaintenanceFlags
     public Option<string> SudoPasswordFile { get; } = SudoPassword.CreateFlag();
 
     public bool IsDryRun(ParseResult flags) => flags.GetValue(_dryRun);
+
+    public bool AcceptsDegraded(ParseResult flags) => flags.GetValue(_acceptDegraded);
 
     public TimeSpan Timeout(ParseResult flags)
     {

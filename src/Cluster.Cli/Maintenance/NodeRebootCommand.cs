@@ -62,7 +62,9 @@ internal sealed class NodeRebootCommand : CliCommand
             return;
         }
 
-        RollingReboot reboot = new(Context, cluster.Managers, guard, held)
+        HealthBaseline baseline = new(Context, cluster.Managers, guard);
+        await baseline.LoadAsync(_maintenance.AcceptsDegraded(flags), ct);
+        RollingReboot reboot = new(Context, cluster.Managers, guard, held, baseline)
         {
             Run = RebootMark.RunOf(wanted),
             Drains = !flags.GetValue(_noDrain),

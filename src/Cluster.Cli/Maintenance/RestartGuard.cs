@@ -92,12 +92,12 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
         Polling.UntilAsync(async () => (await CheckAsync(host, node, version, ct)).Obstacle, ct);
 
     /// <summary>Waits until, for some seconds, the node works and the services are as healthy as before.</summary>
-    public Task WaitUntilHealthyAsync(SshHost host, Node node, ClusterState before, CancellationToken ct) =>
+    public Task WaitUntilHealthyAsync(SshHost host, Node node, HealthBaseline baseline, CancellationToken ct) =>
         new Polling(context, timeout) { StableFor = SettleTime }.UntilAsync(
             async () =>
             {
                 (string? obstacle, ClusterState? state) = await CheckAsync(host, node, version: null, ct);
-                return obstacle ?? RestartRules.FindWorseService(before.Services, state!.Services);
+                return obstacle ?? RestartRules.FindWorseService(baseline.Services, state!.Services);
             },
             ct
         );

@@ -13,7 +13,8 @@ internal sealed class RollingReboot(
     CliContext context,
     ManagerPool managers,
     RestartGuard guard,
-    MaintenanceLock maintenance
+    MaintenanceLock maintenance,
+    HealthBaseline baseline
 )
 {
     /// <summary>The rule <c>ufw limit</c> blocks a client that opens six connections within 30 s.</summary>
@@ -31,19 +32,19 @@ internal sealed class RollingReboot(
     public async Task RunAsync(IReadOnlyList<RebootStep> steps, CancellationToken ct)
     {
         Dictionary<string, RebootStep> left = steps.ToDictionary(static step => step.Node.Id);
-        ClusterState before = await guard.ReadAsync(ct);
-        await MarkAsync(before.Nodes, left, ct);
+        await MarkAsync((await guard.ReadAsync(ct)).Nodes, left, ct);
         while (left.Count > 0)
         {
-            // The leader may have changed. A node that an interrupted command has left drained comes first.
+            // The leader may have changed. A node that an interrupted command has left unfinished comes first.
             ClusterState state = await guard.ReadAsync(ct);
             Node node = RestartRules
                 .InOrder(left.Keys.Select(state.NodeWith))
-                .OrderBy(static node => RebootMark.Of(node.Spec)?.Former is null or NodeAvailability.Unspecified)
+                .OrderBy(node => node.Id != baseline.UnfinishedNode)
+                .ThenBy(static node => RebootMark.Of(node.Spec)?.Former is null or NodeAvailability.Unspecified)
                 .First();
             try
             {
-                await RebootAsync(left[node.Id] with { Node = node }, before, ct);
+                await RebootAsync(left[node.Id] with { Node = node }, ct);
             }
             catch (Exception e) when (CliCommand.Describe(e) is { } failure)
             {
@@ -76,12 +77,13 @@ internal sealed class RollingReboot(
         }
     }
 
-    private async Task RebootAsync(RebootStep step, ClusterState before, CancellationToken ct)
+    private async Task RebootAsync(RebootStep step, CancellationToken ct)
     {
         (Node node, SshHost host, _) = step;
         string formerBoot = RebootMark.Of(node.Spec)?.BootId ?? step.BootId;
         if (await ReadBootIdAsync(host, ct) == formerBoot)
         {
+            await baseline.BeginAsync(node.Id, ct);
             await guard.WaitUntilSafeAsync(node.Id, ct);
             if (Drains)
             {
@@ -95,7 +97,8 @@ internal sealed class RollingReboot(
 
         await guard.WaitUntilBackAsync(host, node, version: null, ct);
         await ChangeAsync(node, RebootMark.Restore, ct);
-        await guard.WaitUntilHealthyAsync(host, node, before, ct);
+        await guard.WaitUntilHealthyAsync(host, node, baseline, ct);
+        await baseline.ClearAsync(ct);
         await ChangeAsync(node, RebootMark.Remove, ct);
         await context.Output.WriteLineAsync($"{node.Spec.Name} has rebooted.");
     }

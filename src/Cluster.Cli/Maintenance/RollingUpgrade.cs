@@ -8,22 +8,29 @@ namespace Cluster.Cli.Maintenance;
 internal sealed record UpgradeStep(Node Node, SshHost Host, PackageFile Package);
 
 /// <summary>
-/// Installs a package on one node after the other. It keeps no state: the versions of the nodes say what is left.
+/// Installs a package on one node after the other. The versions of the nodes say what is left.
 /// </summary>
-internal sealed class RollingUpgrade(CliContext context, RestartGuard guard, MaintenanceLock maintenance)
+internal sealed class RollingUpgrade(
+    CliContext context,
+    RestartGuard guard,
+    MaintenanceLock maintenance,
+    HealthBaseline baseline
+)
 {
     public async Task RunAsync(IReadOnlyList<UpgradeStep> steps, CancellationToken ct)
     {
         Dictionary<string, UpgradeStep> left = steps.ToDictionary(static step => step.Node.Id);
-        ClusterState before = await guard.ReadAsync(ct);
         while (left.Count > 0)
         {
-            // The leader may have changed.
+            // The leader may have changed. The node at which an earlier command stopped comes first.
             ClusterState state = await guard.ReadAsync(ct);
-            Node node = RestartRules.InOrder(left.Keys.Select(state.NodeWith)).First();
+            Node node = RestartRules
+                .InOrder(left.Keys.Select(state.NodeWith))
+                .OrderBy(one => one.Id != baseline.UnfinishedNode)
+                .First();
             try
             {
-                await UpgradeAsync(left[node.Id], before, ct);
+                await UpgradeAsync(left[node.Id], ct);
             }
             catch (Exception e) when (CliCommand.Describe(e) is { } failure)
             {
@@ -37,19 +44,21 @@ internal sealed class RollingUpgrade(CliContext context, RestartGuard guard, Mai
         }
     }
 
-    private async Task UpgradeAsync(UpgradeStep step, ClusterState before, CancellationToken ct)
+    private async Task UpgradeAsync(UpgradeStep step, CancellationToken ct)
     {
         (Node node, SshHost host, PackageFile package) = step;
         await context.Error.WriteLineAsync($"{node.Spec.Name}: installing {package.Name}");
 
         // The copy comes first, so that little time passes between the checks and the restart.
         await PackageInstaller.UploadAsync(host, package, ct);
+        await baseline.BeginAsync(node.Id, ct);
         await guard.WaitUntilSafeAsync(node.Id, ct);
         await maintenance.ConfirmAsync(ct);
         await PackageInstaller.InstallAsync(host, package, isFirst: false, ct);
         await PackageInstaller.EnsureRunningAsync(host, package.Version.Text, guard.Polling, ct);
         await guard.WaitUntilBackAsync(host, node, package.Version.Text, ct);
-        await guard.WaitUntilHealthyAsync(host, node, before, ct);
+        await guard.WaitUntilHealthyAsync(host, node, baseline, ct);
+        await baseline.ClearAsync(ct);
         await ExamineAsync(host, ct);
         await context.Error.WriteLineAsync($"{node.Spec.Name}: upgraded");
     }

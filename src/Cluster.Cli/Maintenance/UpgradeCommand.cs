@@ -61,13 +61,17 @@ internal sealed class UpgradeCommand : CliCommand
             ct
         );
         List<UpgradeStep> steps = await PlanAsync(flags, cluster, guard, packages, ct);
+        HealthBaseline baseline = new(Context, cluster.Managers, guard);
+        await baseline.LoadAsync(_maintenance.AcceptsDegraded(flags), ct);
         if (steps.Count == 0)
         {
+            // An earlier attempt may have stopped at the last node.
+            await baseline.WaitForEarlierAsync(ct);
             return;
         }
 
         await BackUpAsync(flags, cluster.Managers, ct);
-        await new RollingUpgrade(Context, guard, held).RunAsync(steps, ct);
+        await new RollingUpgrade(Context, guard, held, baseline).RunAsync(steps, ct);
         await Output.WriteLineAsync($"Upgraded to {packages.Version}: {string.Join(", ", steps.Select(NameOf))}.");
     }
 

@@ -75,13 +75,14 @@ refused "stopped at node $follower, after 1 of 4" "${upgrade[@]}"
 expect "$version $version $version $next" nodes '{{.EngineVersion}}'
 cluster backup inspect --passphrase-file "$work/shared/password" cluster-*.backup | grep -qF "$first" ||
     fail "the backup is not of this cluster"
+expect cluster-maintenance-baseline cluster config ls --format '{{.Name}}'
 on "$follower" 'rm /etc/refuse-restart'
 # As if the installation of an interrupted upgrade were still running. The next one waits for it, with the cluster's lock.
 on "$follower" 'flock /run/cluster-install.lock sh -c "touch /srv/busy; while [ -e /srv/busy ]; do sleep 0.2; done"' &
 soon test -e "$work/shared/busy"
 "${upgrade[@]}" &
 upgrading=$!
-soon prints cluster-maintenance-lock cluster config ls --format '{{.Name}}'
+soon cluster config inspect cluster-maintenance-lock >/dev/null
 refused "'cluster upgrade' by * is in progress" cluster node reboot b "${with_sudo[@]}"
 rm "$work/shared/busy"
 wait $upgrading

@@ -46,12 +46,28 @@ internal sealed partial class FakeControl
             ?? throw NotFound($"no such file: {request.File}"),
     });
 
-    public override Task<CreateFileResponse> CreateFile(CreateFileRequest request, ServerCallContext context) =>
-        Change(request, new CreateFileResponse { File = Records.File(request.Spec.Kind, request.Spec.Name) });
+    /// <summary>Whether creating and removing files changes <see cref="Files"/>.</summary>
+    public bool KeepsFiles { get; set; }
+
+    public override Task<CreateFileResponse> CreateFile(CreateFileRequest request, ServerCallContext context)
+    {
+        StoredFile file = Records.File(request.Spec.Kind, request.Spec.Name);
+        if (KeepsFiles)
+        {
+            file.Content = request.Spec.Content;
+            file.Labels.Add(request.Spec.Labels);
+            Files.Add(file);
+        }
+
+        return Change(request, new CreateFileResponse { File = file });
+    }
 
     public override Task<UpdateFileResponse> UpdateFile(UpdateFileRequest request, ServerCallContext context) =>
         Change(request, new UpdateFileResponse { File = Files.Find(file => file.Id == request.FileId) });
 
-    public override Task<RemoveFileResponse> RemoveFile(RemoveFileRequest request, ServerCallContext context) =>
-        Change(request, new RemoveFileResponse());
+    public override Task<RemoveFileResponse> RemoveFile(RemoveFileRequest request, ServerCallContext context)
+    {
+        if (KeepsFiles) Files.RemoveAll(file => file.Id == request.FileId);
+        return Change(request, new RemoveFileResponse());
+    }
 }

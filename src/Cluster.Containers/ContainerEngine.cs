@@ -99,7 +99,9 @@ public sealed class ContainerEngine : IDisposable
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
         ShimProcesses shims = new(_paths, options.Namespace);
         _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
-        _appArmor = new AppArmor(new AppArmorKernel("/sys"), DefaultAppArmorProfile.LoadAsync, timeProvider, loggers.CreateLogger<AppArmor>());
+        _appArmor = new AppArmor(
+            new AppArmorKernel("/sys"), Path.Combine(_paths.State, "apparmor-profile"), DefaultAppArmorProfile.LoadAsync, timeProvider,
+            loggers.CreateLogger<AppArmor>());
         ContainerMaker maker = new(
             _paths, _client, _images, snapshots, _mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays,
             _supervisor.Upgrades, _appArmor, timeProvider, loggers.CreateLogger<ContainerMaker>());
@@ -113,7 +115,7 @@ public sealed class ContainerEngine : IDisposable
             loggers.CreateLogger<ContainerdRuntime>());
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
         Parts = new EngineParts(options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes);
-        Checks = new Doctor.EngineChecks(Parts, () => _supervisor.IsStarting, () => maker.FailedCreations, timeProvider);
+        Checks = new Doctor.EngineChecks(Parts, () => _supervisor.IsStarting, _appArmor, () => maker.FailedCreations, timeProvider);
     }
 
     public ILocalRuntime Runtime => _runtime;

@@ -1,4 +1,5 @@
 using Cluster.Agent.Doctor;
+using Cluster.Containers.Spec;
 using Cluster.Model.Doctor;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
@@ -11,11 +12,13 @@ namespace Cluster.Containers.Doctor;
 /// </summary>
 /// <param name="engine">The engine that is checked.</param>
 /// <param name="isStarting">Returns whether containerd is still being started.</param>
+/// <param name="appArmor">Knows whether containers are confined.</param>
 /// <param name="countFailedCreations">Returns how often containerd has failed to create a container.</param>
 /// <param name="time">The clock for timeouts.</param>
 internal sealed class EngineChecks(
     EngineParts engine,
     Func<bool> isStarting,
+    AppArmor appArmor,
     Func<int> countFailedCreations,
     TimeProvider time
 ) : IHostChecks
@@ -43,6 +46,11 @@ internal sealed class EngineChecks(
         if (findings.Exists(static finding => finding.BlocksTasks))
         {
             return findings;
+        }
+
+        if (await appArmor.CheckAsync(ct) is { } unconfined)
+        {
+            findings.Add(unconfined);
         }
 
         Patience patience = new(CheckSeconds, time);

@@ -1,18 +1,22 @@
+using Cluster.Model.Doctor;
 using Cluster.Model.SystemCalls;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Containers.Spec;
 
 /// <summary>
-/// Chooses each container's AppArmor profile, and keeps the default profile loaded. A node that cannot load it runs
-/// containers without, and warns; once it was loaded, no container that should have it starts without. Thread-safe.
+/// Chooses each container's AppArmor profile, and keeps the default profile loaded. A node that has never loaded it runs
+/// containers without, as earlier releases did, and warns. Once it was loaded, no container that should have it starts
+/// without, also after a restart or a reboot. Thread-safe.
 /// </summary>
 /// <param name="kernel">Shows what is loaded.</param>
+/// <param name="stampFile">Records what this node has last loaded.</param>
 /// <param name="loadAsync">Loads the default profile, or throws an IOException.</param>
 /// <param name="timeProvider">The clock.</param>
 /// <param name="logger">Gets the warning.</param>
 internal sealed partial class AppArmor(
-    AppArmorKernel kernel, Func<CancellationToken, Task> loadAsync, TimeProvider timeProvider, ILogger<AppArmor> logger) : IDisposable
+    AppArmorKernel kernel, string stampFile, Func<CancellationToken, Task> loadAsync, TimeProvider timeProvider, ILogger<AppArmor> logger)
+    : IDisposable
 {
     private const string Enforce = "enforce";
 
@@ -20,8 +24,8 @@ internal sealed partial class AppArmor(
 
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>The kernel's hash of the profile as this process loaded it. Null until then.</summary>
-    private string? _loadedHash;
+    /// <summary>The <see cref="ReadStamp"/> of the profile as this node last loaded it. Null if it never has.</summary>
+    private string? _loadedStamp = File.Exists(stampFile) ? File.ReadAllText(stampFile) : null;
     private string? _problem;
     private long _failedAt;
 
@@ -45,7 +49,7 @@ internal sealed partial class AppArmor(
 
         if (ReachesHost(container) || !kernel.IsEnabled) return null;
         if (await EnsureLoadedAsync(ct) is not { } problem) return DefaultAppArmorProfile.Name;
-        return _loadedHash is null ? null : throw Unusable(DefaultAppArmorProfile.Name, problem, isTemporary: true);
+        return _loadedStamp is null ? null : throw Unusable(DefaultAppArmorProfile.Name, problem, isTemporary: true);
     }
 
     /// <summary>Call it before another process starts in a container with this profile, which may have been unloaded.</summary>
@@ -55,7 +59,23 @@ internal sealed partial class AppArmor(
         if (profile == DefaultAppArmorProfile.Name) await EnsureLoadedAsync(ct);
     }
 
+    /// <summary>Returns what <c>cluster doctor</c> reports, or null if containers are confined or the kernel has no AppArmor.</summary>
+    public async Task<Finding?> CheckAsync(CancellationToken ct)
+    {
+        if (!kernel.IsEnabled || await EnsureLoadedAsync(ct) is not { } problem) return null;
+        const string Fix = "remove that cause; clusterd then loads the profile within a minute";
+        return _loadedStamp is null
+            ? Finding.Warning(Checks.AppArmor, $"containers run unconfined, because the default profile cannot be loaded: {problem}", Fix)
+            : Finding.Failure(
+                Checks.AppArmor,
+                $"containers that need the default profile cannot start, because it cannot be loaded again: {problem}",
+                $"{Fix}. To run them unconfined instead, delete {stampFile} and restart clusterd");
+    }
+
     public void Dispose() => _turn.Dispose();
+
+    /// <summary>Changes when another program replaces the profile in the kernel, and when a new version has other rules.</summary>
+    private string ReadStamp() => $"{kernel.HashOf(DefaultAppArmorProfile.Name).Trim()}\n{DefaultAppArmorProfile.Text}";
 
     /// <summary>
     /// These containers have asked to mount or to inspect the node's processes, which the profile would deny. Releases
@@ -88,11 +108,12 @@ internal sealed partial class AppArmor(
         try
         {
             bool hasJustFailed = _problem is not null && timeProvider.GetElapsedTime(_failedAt) < RetryPeriod;
-            if (hasJustFailed && _loadedHash is null) return _problem;
-            if (kernel.ModeOf(DefaultAppArmorProfile.Name) != Enforce || kernel.HashOf(DefaultAppArmorProfile.Name) != _loadedHash)
+            if (hasJustFailed && _loadedStamp is null) return _problem;
+            if (kernel.ModeOf(DefaultAppArmorProfile.Name) != Enforce || ReadStamp() != _loadedStamp)
             {
                 await loadAsync(ct);
-                _loadedHash = kernel.HashOf(DefaultAppArmorProfile.Name);
+                _loadedStamp = ReadStamp();
+                await File.WriteAllTextAsync(stampFile, _loadedStamp, ct);
                 LogLoaded(DefaultAppArmorProfile.Name);
             }
 
@@ -101,7 +122,7 @@ internal sealed partial class AppArmor(
         }
         catch (IOException e)
         {
-            if (e.Message != _problem) LogNotLoaded(_loadedHash is null ? "run without it" : "cannot start", e.Message);
+            if (e.Message != _problem) LogNotLoaded(_loadedStamp is null ? "run without it" : "cannot start", e.Message);
             _problem = e.Message;
             _failedAt = timeProvider.GetTimestamp();
             return e.Message;

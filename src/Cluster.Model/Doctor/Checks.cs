@@ -8,6 +8,7 @@ public static class Checks
     public const string Version = "version";
     public const string Kernel = "kernel";
     public const string Cgroups = "cgroups";
+    public const string AppArmor = "apparmor";
     public const string Clock = "clock";
     public const string Certificate = "certificate";
     public const string Containerd = "containerd";

@@ -16,11 +16,11 @@ public sealed class AppArmorTests : IDisposable
 
     private readonly DirectoryInfo _system = Directory.CreateTempSubdirectory("apparmor-");
     private readonly ManualTime _time = new();
-    private readonly AppArmor _appArmor;
+    private AppArmor _appArmor;
     private bool _isParserBroken;
     private int _loads;
 
-    public AppArmorTests() => _appArmor = new(new AppArmorKernel(_system.FullName), LoadAsync, _time, NullLogger<AppArmor>.Instance);
+    public AppArmorTests() => _appArmor = Create();
 
     public void Dispose()
     {
@@ -88,6 +88,44 @@ public sealed class AppArmorTests : IDisposable
     }
 
     [Fact]
+    public async Task A_restart_or_reboot_does_not_let_a_node_fall_back_to_unconfined_containers()
+    {
+        Write(Enabled, "Y\n");
+        Write(Profiles, "");
+        Assert.Equal("cluster-default", await ChooseAsync(""));
+        _isParserBroken = true;
+
+        Restart();
+        Assert.Equal("cluster-default", await ChooseAsync(""));
+        Assert.Null(await _appArmor.CheckAsync(CancellationToken.None));
+
+        Write(Profiles, "");
+        Restart();
+        await Assert.ThrowsAsync<RuntimeException>(() => ChooseAsync(""));
+        Assert.True((await _appArmor.CheckAsync(CancellationToken.None))?.IsFailure);
+
+        void Restart()
+        {
+            _appArmor.Dispose();
+            _appArmor = Create();
+        }
+    }
+
+    [Fact]
+    public async Task Doctor_warns_of_unconfined_containers_only_if_the_kernel_has_AppArmor()
+    {
+        _isParserBroken = true;
+        Assert.Null(await _appArmor.CheckAsync(CancellationToken.None));
+        Write(Enabled, "Y\n");
+        Write(Profiles, "");
+
+        var finding = await _appArmor.CheckAsync(CancellationToken.None);
+
+        Assert.False(finding?.IsFailure);
+        Assert.Matches("containers run unconfined.*no parser", finding?.Problem);
+    }
+
+    [Fact]
     public void Older_versions_never_see_unconfined_as_the_name_of_a_profile()
     {
         Privileges unconfined = new() { AppArmorProfile = Privileges.NoAppArmorProfile };
@@ -106,6 +144,9 @@ public sealed class AppArmorTests : IDisposable
             return scene.State.GetService(id)!.Spec.Container.Privileges.AppArmorProfile;
         }
     }
+
+    private AppArmor Create() =>
+        new(new AppArmorKernel(_system.FullName), Path.Combine(_system.FullName, "stamp"), LoadAsync, _time, NullLogger<AppArmor>.Instance);
 
     private Task LoadAsync(CancellationToken ct)
     {

@@ -10,6 +10,7 @@ using Cluster.Model.States;
 using Cluster.Model.Time;
 using Cluster.Rpc.Server;
 using Cluster.Store;
+using Cluster.Store.Sequencing;
 using Grpc.Core;
 using Access = Cluster.Api.V1.Access;
 
@@ -224,13 +225,15 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     /// <summary>
     /// Authorizes calls between Raft members, when this member may be far behind or have no state yet. A certificate
     /// newer than its whole state is trusted on the strength of the issuing CA; the Raft group itself rejects removed
-    /// members.
+    /// members. A state that a wrong clock has dated into the future does not show which certificates are newer, so a
+    /// follower then leaves the decision to the group.
     /// </summary>
     private string? CheckPeer(CertificateIdentity identity, Proof proof, RpcPeer peer)
     {
         if (identity.Role != NodeRole.Manager) return $"node {identity.NodeId} is a worker, and the Raft group is for managers";
         StoreSnapshot known = committed();
         if (known.Cluster is null || IssueOf(peer) > known.Time) return null;
+        if (IsDatedAhead(known) && !isLeading()) return null;
         return known.GetNode(identity.NodeId) is { } node && HasKeyOf(node, proof) && ManagerCommands.RoleOf(node) == NodeRole.Manager
             ? null
             : $"node {identity.NodeId} {Raft.PeerRejection.NotAManager}";
@@ -240,8 +243,15 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     /// Whether the node may just have joined or renewed its certificate through another manager, so that its record may
     /// arrive at any moment.
     /// </summary>
-    private bool MayBeOnItsWay(RpcPeer peer, Proof proof) =>
-        proof.Identity is { } identity && CheckMember(identity, proof) is not null && IssueOf(peer) + LongestIssue > committed().Time;
+    private bool MayBeOnItsWay(RpcPeer peer, Proof proof)
+    {
+        if (proof.Identity is not { } identity || CheckMember(identity, proof) is null) return false;
+        StoreSnapshot known = committed();
+        return IssueOf(peer) + LongestIssue > (IsDatedAhead(known) ? ClusterTime.FromUtc(trust.UtcNow) : known.Time);
+    }
+
+    /// <summary>Certificates are dated by the wall clock, and the state by cluster time, which never goes back.</summary>
+    private bool IsDatedAhead(StoreSnapshot known) => known.Time - ClusterTime.FromUtc(trust.UtcNow) > ClusterClock.StepThreshold;
 
     private static ClusterTime IssueOf(RpcPeer peer) =>
         ClusterTime.FromUtc(peer.Certificate!.NotBefore.ToUniversalTime() + RootAuthorityIssuer.Backdating);

@@ -9,7 +9,7 @@ namespace Cluster.Network.Firewalls;
 internal static class FirewallProgram
 {
     /// <param name="package">The package that provides the program.</param>
-    /// <param name="input">Must fit into a pipe.</param>
+    /// <param name="input">Must fit into a pipe, unless the program reads all of it before it writes its output.</param>
     public static (int Code, string Output, string Errors) Run(
         string program,
         string package,

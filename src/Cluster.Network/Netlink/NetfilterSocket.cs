@@ -12,6 +12,10 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
     public uint Version => List("read the ruleset generation", RulesMessages.AskVersion(NextSequence()), RulesMessages.Version,
         RulesMessages.ParseVersion).Single();
 
+    /// <summary>The table's name for each set and map of all families, including the anonymous ones in rules.</summary>
+    public IReadOnlyList<string> TablesOfSets =>
+        List("list the sets of rules", RulesMessages.ListSets(NextSequence()), RulesMessages.Set, RulesMessages.ParseTableOfSet);
+
     private bool HasFlows =>
         List("count flows", FlowMessages.Count(NextSequence()), FlowMessages.Counted, FlowMessages.ParseCount).Any(static count => count > 0);
 

@@ -5,7 +5,7 @@ namespace Cluster.Network.Rules;
 /// <summary>
 /// Reads and changes the nftables rules of the calling thread's network namespace. It calls the <c>nft</c> library
 /// in-process: a change takes less than a millisecond, whereas starting a process would take twenty times as long on a
-/// node with many tasks.
+/// node with many tasks. Where that is not safe, it uses <see cref="NftProgram"/>.
 /// </summary>
 internal static class Nftables
 {
@@ -86,8 +86,7 @@ internal static class Nftables
 
     private static (bool IsDone, string Output, string Errors) Run(string text, uint outputFlags, bool isDryRun = false)
     {
-        // If the kernel has no netfilter sockets, the library would kill this process.
-        Interop.OpenNetlinkSocket((int)NetlinkProtocol.Netfilter).Dispose();
+        if (NftProgram.IsNeeded()) return NftProgram.Run(text, outputFlags, isDryRun);
         try
         {
             lock (Turn)

@@ -31,6 +31,7 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
     {
         TimeSpan delay = _openedAt is { } openedAt ? Ask(ring => ring.Ended(options.TimeProvider.GetElapsedTime(openedAt))) : TimeSpan.Zero;
         _openedAt = null;
+        string? refusing = null;
         while (true)
         {
             await Task.Delay(delay, options.TimeProvider, ct);
@@ -49,21 +50,30 @@ public sealed partial class DispatcherClient(DispatcherClientOptions options) : 
                 // corrected.
                 bool isGone = e.StatusCode == StatusCode.PermissionDenied;
                 delay = Ask(ring => isGone ? ring.Refused() : ring.Failed()) ?? throw Refused(manager, e);
-                _lastFailure = isGone ? $"{manager}: it does not know this node" : e.At(manager);
                 if (e.StatusCode == StatusCode.FailedPrecondition) options.RenewalWanted?.Invoke();
 
                 // The manager's advice is not logged: it counts only when all managers agree.
-                LogAttemptFailed(options.Logger, _lastFailure);
+                NoteFailure(manager, isGone ? RefusalOf(manager) : e.At(manager));
+                if (isGone) refusing = manager;
             }
             catch (Exception e) when (e is SessionLostException or CodecException or IOException or InvalidOperationException
                 && !ct.IsCancellationRequested)
             {
                 delay = Ask(ring => ring.Failed());
-                _lastFailure = $"{manager}: {e.Message}";
-                LogAttemptFailed(options.Logger, _lastFailure);
+                NoteFailure(manager, $"{manager}: {e.Message}");
             }
         }
+
+        // A refusal explains more than the silence of other managers, which a restore may have removed.
+        void NoteFailure(string manager, string failure)
+        {
+            LogAttemptFailed(options.Logger, failure);
+            if (refusing == manager) refusing = null;
+            _lastFailure = refusing is null ? failure : $"{RefusalOf(refusing)}; {failure}";
+        }
     }
+
+    private static string RefusalOf(string manager) => $"{manager}: it does not know this node";
 
     private async Task<IDispatcherSession> TryOpenAsync(string manager, SessionHello hello, CancellationToken ct)
     {

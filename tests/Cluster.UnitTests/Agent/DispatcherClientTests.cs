@@ -147,6 +147,28 @@ public sealed class DispatcherClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Keeps_naming_a_refusal_while_other_managers_do_not_respond()
+    {
+        _manager.Play = (_, _, _) => throw new RpcException(new Status(StatusCode.PermissionDenied, "unknown"));
+        DispatcherClient client = Client([Address, $"unix://{_directory}/gone.sock"]);
+        using CancellationTokenSource enough = CancellationTokenSource.CreateLinkedTokenSource(Ct);
+        int attempts = 0;
+        string? failure = null;
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => client.OpenAsync(HelloAsync, enough.Token));
+
+        Assert.StartsWith($"{Address}: it does not know this node; ", failure, StringComparison.Ordinal);
+
+        async Task<SessionHello> HelloAsync(CancellationToken ct)
+        {
+            failure = client.LastFailure;
+            if (++attempts > 2 && failure!.Contains("gone.sock", StringComparison.Ordinal)) await enough.CancelAsync();
+            ct.ThrowIfCancellationRequested();
+            return Presented;
+        }
+    }
+
+    [Fact]
     public async Task Says_that_a_session_is_lost_when_its_manager_goes_or_talks_nonsense()
     {
         _manager.Play = async (requests, responses, ct) =>

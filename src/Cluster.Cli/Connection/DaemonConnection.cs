@@ -90,6 +90,9 @@ internal sealed class DaemonConnection : ClusterConnection
 
     public LocalNode.LocalNodeClient Node => IsRemote ? throw OnlyHere() : new LocalNode.LocalNodeClient(_channel.Value);
 
+    /// <summary>Like <see cref="Node"/>, but through SSH it is the manager that responds.</summary>
+    public LocalNode.LocalNodeClient ConnectedNode => Ssh is null ? Node : new LocalNode.LocalNodeClient(_channel.Value);
+
     public Api.V1.Images.ImagesClient Images => IsRemote ? throw OnlyHere() : new Api.V1.Images.ImagesClient(_channel.Value);
 
     public Builds.BuildsClient Builds => IsRemote ? throw OnlyHere() : new Builds.BuildsClient(_channel.Value);
@@ -166,7 +169,8 @@ internal sealed class DaemonConnection : ClusterConnection
     }
 
     public CliException OnlyHere() => new(
-        $"this command works only on the local machine, but context {_contextName} is a remote cluster: use --context {ContextStore.Default}");
+        $"this command works only on the local machine, but context {_contextName} is a remote cluster: "
+        + (Ssh is null ? "" : "log in to a node and run it there, or ") + $"use --context {ContextStore.Default}");
 
     private RpcChannel Connect(CliContext context, SshContext ssh)
     {

@@ -22,7 +22,8 @@ internal sealed class InfoCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        GetNodeStatusResponse status = await daemon.CallAsync(() => daemon.Node.GetStatusAsync(new GetNodeStatusRequest(), daemon.Soon(ct)));
+        GetNodeStatusResponse status = await daemon.CallAsync(
+            () => daemon.ConnectedNode.GetStatusAsync(new GetNodeStatusRequest(), daemon.Soon(ct)));
         JsonObject json = new()
         {
             ["LocalNodeState"] = status.State.ToString().ToLowerInvariant(),

@@ -33,7 +33,11 @@ internal sealed class SshHost(SshAddress? address, HostShell shell, DaemonConnec
         catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
         {
             bool namesHost = e.Status.Detail.StartsWith(shell.Name, StringComparison.Ordinal);
-            throw new CliException(namesHost ? e.Status.Detail : $"{shell.Name}: {RpcErrorText.Of(e)}");
+            string cause =
+                e.Status.DebugException is IOException
+                    ? "the connection was lost, so the host or its daemon may have stopped: check it, and repeat the command"
+                    : RpcErrorText.Of(e);
+            throw new CliException(namesHost ? e.Status.Detail : $"{shell.Name}: {cause}");
         }
     }
 

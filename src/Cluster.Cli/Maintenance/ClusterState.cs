@@ -4,7 +4,10 @@ using Cluster.Cli.Ssh;
 namespace Cluster.Cli.Maintenance;
 
 /// <summary>How many tasks of a service run.</summary>
-internal sealed record ServiceState(string Id, string Name, int Running, int Desired, bool IsUpdating);
+internal sealed record ServiceState(string Id, string Name, int Running, int Desired, bool IsUpdating)
+{
+    public bool IsGlobal { get; init; }
+}
 
 /// <summary>What upgrades and reboots decide by.</summary>
 /// <param name="Info">The cluster's record.</param>
@@ -49,5 +52,8 @@ internal sealed record ClusterState(
             counts.Running,
             counts.Desired,
             IsUpdating: service.Update?.State is UpdateState.Updating or UpdateState.RollbackStarted
-        );
+        )
+        {
+            IsGlobal = service.Spec.Mode == ServiceMode.Global,
+        };
 }

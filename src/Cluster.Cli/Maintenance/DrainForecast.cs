@@ -19,7 +19,9 @@ internal static class DrainForecast
     )
     {
         List<string> notes = [];
-        foreach (ServiceState service in state.Services)
+
+        // The tasks of a global service never move.
+        foreach (ServiceState service in state.Services.Where(static service => !service.IsGlobal))
         {
             IReadOnlyList<NodeFit> fits = await ExplainAsync(managers, service, ct);
             string[] stuck = [.. nodes.Where(node => IsStuck(fits, node.Id)).Select(static node => node.Spec.Name)];

@@ -25,13 +25,11 @@ internal sealed class HealthBaseline(CliContext context, ManagerPool managers, R
     /// <summary>The id of the node after whose restart the services have not been seen to recover, or null.</summary>
     public string? UnfinishedNode => _stored?.Labels.GetValueOrDefault(NodeLabel, "");
 
-    /// <summary>Reads the services, and what an earlier command has left.</summary>
-    /// <param name="acceptsDegraded">Whether to discard the latter.</param>
-    /// <param name="ct">Cancels the operation.</param>
-    public async Task LoadAsync(bool acceptsDegraded, CancellationToken ct)
+    /// <summary>Reads the services, and what an earlier command has left unless the user accepts its damage.</summary>
+    public async Task LoadAsync(CancellationToken ct)
     {
         _stored = await FindAsync(ct);
-        if (acceptsDegraded)
+        if (guard.AcceptsDegraded)
         {
             await ClearAsync(ct);
         }
@@ -77,7 +75,7 @@ internal sealed class HealthBaseline(CliContext context, ManagerPool managers, R
         ).File;
     }
 
-    /// <summary>Waits until the services have recovered from the restart that an earlier command left unfinished.</summary>
+    /// <summary>Waits until the services and the node have recovered from the restart that an earlier command left unfinished.</summary>
     public async Task WaitForEarlierAsync(CancellationToken ct)
     {
         if (_stored is null)
@@ -94,6 +92,13 @@ internal sealed class HealthBaseline(CliContext context, ManagerPool managers, R
             throw new CliException(
                 $"the services have not recovered from an earlier upgrade or reboot ({AcceptFlag} continues anyway): {worse}"
             );
+        }
+
+        // A node that was lost or removed meanwhile has no tasks that could fail.
+        ClusterState state = await guard.ReadAsync(ct);
+        if (state.Nodes.FirstOrDefault(node => node.Id == UnfinishedNode) is { Status.State: NodeState.Ready } earlier)
+        {
+            await guard.WaitUntilCheckedAsync(earlier.Id, host: null, ct);
         }
 
         await ClearAsync(ct);

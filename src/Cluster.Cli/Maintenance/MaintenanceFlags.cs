@@ -12,7 +12,7 @@ internal sealed class MaintenanceFlags
 
     private readonly Option<bool> _acceptDegraded = new(HealthBaseline.AcceptFlag)
     {
-        Description = "Continue although services have not recovered from an earlier upgrade or reboot",
+        Description = "Continue although an earlier attempt left services degraded, or a node fails 'cluster doctor'",
     };
 
     private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();

@@ -8,6 +8,7 @@ namespace Cluster.Cli.Maintenance;
 internal sealed class NodeRebootCommand : CliCommand
 {
     private readonly Option<bool> _all;
+    private readonly Option<string[]> _skip;
     private readonly Option<bool> _noDrain;
     private readonly MaintenanceFlags _maintenance;
     private readonly Argument<string[]> _nodes;
@@ -21,6 +22,7 @@ internal sealed class NodeRebootCommand : CliCommand
     {
         CleansUp = true;
         _all = Switch("--all", "Reboot every node; arguments then only supply SSH addresses");
+        _skip = Texts("--skip", "With --all: leave this node out, for example because it is down; can be repeated");
         _noDrain = Switch("--no-drain", "Do not move tasks and volumes away first");
         _maintenance = new MaintenanceFlags(this);
         _nodes = Added(
@@ -43,18 +45,33 @@ internal sealed class NodeRebootCommand : CliCommand
             throw new CliException("name the nodes to reboot, or give --all, but not both");
         }
 
+        string[] skippedNames = flags.GetValue(_skip) ?? [];
+        if (skippedNames.Length > 0 && !isAll)
+        {
+            throw new CliException("--skip needs --all");
+        }
+
         TimeSpan timeout = _maintenance.Timeout(flags);
         await using SshHosts ssh = await _maintenance.CreateHostsAsync(Context, flags, ct);
         ClusterHosts cluster = await ClusterHosts.OpenAsync(ssh, daemon, addresses, ct);
-        RestartGuard guard = new(Context, cluster.Managers, timeout);
+        RestartGuard guard = new(Context, cluster.Managers, timeout)
+        {
+            AcceptsDegraded = _maintenance.AcceptsDegraded(flags),
+        };
         await using MaintenanceLock? held = _maintenance.IsDryRun(flags)
             ? null
             : await MaintenanceLock.AcquireAsync(Context, cluster.Managers, "cluster node reboot", ct);
 
         ClusterState state = await ClusterState.ReadAsync(cluster.Managers, ct);
+        List<Node> skipped = await cluster.GetNodesAsync(skippedNames, ct);
         List<Node> wanted = isAll
-            ? [.. state.Nodes.Where(static node => !node.Status.Left)]
+            ? [.. state.Nodes.Where(node => !node.Status.Left && !skipped.Exists(one => one.Id == node.Id))]
             : await cluster.GetNodesAsync([.. names, .. addresses.Select(cluster.NodeIdAt)], ct);
+        if (wanted.Count == 0)
+        {
+            throw new CliException("--skip leaves no node to reboot");
+        }
+
         List<RebootStep> steps = await PlanAsync(cluster, guard, state, wanted, ct);
         if (held is null)
         {
@@ -63,7 +80,7 @@ internal sealed class NodeRebootCommand : CliCommand
         }
 
         HealthBaseline baseline = new(Context, cluster.Managers, guard);
-        await baseline.LoadAsync(_maintenance.AcceptsDegraded(flags), ct);
+        await baseline.LoadAsync(ct);
         RollingReboot reboot = new(Context, cluster.Managers, guard, held, baseline)
         {
             Run = RebootMark.RunOf(wanted),
@@ -109,7 +126,8 @@ internal sealed class NodeRebootCommand : CliCommand
 
     private static async Task<RebootStep> PlanAsync(ClusterHosts cluster, Node node, CancellationToken ct)
     {
-        SshHost host = await cluster.FindAsync(node, ct) ?? throw new CliException(cluster.WhyMissing(node));
+        SshHost host = await cluster.FindAsync(node, ct)
+            ?? throw new CliException($"{cluster.WhyMissing(node)}, or leave it out: --all --skip {node.Spec.Name}");
         HostFacts facts = await HostFacts.ReadAsync(host, Privilege.Root, ct);
         string ownBoot = File.Exists(HostFacts.BootIdFile) ? await File.ReadAllTextAsync(HostFacts.BootIdFile, ct) : "";
         return facts.BootId == ownBoot.Trim()

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Setup;
 using Cluster.Cli.Ssh;
 
 namespace Cluster.Cli.Maintenance;
@@ -18,6 +19,9 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
     private string? _unlockKey;
 
     public Polling Polling { get; } = new(context, timeout);
+
+    /// <summary>Whether the user wants to go on although services or a node have not recovered.</summary>
+    public bool AcceptsDegraded { get; init; }
 
     /// <summary>Reads the state, also across an election.</summary>
     public async Task<ClusterState> ReadAsync(CancellationToken ct)
@@ -101,6 +105,30 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
             },
             ct
         );
+
+    /// <summary>Waits until the node passes its checks: running tasks do not show that it starts new ones, or is reached.</summary>
+    /// <param name="nodeId">The node.</param>
+    /// <param name="host">Its host, if known. It checks itself if the managers are too old for that.</param>
+    /// <param name="ct">Stops waiting.</param>
+    /// <exception cref="NodeCheckException">It still fails them.</exception>
+    public async Task WaitUntilCheckedAsync(string nodeId, SshHost? host, CancellationToken ct)
+    {
+        Polling polling = new(context, AcceptsDegraded ? TimeSpan.Zero : timeout);
+        IReadOnlyList<string> failures = await HostDoctor.WaitUntilPassedAsync(context, polling, RunChecksAsync, ct);
+        if (failures.Count > 0 && !AcceptsDegraded)
+        {
+            throw new NodeCheckException(failures);
+        }
+
+        foreach (string failure in failures)
+        {
+            await context.Error.WriteLineAsync($"warning: {failure}");
+        }
+
+        async Task<DoctorFindings?> RunChecksAsync() =>
+            await HostDoctor.AskManagerAsync(managers, [nodeId], ct)
+            ?? (host is null ? null : await HostDoctor.RunAsync(host, ct));
+    }
 
     private async Task<(string? Obstacle, ClusterState? State)> CheckAsync(
         SshHost host,

@@ -48,7 +48,9 @@ internal sealed class RollingReboot(
             }
             catch (Exception e) when (CliCommand.Describe(e) is { } failure)
             {
-                string drained = await TryRestoreAsync(node) ? "" : ", which may still be drained";
+                // Tasks on a node that fails its checks would lose requests.
+                bool isRestored = e is not NodeCheckException && await TryRestoreAsync(node);
+                string drained = isRestored || !Drains ? "" : ", which may still be drained";
                 throw new CliException(
                     $"the reboot stopped at node {node.Spec.Name}{drained}: {failure}; run the same command again to resume"
                 );
@@ -96,6 +98,7 @@ internal sealed class RollingReboot(
         }
 
         await guard.WaitUntilBackAsync(host, node, version: null, ct);
+        await guard.WaitUntilCheckedAsync(node.Id, host, ct);
         await ChangeAsync(node, RebootMark.Restore, ct);
         await guard.WaitUntilHealthyAsync(host, node, baseline, ct);
         await baseline.ClearAsync(ct);

@@ -58,18 +58,8 @@ internal sealed class RollingUpgrade(
         await PackageInstaller.EnsureRunningAsync(host, package.Version.Text, guard.Polling, ct);
         await guard.WaitUntilBackAsync(host, node, package.Version.Text, ct);
         await guard.WaitUntilHealthyAsync(host, node, baseline, ct);
+        await guard.WaitUntilCheckedAsync(node.Id, host, ct);
         await baseline.ClearAsync(ct);
-        await ExamineAsync(host, ct);
         await context.Error.WriteLineAsync($"{node.Spec.Name}: upgraded");
-    }
-
-    /// <summary>Running tasks do not show that the new version can also start tasks on this host.</summary>
-    private async Task ExamineAsync(SshHost host, CancellationToken ct)
-    {
-        IReadOnlyList<string> failures = await HostDoctor.WaitUntilPassedAsync(context, host, [], ct);
-        if (failures.Count > 0)
-        {
-            throw new CliException($"'cluster doctor' fails there: {string.Join("; ", failures)}");
-        }
     }
 }

@@ -46,7 +46,10 @@ internal sealed class UpgradeCommand : CliCommand
             ?? throw new CliException($"there is no {PackageFile.NameForm} here: name the package with --package");
         await using SshHosts ssh = await _maintenance.CreateHostsAsync(Context, flags, ct);
         ClusterHosts cluster = await ClusterHosts.OpenAsync(ssh, daemon, addresses, ct);
-        RestartGuard guard = new(Context, cluster.Managers, timeout);
+        RestartGuard guard = new(Context, cluster.Managers, timeout)
+        {
+            AcceptsDegraded = _maintenance.AcceptsDegraded(flags),
+        };
         if (_maintenance.IsDryRun(flags))
         {
             await PlanAsync(flags, cluster, guard, packages, ct);
@@ -62,7 +65,7 @@ internal sealed class UpgradeCommand : CliCommand
         );
         List<UpgradeStep> steps = await PlanAsync(flags, cluster, guard, packages, ct);
         HealthBaseline baseline = new(Context, cluster.Managers, guard);
-        await baseline.LoadAsync(_maintenance.AcceptsDegraded(flags), ct);
+        await baseline.LoadAsync(ct);
         if (steps.Count == 0)
         {
             // An earlier attempt may have stopped at the last node.

@@ -16,10 +16,11 @@ internal static class LostLabels
     {
         if (FindSuccessor(removed, nodes) is { } successor) return Describe(removed, successor);
         string name = removed.Spec.Name;
-        return removed.Spec.Labels.Count == 0
+        KeyValuePair<string, string>[] labels = [.. UserLabelsOf(removed)];
+        return labels.Length == 0
             ? null
             : $"the labels of {name} are removed with it; if the machine joins again, add them with:\n"
-                + CommandFor(name, removed.Spec.Labels);
+                + CommandFor(name, labels);
     }
 
     /// <summary>A note for each machine that has joined again and lacks labels of its old entry.</summary>
@@ -39,12 +40,15 @@ internal static class LostLabels
     private static string? Describe(Node old, Node successor)
     {
         KeyValuePair<string, string>[] lost =
-            [.. old.Spec.Labels.Where(label => !successor.Spec.Labels.ContainsKey(label.Key))];
+            [.. UserLabelsOf(old).Where(label => !successor.Spec.Labels.ContainsKey(label.Key))];
         return lost.Length == 0
             ? null
             : $"{successor.Spec.Name} has joined again without the labels of its old entry {old.Spec.Name}; "
                 + $"add them with:\n{CommandFor(successor.Spec.Name, lost)}";
     }
+
+    private static IEnumerable<KeyValuePair<string, string>> UserLabelsOf(Node node) =>
+        node.Spec.Labels.Where(static label => label.Key != Maintenance.RebootMark.Label);
 
     private static string CommandFor(string node, IEnumerable<KeyValuePair<string, string>> labels)
     {

@@ -51,11 +51,13 @@ internal sealed class ClusterSetup(CliContext context, SetupOptions options, Ini
             await enrolment.JoinAsync(host, role, request.Availability, ct);
             saved = saved.With(SshNode.Of(host.Settings.Address, host.Status!));
             await _contexts.SaveAsync(name, saved);
+
+            // At once, so that the commands that a failed join suggests reach this cluster.
+            _contexts.Use(name);
         }
 
-        _contexts.Use(name);
         await enrolment.WaitUntilReadyAsync(hosts, ct);
-        await enrolment.ExamineAsync(first.Ssh, ["--all"], ct);
+        await enrolment.ExamineAsync([], "the nodes have joined: 'cluster doctor --all' checks them again", ct);
         await ReportAsync(name, ct);
     }
 

@@ -1,32 +1,35 @@
 using System.Text.Json;
+using Cluster.Api.V1;
+using Cluster.Cli.Doctor;
 using Cluster.Cli.Ssh;
 using Cluster.Model.Doctor;
+using Grpc.Core;
 
 namespace Cluster.Cli.Setup;
 
 /// <summary>The findings of <c>cluster doctor</c>, each with its node and its fix.</summary>
 internal sealed record DoctorFindings(IReadOnlyList<string> Failures, IReadOnlyList<string> Warnings);
 
-/// <summary>Runs a host's own <c>cluster doctor</c>, which knows the checks of the version that is installed there.</summary>
+/// <summary>Runs the checks of <c>cluster doctor</c> for setups, upgrades and reboots.</summary>
 internal static class HostDoctor
 {
-    /// <summary>Tunnels and firewall rules follow a join or a restart within seconds.</summary>
-    private static readonly TimeSpan SettleTimeout = TimeSpan.FromMinutes(1);
+    /// <summary>Only ends a call whose connection has died: the manager limits each step itself.</summary>
+    private static readonly TimeSpan ManagerTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Repeats the checks for a while if they fail. Prints the warnings, and returns the failures that remain.</summary>
+    /// <summary>Repeats the checks while they fail. Prints the warnings, and returns the failures that remain.</summary>
     public static async Task<IReadOnlyList<string>> WaitUntilPassedAsync(
         CliContext context,
-        SshHost host,
-        string[] arguments,
+        Polling polling,
+        Func<Task<DoctorFindings?>> checkAsync,
         CancellationToken ct
     )
     {
         DoctorFindings? findings = null;
-        string? obstacle = await new Polling(context, SettleTimeout).TryUntilAsync(
+        string? obstacle = await polling.TryUntilAsync(
             async () =>
             {
-                findings = await RunAsync(host, arguments, ct);
-                return findings.Failures is [var first, ..] ? first : null;
+                findings = await checkAsync();
+                return findings?.Failures is [var first, ..] ? first : null;
             },
             ct
         );
@@ -35,17 +38,40 @@ internal static class HostDoctor
             await context.Error.WriteLineAsync($"warning: {warning}");
         }
 
-        return findings?.Failures ?? [obstacle!];
+        if (obstacle is null)
+        {
+            return [];
+        }
+
+        return findings?.Failures is [_, ..] failures ? failures : [obstacle];
     }
 
-    /// <param name="host">The host that runs the command.</param>
-    /// <param name="arguments">None for this host, <c>--all</c>, or nodes.</param>
+    /// <summary>Checks nodes, and the network between them and the others. Returns null if the manager is too old.</summary>
+    /// <param name="managers">The cluster.</param>
+    /// <param name="nodeIds">None means all nodes.</param>
     /// <param name="ct">Cancels the operation.</param>
-    public static async Task<DoctorFindings> RunAsync(SshHost host, string[] arguments, CancellationToken ct)
+    public static Task<DoctorFindings?> AskManagerAsync(ManagerPool managers, string[] nodeIds, CancellationToken ct) =>
+        managers.CallAsync<DoctorFindings?>(async manager =>
+        {
+            CheckNodesRequest request = new() { Nodes = { nodeIds } };
+            CallOptions options = new(deadline: manager.Within(ManagerTimeout), cancellationToken: ct);
+            try
+            {
+                using AsyncServerStreamingCall<HostReport> call = manager.Doctor.CheckNodes(request, options);
+                return Read(DoctorReport.ToJson(await call.ResponseStream.ReadAllAsync(ct).ToListAsync(ct)));
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+            {
+                return null;
+            }
+        });
+
+    /// <summary>Runs a host's own <c>cluster doctor</c>, which needs no cluster, and does not probe the network.</summary>
+    public static async Task<DoctorFindings> RunAsync(SshHost host, CancellationToken ct)
     {
         string script = $"""
             cluster doctor --help >/dev/null 2>&1 || exit 0
-            {HostShell.Cli} doctor --format json {string.Join(' ', arguments.Select(ShellText.Quote))}
+            {HostShell.Cli} doctor --format json
             """;
         ScriptResult result = await host.Shell.TryRunAsync(script, Privilege.DaemonSocket, Stream.Null, ct);
         if (result is { ExitCode: 0, Output.Length: 0 })
@@ -63,11 +89,13 @@ internal static class HostDoctor
         }
     }
 
-    public static DoctorFindings Parse(string json)
+    public static DoctorFindings Parse(string json) => Read(JsonNode.Parse(json));
+
+    private static DoctorFindings Read(JsonNode? report)
     {
         List<string> failures = [];
         List<string> warnings = [];
-        foreach (JsonNode? node in JsonNode.Parse(json)?["Nodes"]?.AsArray() ?? [])
+        foreach (JsonNode? node in report?["Nodes"]?.AsArray() ?? [])
         {
             foreach (JsonNode? finding in node?["Findings"]?.AsArray() ?? [])
             {

@@ -34,7 +34,7 @@ internal sealed class HostPreparation(CliContext context, SetupOptions options, 
             await OpenFirewallAsync(host, ct);
         }
 
-        DoctorFindings findings = await HostDoctor.RunAsync(host.Ssh, [], ct);
+        DoctorFindings findings = await HostDoctor.RunAsync(host.Ssh, ct);
         problems.AddRange(findings.Failures);
     }
 

@@ -51,24 +51,28 @@ internal sealed class NodeAddCommand : CliCommand
 
         await new HostPreparation(Context, options, SetupRules.DataPathPortOf(info.Spec)).RunAsync(hosts, ct);
         NodeEnrolment enrolment = new(Context, cluster.Managers);
+
+        // Tasks on a node that the others cannot reach would lose requests, so it is paused until it has been checked.
+        bool activates = availability is not (NodeAvailability.Pause or NodeAvailability.Drain);
         foreach (NewHost host in hosts)
         {
-            await enrolment.JoinAsync(host, role, availability, ct);
+            await enrolment.JoinAsync(host, role, activates ? NodeAvailability.Pause : availability, ct);
             await SaveAsync(daemon, host);
         }
 
         await enrolment.WaitUntilReadyAsync(hosts, ct);
-        if (managers is [var manager, ..])
-        {
-            await enrolment.ExamineAsync(manager, [.. hosts.Select(static host => host.Status!.NodeId)], ct);
-        }
-        else
-        {
-            await Context.Error.WriteLineAsync("'cluster doctor --all' checks the network between the nodes");
-        }
-
+        await enrolment.ExamineAsync(
+            [.. hosts.Select(static host => host.Status!.NodeId)],
+            "new nodes get no tasks until the same command succeeds",
+            ct
+        );
         foreach (NewHost host in hosts)
         {
+            if (activates)
+            {
+                await enrolment.ActivateAsync(host, ct);
+            }
+
             string roleName = host.Status!.Role == NodeRole.Manager ? "manager" : "worker";
             await Output.WriteLineAsync($"{host} is Ready as {roleName} {host.Name}.");
         }
@@ -97,9 +101,14 @@ internal sealed class NodeAddCommand : CliCommand
         if (host.IsMember)
         {
             bool isKnown = host.Status!.ClusterId == cluster.Id && nodes.Exists(node => node.Id == host.Status.NodeId);
-            return isKnown
-                ? null
-                : $"{host} is a node of another cluster, or was removed: 'cluster node leave' there frees it";
+            if (!isKnown)
+            {
+                return $"{host} is a node of another cluster, or was removed: 'cluster node leave' there frees it";
+            }
+
+            return role == NodeRole.Manager && host.Status.Role != role
+                ? $"{host} is a worker of this cluster already: 'cluster node promote {host.Name}' makes it a manager"
+                : null;
         }
 
         // Of levels beyond its own, this program cannot tell which versions read them.

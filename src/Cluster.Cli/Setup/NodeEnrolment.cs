@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Nodes;
 using Cluster.Cli.Ssh;
 
 namespace Cluster.Cli.Setup;
@@ -6,6 +7,9 @@ namespace Cluster.Cli.Setup;
 /// <summary>Joins prepared hosts to a cluster, and checks the result. Tokens travel only inside gRPC calls.</summary>
 internal sealed class NodeEnrolment(CliContext context, ManagerPool managers)
 {
+    /// <summary>Tunnels and firewall rules follow a join within seconds.</summary>
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromMinutes(1);
+
     private readonly Polling _polling = new(context, Polling.DefaultTimeout);
 
     /// <summary>Does nothing for a host that is a node already.</summary>
@@ -62,15 +66,40 @@ internal sealed class NodeEnrolment(CliContext context, ManagerPool managers)
             ct
         );
 
-    /// <param name="manager">The host that runs <c>cluster doctor</c>.</param>
-    /// <param name="arguments">Its arguments.</param>
+    /// <param name="nodeIds">None means all nodes.</param>
+    /// <param name="outcome">What a failure means for the command.</param>
     /// <param name="ct">Cancels the operation.</param>
-    public async Task ExamineAsync(SshHost manager, string[] arguments, CancellationToken ct)
+    public async Task ExamineAsync(string[] nodeIds, string outcome, CancellationToken ct)
     {
         await context.Error.WriteLineAsync("checking the nodes and the network between them");
+        DoctorFindings tooOld = new([], ["not checked, because the manager's version has no 'cluster doctor'"]);
         Problems problems = new(context);
-        problems.AddRange(await HostDoctor.WaitUntilPassedAsync(context, manager, arguments, ct));
-        await problems.ThrowIfAnyAsync("the nodes have joined: 'cluster doctor --all' checks them again");
+        problems.AddRange(
+            await HostDoctor.WaitUntilPassedAsync(
+                context,
+                new Polling(context, SettleTimeout),
+                async () => await HostDoctor.AskManagerAsync(managers, nodeIds, ct) ?? tooOld,
+                ct
+            )
+        );
+        await problems.ThrowIfAnyAsync(outcome);
+    }
+
+    /// <summary>Lets a paused node take tasks.</summary>
+    public Task ActivateAsync(NewHost host, CancellationToken ct)
+    {
+        return managers.CallAsync(manager => NodeChange.ApplyAsync(manager, host.Status!.NodeId, Activate, ct));
+
+        static bool Activate(NodeSpec spec)
+        {
+            if (spec.Availability != NodeAvailability.Pause)
+            {
+                return false;
+            }
+
+            spec.Availability = NodeAvailability.Active;
+            return true;
+        }
     }
 
     private static string? FindObstacle(NewHost host, List<Node> nodes, DescribeManagerResponse raft)

@@ -72,6 +72,7 @@ internal static class SetupRules
         {
             string advice = $"choose another with --name {host.Settings.Address.Host}=NAME";
             NewHost first = joining.First(other => IsSameName(other.Name, host.Name));
+            Node? holder = nodes.FirstOrDefault(node => !node.Status.Left && IsSameName(node.Spec.Name, host.Name));
             if (!NodeSpecValidator.IsName(host.Name))
             {
                 yield return $"{host}: '{host.Name}' is not allowed as a node name: {advice}";
@@ -80,9 +81,16 @@ internal static class SetupRules
             {
                 yield return $"{first} and {host} have the same name, {host.Name}: {advice}";
             }
-            else if (nodes.Any(node => node.Status.State == NodeState.Ready && IsSameName(node.Spec.Name, host.Name)))
+            else if (holder?.Status.State == NodeState.Ready)
             {
                 yield return $"{host}: the cluster has a node {host.Name} already: {advice}";
+            }
+            else if (holder is not null && host.Facts is { PackageVersion.Length: 0, IsFromArchive: false })
+            {
+                // With Cluster installed, the entry may be the host's own, of an interrupted join.
+                string demote = holder.Spec.Role == NodeRole.Manager ? "demote it and " : "";
+                yield return $"{host}: the cluster has a node {host.Name} that is down: if this machine replaces it, "
+                    + $"{demote}remove it with 'cluster node rm --force {host.Name}'; otherwise {advice}";
             }
         }
     }

@@ -7,6 +7,14 @@ with_sudo=(--sudo-password-file "$work/shared/password")
 nodes() { cluster node ls --format "$1"; }
 requests() { cluster service logs --raw app | grep -c "$1" || true; }
 
+# As a provider's firewall that drops WireGuard's packets for the host d, which d itself cannot see.
+block_d() {
+    nft -f - <<<'table bridge provider {
+        chain through { type filter hook forward priority 0; oifname cable4 udp dport 4790-4792 drop; }
+    }'
+}
+unblock_d() { nft delete table bridge provider; }
+
 step "making packages and hosts"
 version=$(make_package "$CLUSTER_PROGRAMS" "$work/current")
 next=${version%?}z
@@ -36,8 +44,18 @@ refused 'ssh://root@c: *nosuch' "${init[@]}" "${with_sudo[@]}" --data-path-addr 
 first=$(on a 'cluster info --format {{.Cluster}}')
 "${init[@]}" "${with_sudo[@]}"
 expect "$first" on c 'cluster info --format {{.Cluster}}'
-expect on on c 'cluster info --format {{.TrafficEncryption}}'
-cluster node add 'ssh://[fd00:50::14]' --package "$work/current"
+expect on cluster info --format '{{.TrafficEncryption}}'
+
+step "a new node that gets no tasks until the others reach it"
+block_d
+cluster node add 'ssh://[fd00:50::14]' --package "$work/current" 2> >(tee add.log >&2) &
+adding=$!
+soon grep -qs 'cannot reach this node on 4790/udp' add.log
+expect 'Active Active Active Pause' nodes '{{.Availability}}'
+unblock_d
+# On a busy machine it may have given up by now.
+wait $adding || cluster node add 'ssh://[fd00:50::14]' --package "$work/current"
+expect 'Active Active Active Active' nodes '{{.Availability}}'
 expect 'a Ready Manager 192.168.50.11 b Ready Manager 192.168.50.12 c Ready Manager 192.168.50.13 d Ready Worker 192.168.50.14' \
     nodes '{{.Hostname}} {{.Status}} {{.Role}} {{.Address}}'
 refused 'ssh://b is a node of cluster' cluster node init ssh://d ssh://b "${with_sudo[@]}"
@@ -104,7 +122,15 @@ kill -TERM $rebooting
 ! wait $rebooting || fail "an interrupted reboot reported success"
 expect 'Active Active Active Pause' nodes '{{.Availability}}'
 soon on d 'cluster info >/dev/null'
-"${reboot[@]}" 2>&1 | tee reboot.log
+
+step "it does not go on while the others cannot reach the rebooted node"
+block_d
+"${reboot[@]}" &> >(tee reboot.log) &
+rebooting=$!
+soon grep -qs 'waiting: d: .* cannot reach this node on 4790/udp' reboot.log
+expect d cat "$work/reboots"
+unblock_d
+wait $rebooting
 grep -q 'service db has no other node for its tasks on c' reboot.log || fail "the reboot did not warn about db"
 expect 'd c' cat "$work/reboots"
 expect 'Ready Active Ready Active Ready Active Ready Pause' nodes '{{.Status}} {{.Availability}}'
@@ -116,6 +142,8 @@ on a 'systemctl stop clusterd'
 soon prints db cluster service ls --format '{{.Name}}'
 soon cluster node update --label-add elected=yes b
 refused 'restarting b could lose the quorum: no response from a' cluster node reboot b "${with_sudo[@]}"
+refused 'leave it out: --all --skip a' cluster node reboot --all --dry-run "${with_sudo[@]}"
+expect 'Would reboot: d.' cluster node reboot --all --skip a --skip b --skip c --dry-run "${with_sudo[@]}"
 
 ! grep -F -e "$password" -e SWMTKN "$work/ssh.log" "$work"/[abd]/root/var/log/sudo.log || fail "a secret was in a command line"
 step "done"

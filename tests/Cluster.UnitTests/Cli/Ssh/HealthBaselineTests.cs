@@ -84,8 +84,9 @@ public sealed class HealthBaselineTests : IAsyncLifetime
 
     private async Task<HealthBaseline> LoadAsync(bool acceptsDegraded = false)
     {
-        HealthBaseline baseline = new(_context, _managers, new RestartGuard(_context, _managers, TimeSpan.Zero));
-        await baseline.LoadAsync(acceptsDegraded, CancellationToken.None);
+        RestartGuard guard = new(_context, _managers, TimeSpan.Zero) { AcceptsDegraded = acceptsDegraded };
+        HealthBaseline baseline = new(_context, _managers, guard);
+        await baseline.LoadAsync(CancellationToken.None);
         return baseline;
     }
 }

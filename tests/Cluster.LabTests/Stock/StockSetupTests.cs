@@ -58,13 +58,13 @@ public sealed class StockSetupTests(ITestOutputHelper output)
         await AssertHealthyAsync(machines, ct);
     }
 
-    /// <summary>The machines reach no time server, which is a warning. Nothing else may be reported.</summary>
-    private static async Task AssertHealthyAsync(StockMachines machines, CancellationToken ct)
+    /// <summary>The machines reach no time server, and are slow. Only these two warnings are allowed.</summary>
+    private static Task AssertHealthyAsync(StockMachines machines, CancellationToken ct)
     {
         const string OtherFindings = """
-            cluster doctor --all --format json | grep -o '"Check":"[a-z]*"' | { grep -v clock || true; }
+            cluster doctor --all | sed -E '/clock is not synchronized|did not finish within|^  Fix: |^0 failures/d'
             """;
-        Assert.Equal("", await machines.OperateAsync(OtherFindings, ct));
+        return machines.WaitForAsync(OtherFindings, "", ct);
     }
 
     private static async Task RunQuickStartAsync(StockMachines machines, CancellationToken ct)

@@ -35,14 +35,21 @@ internal sealed class FallbackPuller(ImagePuller puller)
             return null;
         }
 
-        try
+        // The first request to the nodes may have failed only for a moment. Taken for a registry's, an image that was
+        // built or loaded would not count as a second copy.
+        foreach (PeerSource source in (PeerSource[])[new(cluster), new(cluster) { IsFallback = true }])
         {
-            return await puller.PullFromAsync(new PeerSource(cluster) { IsFallback = true }, image, meter, ct);
+            try
+            {
+                return await puller.PullFromAsync(source, image, meter, ct);
+            }
+            catch (Exception e) when (IsFailureOfSource(e))
+            {
+                // The next source may have it.
+            }
         }
-        catch (Exception e) when (IsFailureOfSource(e))
-        {
-            return null;
-        }
+
+        return null;
     }
 
     private static bool IsFailureOfSource(Exception e) =>

@@ -34,7 +34,9 @@ public sealed class StockSetupTests(ITestOutputHelper output)
     private static async Task PrepareHostsAsync(StockMachines machines, CancellationToken ct)
     {
         await Task.WhenAll(All.Select(machine => machines.BootAsync(machine, "amd64", ct)));
-        await Task.WhenAll(All.Select(machine => machines.AsRootAsync(machine, "ufw allow ssh; ufw --force enable", ct)));
+        await Task.WhenAll(
+            All.Select(machine => machines.AsRootAsync(machine, "ufw allow ssh; ufw --force enable", ct))
+        );
 
         const string InstallDocker = "apt-get update -q; apt-get install -qy docker.io; systemctl is-active docker";
         await machines.AsRootAsync(WithDocker, InstallDocker, ct);

@@ -53,13 +53,20 @@ unpack_packages() {
     for deb in "$debs"/*.deb; do dpkg-deb --extract "$deb" "$target"; done
 }
 
+# debian_mirror: prints the address of the mirror that this machine uses.
+debian_mirror() {
+    local mirror
+    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep -m 1 '/debian/$') ||
+        mirror=http://deb.debian.org/debian/
+    echo "$mirror"
+}
+
 # take_from_debian SUITE DIRECTORY: from now on packages are those of a suite of Debian, whatever this machine has; its own package lists stay as they
 # are. Those of the suite are in DIRECTORY. For as long as a function lasts that has 'local debian_apt'.
 take_from_debian() {
     local mirror
     install_packages debian-archive-keyring
-    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep -m 1 '/debian/$') ||
-        mirror=http://deb.debian.org/debian/
+    mirror=$(debian_mirror)
     mkdir -p "$2"/{lists/partial,sources}
     : >"$2/status" # else what is installed here would count as newer
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $1 main" >"$2/sources/suite.list"

@@ -31,9 +31,7 @@ prepare_images() {
 bootstrap() {
     local target=$1 mirror settings
     shift
-    # shellcheck disable=SC2016 # a field of apt
-    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep -m 1 '/debian/$') ||
-        mirror=http://deb.debian.org/debian/
+    mirror=$(debian_mirror)
     settings=$(apt-config dump Acquire::Check-Valid-Until Acquire::Check-Date Acquire::http)
     rm -rf --one-file-system "$target"
     mmdebstrap --mode=root --keyring=/usr/share/keyrings/debian-archive-keyring.gpg --aptopt="${settings:-Acquire::Retries 3}" \
@@ -50,7 +48,7 @@ unpack_qemu() {
 
 build_image() {
     local architecture=$1 root=$image.part/root packages
-    step "building the disk image of Debian 13 for $architecture: takes 3 minutes, or 10 for a foreign architecture"
+    step "building the disk image of Debian 13 for $architecture: takes 3 minutes, or 25 for a foreign architecture"
     rm -rf --one-file-system "$cache/$architecture".*
     mkdir "$image.part"
     packages=$(IFS=, && echo "${installed_packages[*]},linux-image-$architecture")

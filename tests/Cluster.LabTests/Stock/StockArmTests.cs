@@ -17,7 +17,7 @@ public sealed class StockArmTests(ITestOutputHelper output)
         RUN ["/busybox", "sh", "-c", "/busybox mkdir /www && /busybox uname -m >/www/index.html"]
         CMD ["/busybox", "httpd", "-f", "-h", "/www"]
         TEXT
-        cluster build --tag machine:1 .
+        cluster image build --tag machine:1 .
         """;
 
     [Fact]

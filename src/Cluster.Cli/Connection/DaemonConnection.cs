@@ -129,9 +129,9 @@ internal sealed class DaemonConnection : ClusterConnection
         {
             return await base.CallAsync(call);
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && WhyNobodyListens() is { } reason)
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && WhyNobodyListens() is not null)
         {
-            throw reason;
+            throw Explain(e);
         }
     }
 

@@ -42,12 +42,7 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
         _snapshots.Resume();
         _inventory = new VolumeInventory(parts.Volumes, _snapshots);
         Services = new ClusterServiceLookup(timeProvider);
-        _keeper = new PoolKeeper(
-            _pool,
-            () => _snapshots.Source is not null,
-            timeProvider,
-            loggers.CreateLogger<PoolKeeper>()
-        );
+        _keeper = new PoolKeeper(_pool, () => Services.IsInCluster(), timeProvider, loggers.CreateLogger<PoolKeeper>());
 
         Store = new NamedVolumes(parts.Volumes, parts.Client, () => containers.Needs()) { Snapshots = _snapshots };
         Runtime = new VolumeRuntime(_snapshots, _watchdog, parts.Volumes.Has, parts.Images.EnsureAsync);

@@ -8,7 +8,7 @@ namespace Cluster.Volumes.Pool;
 /// other returns deleted data to the disk.
 /// </summary>
 /// <param name="pool">The pool.</param>
-/// <param name="isInCluster">Whether the node has managers, which tell it the feature level.</param>
+/// <param name="isInCluster">Whether the machine is a node, also while it is locked or shuts down.</param>
 /// <param name="time">Paces the loops.</param>
 /// <param name="logger">Gets the failures.</param>
 internal sealed partial class PoolKeeper(VolumePool pool, Func<bool> isInCluster, TimeProvider time, ILogger logger)
@@ -22,7 +22,7 @@ internal sealed partial class PoolKeeper(VolumePool pool, Func<bool> isInCluster
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SettlePeriod = TimeSpan.FromMinutes(1);
 
-    /// <summary>A node that has no managers this long after its start is in no cluster.</summary>
+    /// <summary>A daemon knows this long after its start whether it belongs to a cluster.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(5);

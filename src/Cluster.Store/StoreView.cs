@@ -1,3 +1,4 @@
+using Cluster.Model.Problems;
 using Cluster.Store.Kinds;
 using Cluster.Store.Rows;
 
@@ -78,6 +79,11 @@ public abstract partial class StoreView
 
     /// <summary>Returns the revisions of a service or a stack, oldest first.</summary>
     public IEnumerable<Revision> RevisionsOf(UInt128 owner) => Rows(RevisionRows.Kind).Range(new(owner, int.MinValue), new(owner, int.MaxValue));
+
+    /// <summary>Ordered by id, which begins with the kind.</summary>
+    public IEnumerable<ProblemRecord> Problems => Rows(ProblemRows.Kind).All;
+
+    public ProblemRecord? GetProblem(string id) => Rows(ProblemRows.Kind).Get(new(id));
 
     public int RequestCount => Rows(RequestRows.Kind).Count;
 

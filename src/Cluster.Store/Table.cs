@@ -23,4 +23,5 @@ public enum Table
     VolumeClaims,
     Volumes,
     CsiVolumes,
+    Problems,
 }

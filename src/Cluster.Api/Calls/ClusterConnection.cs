@@ -41,6 +41,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public Doctor.DoctorClient Doctor => new(Channel);
 
+    public ClusterStatus.ClusterStatusClient ClusterStatus => new(Channel);
+
     protected abstract ChannelBase Channel { get; }
 
     /// <summary>Generates a name for an object that the user has not named.</summary>

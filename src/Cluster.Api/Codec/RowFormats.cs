@@ -1,4 +1,5 @@
 using Cluster.Model.Csi;
+using Cluster.Model.Problems;
 using Cluster.Model.Volumes;
 using Case = Cluster.Api.Storage.Row.RowOneofCase;
 
@@ -140,6 +141,14 @@ internal static class RowFormats
             ReadRow = CsiCodec.ToModel,
             WriteKey = static id => new() { Id = id.ToString() },
             ReadKey = static proto => FieldReader.RequiredId<CsiVolumeId>(proto.Id, "id"),
+        },
+        new RowFormat<ProblemKey, ProblemRecord, V1.Problem>(Case.Problem, "problem", static proto => new() { Problem = proto }, static row =>
+            row.Problem)
+        {
+            WriteRow = ProblemCodec.ToProto,
+            ReadRow = ProblemCodec.ToModel,
+            WriteKey = static key => new() { Id = key.Id },
+            ReadKey = static proto => new(proto.Id),
         },
     ];
 

@@ -95,6 +95,10 @@ public static class SpecCodec
         TrailingLogEntries = model.TrailingLogEntries,
         Restore = model.Restore?.ToProto(),
         EncryptTraffic = model.EncryptsTraffic,
+        ProblemDiskPercent = model.ProblemLimits.DiskPercent,
+        ProblemOverdueAfterTicks = model.ProblemLimits.OverdueAfter.Ticks,
+        ProblemMaintenanceTimeoutTicks = model.ProblemLimits.MaintenanceTimeout.Ticks,
+        ProblemEventDurationTicks = model.ProblemLimits.EventDuration.Ticks,
     };
 
     public static ClusterSpec ToModel(this V1.ClusterSpec proto)
@@ -116,6 +120,9 @@ public static class SpecCodec
             TrailingLogEntries = proto.TrailingLogEntries,
             Restore = proto.Restore?.ToModel(),
             EncryptsTraffic = proto.EncryptTraffic,
+            ProblemLimits = new(
+                proto.ProblemDiskPercent, new TimeSpan(proto.ProblemOverdueAfterTicks), new TimeSpan(proto.ProblemMaintenanceTimeoutTicks),
+                new TimeSpan(proto.ProblemEventDurationTicks)),
         };
     }
 

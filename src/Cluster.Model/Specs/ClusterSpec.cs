@@ -55,6 +55,9 @@ public sealed record ClusterSpec
     /// </summary>
     public bool EncryptsTraffic { get; init; }
 
+    /// <summary>Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public Problems.ProblemLimits ProblemLimits { get; init; }
+
     /// <summary>Null unless a restore from a backup repository is under way.</summary>
     public Backups.PendingRestore? Restore { get; init; }
 }

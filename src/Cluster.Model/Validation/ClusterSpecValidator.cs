@@ -41,6 +41,7 @@ public static class ClusterSpecValidator
         ?? Between(
             "volume failover timeout", new LeaseTerms(spec.VolumeFailoverTimeout).FailOverAfter, LeaseTerms.MinFailoverTimeout,
             VolumeLease.FailOverAfter)
+        ?? spec.ProblemLimits.Validate()
         ?? CheckExternal(spec.ExternalAuthorities)
         ?? OverlaySettingsValidator.Validate(spec.Overlays);
 

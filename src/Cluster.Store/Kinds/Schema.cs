@@ -25,6 +25,7 @@ internal static class Schema
         VolumeClaimRows.Kind,
         VolumeRows.Kind,
         CsiVolumeRows.Kind,
+        ProblemRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);

@@ -127,7 +127,7 @@ public sealed class CodecRoundTripTests
         random.Next<ClusterRecord>(), random.Next<NodeRecord>(), random.Next<ServiceRecord>(), random.Next<TaskTemplate>(),
         random.Next<TaskRecord>(), random.Next<PortClaim>(), random.Next<RestartHistory>(), random.Next<RequestRecord>(),
         random.Next<NetworkRecord>(), random.Next<AddressClaim>(), random.Next<PublishedPort>(), random.Next<SecretRecord>(),
-        random.Next<StackRecord>(), random.Next<Revision>(),
+        random.Next<StackRecord>(), random.Next<Revision>(), random.Next<Cluster.Model.Problems.ProblemRecord>(),
     ];
 
     private static IEnumerable<object> Keys(RandomModel random) =>
@@ -135,7 +135,7 @@ public sealed class CodecRoundTripTests
         random.Next<ClusterId>(), random.Next<NodeId>(), random.Next<ServiceId>(), random.Next<TemplateId>(),
         random.Next<TaskId>(), random.Next<PortClaimKey>(), random.Next<SlotKey>(), random.Next<RequestId>(),
         random.Next<NetworkId>(), random.Next<AttachedAddress>(), random.Next<PublishedPortKey>(), random.Next<SecretId>(), random.Next<StackId>(),
-        random.Next<RevisionKey>(),
+        random.Next<RevisionKey>(), random.Next<Cluster.Model.Problems.ProblemKey>(),
     ];
 
     private sealed record StoreEntryHeader(

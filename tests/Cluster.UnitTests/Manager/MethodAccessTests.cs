@@ -58,6 +58,7 @@ public sealed partial class MethodAccessTests
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
         "GitStacks/GetGitProgress",
+        "ClusterStatus/GetStatus",
     ];
 
     private static readonly string[] ForChanging =
@@ -91,6 +92,7 @@ public sealed partial class MethodAccessTests
         "Managers/ReportVolumes", "RaftPeers/SendSnapshot",
         "Managers/ReportLoad",
         "GitStacks/PollGit",
+        "ClusterStatus/GetLeaderStatus",
     ];
 
     public static TheoryData<string, StatusCode, string[]> Everybody => new()

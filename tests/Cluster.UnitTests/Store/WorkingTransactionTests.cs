@@ -100,6 +100,7 @@ public sealed class WorkingTransactionTests
             tx.Put(new Cluster.Model.Csi.CsiVolume { Id = new(1), Spec = Csi.CsiScene.Spec("data") });
             tx.Put(StoreRows.VolumeClaim("db", 1, "data", 1));
             tx.Put(new Cluster.Model.Volumes.VolumeRecord { Id = new(1), Name = "data", NodeId = new(1) });
+            tx.Put(new Cluster.Model.Problems.ProblemRecord { Id = "node-down/1", Kind = "node-down", Subject = new("node", "1", "w1") });
         });
         Assert.All(StoreView.Tables, table => Assert.Equal(1, basis.CountOf(table)));
         WorkingTransaction transaction = new(basis, new(5_000));

@@ -1,0 +1,29 @@
+namespace Cluster.Model.Problems;
+
+/// <summary>The kinds of problems. They are part of the API and of the metrics; docs/problems.md describes each.</summary>
+public static class ProblemKinds
+{
+    public const string NodeDown = "node-down";
+    public const string NodeCannotStartTasks = "node-cannot-start-tasks";
+    public const string DiskFilling = "disk-filling";
+    public const string HighCpu = "high-cpu";
+    public const string QuorumAtRisk = "quorum-at-risk";
+
+    /// <summary>Never stored, because that takes a leader. The manager that is asked reports it.</summary>
+    public const string QuorumLost = "quorum-lost";
+
+    public const string MissingReplicas = "missing-replicas";
+    public const string CrashLoop = "crash-loop";
+    public const string OutOfMemory = "out-of-memory";
+    public const string FailingRequests = "failing-requests";
+    public const string DeployFailed = "deploy-failed";
+    public const string GitSyncFailed = "git-sync-failed";
+    public const string JobFailed = "job-failed";
+    public const string JobOverdue = "job-overdue";
+    public const string BackupFailed = "backup-failed";
+    public const string BackupOverdue = "backup-overdue";
+    public const string ReplicaStale = "replica-stale";
+    public const string DataMissing = "data-missing";
+    public const string WritesLost = "writes-lost";
+    public const string CertificateNotRenewed = "certificate-not-renewed";
+}

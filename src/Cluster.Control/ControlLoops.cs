@@ -215,7 +215,8 @@ public sealed class ControlLoops
     }
 
     /// <summary>There may be as many claims as tasks, and nothing waits for a claim that exists.</summary>
-    private static bool IsMarkedAtOnce(Table table) => table is not (Table.Tasks or Table.PortClaims or Table.AddressClaims or Table.Requests);
+    private static bool IsMarkedAtOnce(Table table) => table is not (Table.Tasks or Table.PortClaims or Table.AddressClaims or Table.Requests
+        or Table.Identities or Table.AuditEntries);
 
     private void Sweep(StoreView view, TaskId after)
     {

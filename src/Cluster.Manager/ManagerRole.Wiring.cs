@@ -5,12 +5,14 @@ using Cluster.Api.V1;
 using Cluster.Control.Dispatcher;
 using Cluster.Control.EventLoop;
 using Cluster.Manager.Api;
+using Cluster.Manager.Audit;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.Csi;
 using Cluster.Manager.Dispatcher;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.Git;
+using Cluster.Manager.Identities;
 using Cluster.Manager.Images;
 using Cluster.Manager.Logs;
 using Cluster.Manager.Membership;
@@ -52,8 +54,15 @@ public sealed partial class ManagerRole
         _control = new ManagerEventLoop(
             LoadState(recovered), recovered.Snapshot?.Index ?? 0, limits, ids, random, options.TimeProvider,
             options.Loggers.CreateLogger<ManagerEventLoop>());
+        AuditTrail audit = new(ids, options.TimeProvider);
+        RevocationLease lease = new(_control.ReadForUserAsync, options.TimeProvider);
+        UnrecordedIdentities unrecorded = new(options.TimeProvider, options.Loggers.CreateLogger<UnrecordedIdentities>());
         Authorizer authorizer = new(
-            options.Trust, options.NodeId, () => _control.Committed.Current, () => _control.IsCurrent, () => _control.IsLeading);
+            options.Trust, options.NodeId, () => _control.Committed.Current, () => _control.IsCurrent, () => _control.IsLeading)
+        {
+            Gate = new IdentityGate(() => _control.Committed.Current, lease, unrecorded),
+            Audit = audit,
+        };
         _trust = new TrustRefresher(_control, options.Trust, options.TimeProvider);
         _external = new ExternalSigner(options.ServerCertificate, options.TimeProvider);
         CertificateSigner signer = new(_external, options.TimeProvider);
@@ -76,6 +85,15 @@ public sealed partial class ManagerRole
         {
             Rejection = () => _raft.Rejection.Explanation,
         };
+        IdentityWriter identityWriter = new(_control, leader, options.NodeId);
+        IdentityIssuer issuer = new(_control, signer, identityWriter);
+        AuditWriter auditWriter = new(_control, leader, options.NodeId, options.TimeProvider, options.Loggers.CreateLogger<AuditWriter>());
+        IdentityWatcher identityWatcher = new(options.TimeProvider);
+        FormerNodes formerNodes = new();
+        _control.Core.BatchCommitted += (_, changes) => identityWatcher.Committed(changes);
+        _control.Core.BatchCommitted += (_, changes) => formerNodes.Committed(changes);
+        _control.Core.Restored += restored => identityWatcher.Restored(restored.State);
+        _identities = new IdentityLoops(authorizer, identityWatcher, lease, unrecorded, identityWriter, audit, auditWriter);
         _registration = new ManagerRegistration(options, peerOptions, _control, leader, options.Loggers.CreateLogger<ManagerRegistration>());
         _membership = new MembershipReconciler(_raft, _control, options.TimeProvider, options.Loggers.CreateLogger<MembershipReconciler>());
         _reports = new NodeReports(_control, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());
@@ -98,7 +116,7 @@ public sealed partial class ManagerRole
         CredentialHelperProgram helpers = new(Environment.GetEnvironmentVariable("PATH") ?? "", options.TimeProvider);
         RegistryLookup registries = new(new CredentialHelperCache(helpers.GetAsync, options.TimeProvider), options.NodeId);
         ControlService control = new(
-            _control, _raft, authorizer, signer, problems,
+            _control, _raft, authorizer, issuer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider, _newestImages),
             options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
         {
@@ -108,7 +126,7 @@ public sealed partial class ManagerRole
         LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider);
         ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
         NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
-        ExecService exec = new(nodeExec, _control.Committed, authorizer, options.Loggers.CreateLogger<ExecService>());
+        ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());
         NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
         _sites = new CertificateManager(_control, proxies, options.DnsHook, ids, options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());
@@ -116,7 +134,7 @@ public sealed partial class ManagerRole
         _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
         _webhooks = new GitWebhooks(_control, _git, leader);
         _images = new ImageCopier(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<ImageCopier>());
-        WatchService watch = new(_control, options.TimeProvider);
+        WatchService watch = new(_control, formerNodes, options.TimeProvider);
         HealthService health = new(_control);
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
         ManagersService managers = new(_control, _raft, _reports, describer, nodeLogs, nodeExec, authorizer);
@@ -143,6 +161,8 @@ public sealed partial class ManagerRole
                 RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
                 GitStacks.BindService(new GitStacksService(_control, _git, authorizer, ids)),
+                V1.Identities.BindService(new IdentitiesService(_control, authorizer, identityWriter, options.TimeProvider)),
+                V1.Audit.BindService(new AuditService(_control, auditWriter, options.TimeProvider)),
                 Grpc.Health.V1.Health.BindService(health),
                 Managers.BindService(managers),
                 V1.CertificateAuthority.BindService(authority),
@@ -155,7 +175,7 @@ public sealed partial class ManagerRole
                 VolumeRelay.BindService(new VolumeRelayService(nodeExec, _control.Committed, authorizer)),
                 VolumeData.BindService(new VolumeDataService(
                     nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider,
-                    options.Loggers.CreateLogger<VolumeDataService>())),
+                    audit, options.Loggers.CreateLogger<VolumeDataService>())),
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
                 V1.Insight.BindService(
                     new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
@@ -164,6 +184,7 @@ public sealed partial class ManagerRole
                 .. options.ImageServices,
             ],
             Protocols = [new PeerStreamService(admission, _raft, options.TimeProvider).Protocol],
+            PrepareAuthorization = authorizer.PrepareAsync,
             Authorize = authorizer.Authorize,
             IsKnown = authorizer.IsKnown,
             IdentityOf = authorizer.AccountOf,

@@ -52,6 +52,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly PeerTransport _peers;
     private readonly SnapshotReceiver _snapshotReceiver;
     private readonly TrustRefresher _trust;
+    private readonly Identities.IdentityLoops _identities;
     private readonly ExternalSigner _external;
     private readonly AddressedCertificate _addressed;
     private readonly OwnCertificate _own;
@@ -178,6 +179,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             Task.Run(() => _load.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => AnnounceUntilEndAsync(together.Token), CancellationToken.None),
             Task.Run(() => _trust.RunAsync(Server.Reauthorize, together.Token), CancellationToken.None),
+            Task.Run(() => _identities.RunAsync(Server, together.Token), CancellationToken.None),
             Task.Run(() => _sites.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => CatchUpAsync(together.Token), CancellationToken.None),
             Task.Run(() => TellOfRoomAsync(together.Token), CancellationToken.None),

@@ -24,4 +24,7 @@ public enum Table
     Volumes,
     CsiVolumes,
     Problems,
+    Identities,
+    RevokedNames,
+    AuditEntries,
 }

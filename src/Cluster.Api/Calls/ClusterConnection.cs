@@ -43,6 +43,10 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public ClusterStatus.ClusterStatusClient ClusterStatus => new(Channel);
 
+    public V1.Identities.IdentitiesClient Identities => new(Channel);
+
+    public V1.Audit.AuditClient Audit => new(Channel);
+
     protected abstract ChannelBase Channel { get; }
 
     /// <summary>Generates a name for an object that the user has not named.</summary>

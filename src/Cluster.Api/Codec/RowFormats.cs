@@ -1,4 +1,6 @@
+using Cluster.Model.Audit;
 using Cluster.Model.Csi;
+using Cluster.Model.Identities;
 using Cluster.Model.Problems;
 using Cluster.Model.Volumes;
 using Case = Cluster.Api.Storage.Row.RowOneofCase;
@@ -149,6 +151,30 @@ internal static class RowFormats
             ReadRow = ProblemCodec.ToModel,
             WriteKey = static key => new() { Id = key.Id },
             ReadKey = static proto => new(proto.Id),
+        },
+        new RowFormat<IdentityId, IdentityRecord, V1.StoredIdentity>(
+            Case.Identity, "identity", static proto => new() { Identity = proto }, static row => row.Identity)
+        {
+            WriteRow = IdentityCodec.ToProto,
+            ReadRow = IdentityCodec.ToModel,
+            WriteKey = static id => new() { Id = id.ToString() },
+            ReadKey = static proto => FieldReader.RequiredId<IdentityId>(proto.Id, "id"),
+        },
+        new RowFormat<RevokedNameKey, RevokedName, V1.StoredRevokedName>(
+            Case.RevokedName, "revoked_name", static proto => new() { RevokedName = proto }, static row => row.RevokedName)
+        {
+            WriteRow = IdentityCodec.ToProto,
+            ReadRow = IdentityCodec.ToModel,
+            WriteKey = static key => new() { Name = key.Name },
+            ReadKey = static proto => new(proto.Name),
+        },
+        new RowFormat<AuditEntryId, AuditEntry, V1.AuditEvent>(
+            Case.AuditEvent, "audit_event", static proto => new() { AuditEvent = proto }, static row => row.AuditEvent)
+        {
+            WriteRow = AuditCodec.ToProto,
+            ReadRow = AuditCodec.ToModel,
+            WriteKey = static id => new() { Id = id.ToString() },
+            ReadKey = static proto => FieldReader.RequiredId<AuditEntryId>(proto.Id, "id"),
         },
     ];
 

@@ -66,7 +66,7 @@ internal sealed class DaemonRoles(
         ValueList<string> volumes = engine.VolumesOfServices.Select(static volume => volume.Name).Take(NodeDescription.MaxVolumes).ToValueList();
         Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)> restored = await ClusterRecovery.RestoreAsync(
             request.Backup, request.CsrDer, request.Hostname, volumes, request.RaftMemberId, request.AdvertiseAddress,
-            request.DataKey, request.DirectoryOf, new SystemIds(), timeProvider, ct);
+            request.DataKey, request.DirectoryOf, new SystemIds(), timeProvider, request.RevokesIdentities, ct);
         return restored.Error is { } error
             ? error
             : new RestoredCluster(restored.Value.Cluster, restored.Value.Node, restored.Value.Incarnation);

@@ -30,6 +30,7 @@ public sealed class EventReader
 
     public IEnumerable<ClusterEvent> Read(WatchBatch batch)
     {
+        foreach ((string node, string name) in batch.FormerNodes) _hosts.TryAdd(node, name);
         foreach (WatchEvent change in batch.Events)
         {
             EventAttributes attributes = new();

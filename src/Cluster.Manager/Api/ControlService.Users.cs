@@ -1,15 +1,12 @@
-using System.Collections.Immutable;
-using System.Security.Cryptography.X509Certificates;
-using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
-using Cluster.Control.Membership;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.Identities;
 using Cluster.Model.Certificates;
+using Cluster.Model.Identities;
 using Cluster.Model.Objects;
 using Cluster.Store;
-using Google.Protobuf;
 using Grpc.Core;
 
 namespace Cluster.Manager.Api;
@@ -46,30 +43,20 @@ internal sealed partial class ControlService
             DateTimeOffset latest = caller.User is null ? DateTimeOffset.MaxValue : caller.CertificateEnd;
             DateTimeOffset end = timeProvider.GetUtcNow() + lifetime;
             if (request.LifetimeTicks == 0 && end > latest) end = latest;
-            UserIdentity identity = new(cluster.Id, request.Name, role);
-            ImmutableArray<byte> issued = (await signer.SignAsync(cluster, signing, identity, end, context.CancellationToken)).OrThrow();
-            CheckEnd(issued, latest);
-            IssueUserCertificateResponse response = new()
+            bool isScoped = request.Stacks.Count > 0 || request.Grants.Count > 0;
+            IdentityRequest identity = new()
             {
-                CertificateDer = issued.ToProto(),
-                RootCertificateDer = cluster.Root.CertificateDer.ToProto(),
-                NextRootCertificateDer = cluster.Rotation is { } rotation ? rotation.Target.CertificateDer.ToProto() : ByteString.Empty,
+                Signing = signing,
+                Name = request.Name,
+                Role = role,
+                Scope = isScoped ? AccessScope.Parse(request.Stacks, request.Grants).OrThrow() : null,
+                Origin = IdentityOrigin.CertIssue,
+                IssuedBy = caller.Actor,
+                IssuerId = caller.Identity,
+                End = end,
+                LatestEnd = latest,
+                Address = caller.Address,
             };
-            response.Managers.Add(ManagerAddresses.Of(view));
-            return response;
+            return (await issuer.IssueAsync(identity, context.CancellationToken)).Response;
         });
-
-    /// <summary>
-    /// Checks the expiry of the certificate as issued, since an external CA may choose the lifetime itself.
-    /// </summary>
-    private static void CheckEnd(ImmutableArray<byte> issuedDer, DateTimeOffset latest)
-    {
-        using X509Certificate2 issued = X509CertificateLoader.LoadCertificate(issuedDer.AsSpan());
-        DateTimeOffset end = issued.NotAfter.ToUniversalTime();
-        if (end <= latest) return;
-        throw Replies.Refused(
-            ErrorKind.PermissionDenied,
-            $"lifetime_ticks: the certificate would be valid until {end:u}, but it cannot outlive your own, which expires at {latest:u}: "
-            + "ask for a shorter lifetime, or issue it as root on a manager");
-    }
 }

@@ -6,6 +6,7 @@ using Cluster.Control.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.CertificateAuthority;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Identities;
 using Cluster.Manager.Images;
 using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
@@ -21,7 +22,7 @@ namespace Cluster.Manager.Api;
 /// The control API for users. Reads are linearizable on every manager; writes are commands of Cluster.Control.
 /// </summary>
 internal sealed partial class ControlService(
-    ManagerEventLoop control, RaftHost raft, Authorizer authorizer, CertificateSigner signer, RenewalProblems problems, ImageResolver resolver,
+    ManagerEventLoop control, RaftHost raft, Authorizer authorizer, IdentityIssuer issuer, RenewalProblems problems, ImageResolver resolver,
     Func<Registry, CancellationToken, Task<ClusterError?>> checkRegistry, NodeId self, string advertiseAddress, IIdSource ids,
     ServiceCountCache serviceCounts, TimeProvider timeProvider)
     : V1.Control.ControlBase

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Manager.Audit;
 using Cluster.Manager.EventLoop;
 using Cluster.Model.Time;
 using Cluster.Rpc.Server;
@@ -11,7 +12,7 @@ namespace Cluster.Manager.Api;
 /// Streams each committed change once and in order, from the replica's bounded history. A reader that falls behind the
 /// history is told to list again.
 /// </summary>
-internal sealed class WatchService(ManagerEventLoop control, TimeProvider timeProvider) : Watch.WatchBase
+internal sealed class WatchService(ManagerEventLoop control, FormerNodes formerNodes, TimeProvider timeProvider) : Watch.WatchBase
 {
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);
 
@@ -23,6 +24,7 @@ internal sealed class WatchService(ManagerEventLoop control, TimeProvider timePr
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, context.GetStopToken());
         CancellationToken ct = ending.Token;
         WatchBatch start = await StartAsync(request, ct);
+        if (request.AfterVersion != 0 || request.SinceTicks != 0) start.FormerNodes.Add(formerNodes.Names());
         ulong version = start.Version;
         await responseStream.WriteAsync(start, ct);
         while (true)

@@ -3,8 +3,13 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Control.Api;
+using Cluster.Control.Identities;
+using Cluster.Manager.Audit;
 using Cluster.Manager.CertificateAuthority;
+using Cluster.Manager.Identities;
+using Cluster.Model.Audit;
 using Cluster.Model.Certificates;
+using Cluster.Model.Identities;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
@@ -40,6 +45,21 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     // are checked on every call.
     private readonly ConditionalWeakTable<RpcPeer, Proof> _proofs = [];
 
+    /// <summary>Refuses revoked users.</summary>
+    public IdentityGate Gate { get; init; } = new(committed);
+
+    /// <summary>Gets the denials.</summary>
+    public AuditTrail? Audit { get; init; }
+
+    /// <summary>Waits until this manager knows enough to authorize a user's call, or has found that it cannot.</summary>
+    public ValueTask PrepareAsync(string method, RpcPeer peer, CancellationToken ct)
+    {
+        if (peer.IsLocal || MethodRule.Of(method).Access is Access.Unspecified or Access.Anyone) return ValueTask.CompletedTask;
+        return ProofOf(peer) is { User: { } user, Validation: CertificateValidation.Direct } proof
+            ? Gate.PrepareAsync(user, proof.UserId, method, ct)
+            : ValueTask.CompletedTask;
+    }
+
     public Status Authorize(string method, RpcPeer peer)
     {
         Access access = MethodRule.Of(method).Access;
@@ -50,27 +70,47 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
 
         Proof proof = ProofOf(peer);
         Status result = Authorize(access, method, peer, proof);
-        return result.StatusCode != StatusCode.OK && access != Access.Peer && (!isCurrent() || !isLeading() && MayBeOnItsWay(peer, proof))
-            ? new Status(StatusCode.Unavailable,
-                "this manager may be behind the others, and cannot authorize the caller yet: try again, or use another manager")
-            : result;
+        if (result.StatusCode is StatusCode.OK or StatusCode.Unavailable || access == Access.Peer) return result;
+        if (!isCurrent() || !isLeading() && MayBeOnItsWay(peer, proof))
+        {
+            return new Status(
+                StatusCode.Unavailable,
+                "this manager may be behind the others, and cannot authorize the caller yet: try again, or use another manager");
+        }
+
+        if (result.StatusCode is StatusCode.PermissionDenied or StatusCode.Unauthenticated)
+        {
+            Caller denied = new() { User = proof.User?.Name, NodeId = proof.Identity?.NodeId, Address = Caller.AddressOf(peer) };
+            Audit?.Record(denied, AuditKind.Denied, method[(method.LastIndexOf('/') + 1)..], detail: result.Detail);
+        }
+
+        return result;
     }
 
     /// <summary>
     /// Identifies the caller. For methods that are open to anyone, an invalid certificate counts as none.
     /// </summary>
+    /// <exception cref="RpcException">The user's certificate was revoked or has expired since the call was authorized.</exception>
     public Caller CallerOf(ServerCallContext context)
     {
         RpcPeer peer = context.GetRpcPeer();
         if (peer.IsLocal) return new Caller { LocalNode = self };
-        IPAddress? address = (peer.RemoteEndPoint as IPEndPoint)?.Address;
-        if (address is { IsIPv4MappedToIPv6: true }) address = address.MapToIPv4();
+        IPAddress? address = Caller.AddressOf(peer);
         Proof proof = ProofOf(peer);
         if (proof.User is { } user)
         {
+            Caller caller = new()
+            {
+                User = user.Name,
+                Role = user.Role,
+                Identity = proof.UserId,
+                Scope = user.IsScoped ? AccessScope.Nothing : null,
+                CertificateEnd = proof.NotAfterUtc,
+                Address = address,
+            };
             return proof.Validation == CertificateValidation.Direct
-                ? new Caller { User = user.Name, Role = user.Role, CertificateEnd = proof.NotAfterUtc, Address = address }
-                : new Caller { Address = address };
+                ? WithRecord(caller, context.Method)
+                : NoLongerValid(caller, context.Method, $"the certificate is no longer valid for user {user.Name}");
         }
 
         if (proof.Identity is not { } identity || CheckMember(identity, proof) is not null) return new Caller { Address = address };
@@ -79,9 +119,28 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
                 ? new Caller { NodeId = identity.NodeId, IsOutdated = true, Address = address }
                 : new Caller { Address = address };
         return CheckManager(identity, context.Method) is null && ForwardedCaller.Read(context.RequestHeaders) is { } forwarded
-            ? forwarded
+            ? WithRecord(forwarded, context.Method)
             : new Caller { NodeId = identity.NodeId, Address = address };
     }
+
+    /// <summary>Returns the id of a user's certificate, or none for other peers.</summary>
+    public IdentityId UserIdOf(RpcPeer peer) => peer.IsLocal ? default : ProofOf(peer).UserId;
+
+    /// <summary>Adds a user's scope. For a forwarded call, this is where the leader's newer records count.</summary>
+    private Caller WithRecord(Caller caller, string method)
+    {
+        if (caller.User is null) return caller;
+        StoreSnapshot known = committed();
+        UserIdentity user = new(default, caller.User, caller.Role) { IsScoped = caller.Scope is not null };
+        return IdentityRules.WhyRefused(known, user, caller.Identity) is { } reason
+            ? NoLongerValid(caller, method, reason)
+            : caller with { Scope = known.GetIdentity(caller.Identity)?.Scope };
+    }
+
+    /// <summary>A caller without a user has no scope, so the call must not go on as one, unless anyone may make it.</summary>
+    private static Caller NoLongerValid(Caller caller, string method, string reason) => MethodRule.Of(method).Access == Access.Anyone
+        ? new Caller { Address = caller.Address, IsForwarded = caller.IsForwarded }
+        : throw new RpcException(new Status(StatusCode.Unauthenticated, reason));
 
     /// <summary>
     /// Returns the identity in the certificate, regardless of the node's record, or null if the certificate is invalid.
@@ -134,7 +193,10 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
         if (node is null && user is null) return Nobody(misfit);
         return new Proof(
             roots, standing, wasGood, node, user, error, SHA256.HashData(peer.Certificate!.PublicKey.ExportSubjectPublicKeyInfo()),
-            peer.Certificate.NotAfter.ToUniversalTime());
+            peer.Certificate.NotAfter.ToUniversalTime())
+        {
+            UserId = user is null ? default : IdentityId.Of(peer.Certificate),
+        };
 
         Proof Nobody(string why) => new(roots, standing, wasGood, null, null, why, [], default);
     }
@@ -146,7 +208,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
 
     private Status Authorize(Access access, string method, RpcPeer peer, Proof proof)
     {
-        if (proof.User is { } user) return AuthorizeUser(user, proof, access, method);
+        if (proof.User is { } user) return AuthorizeUser(user, proof, access, method, peer);
         if (proof.Identity is not { } identity)
             return new Status(StatusCode.Unauthenticated, $"{method} needs a certificate of this cluster: {proof.Error}");
         string? error = access switch
@@ -166,7 +228,7 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
                 $"{proof.Error}: node {identity.NodeId} has to renew it before anything else (it does so automatically)");
     }
 
-    private Status AuthorizeUser(UserIdentity user, Proof proof, Access access, string method)
+    private Status AuthorizeUser(UserIdentity user, Proof proof, Access access, string method, RpcPeer peer)
     {
         if (proof.Validation != CertificateValidation.Direct)
         {
@@ -178,6 +240,8 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
                 $"{reason}, and is no longer valid for user {user.Name}: get a new one, with 'cluster cert issue' on a manager");
         }
 
+        if (Gate.Check(user, proof.UserId, method, peer) is { StatusCode: not StatusCode.OK } refusal) return refusal;
+        if (user.IsScoped) return new Status(StatusCode.PermissionDenied, $"user {user.Name} is limited to stacks, and {method} is not");
         string? error = access switch
         {
             Access.Reader => null,
@@ -268,5 +332,8 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     {
         /// <summary>Whether it was validated outside its validity period.</summary>
         public bool WasUntimely { get; init; }
+
+        /// <summary>The id of a user's certificate.</summary>
+        public IdentityId UserId { get; init; }
     }
 }

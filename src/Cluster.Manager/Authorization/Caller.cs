@@ -1,5 +1,7 @@
 using System.Net;
 using Cluster.Model.Certificates;
+using Cluster.Model.Identities;
+using Cluster.Rpc.Server;
 
 namespace Cluster.Manager.Authorization;
 
@@ -28,9 +30,13 @@ internal sealed record Caller
     /// <summary>The user's role.</summary>
     public UserRole Role { get; init; }
 
-    /// <summary>
-    /// The expiry of the user's certificate. It is not forwarded, so for a forwarded call it is far in the past.
-    /// </summary>
+    /// <summary>The user's certificate. None if a manager of an earlier release forwarded the call.</summary>
+    public IdentityId Identity { get; init; }
+
+    /// <summary>What the user may reach, from the identity's record. Null means the whole cluster.</summary>
+    public AccessScope? Scope { get; init; }
+
+    /// <summary>The expiry of the user's certificate. Far in the past if a manager of an earlier release forwarded the call.</summary>
     public DateTimeOffset CertificateEnd { get; init; }
 
     /// <summary>Whether a caller with write access may also grant rights.</summary>
@@ -47,4 +53,10 @@ internal sealed record Caller
         : NodeId is { } node ? $"{NodePrefix}{node}"
         : User is { } user ? $"{UserPrefix}{user}"
         : "anonymous";
+
+    public static IPAddress? AddressOf(RpcPeer peer)
+    {
+        IPAddress? address = (peer.RemoteEndPoint as IPEndPoint)?.Address;
+        return address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
+    }
 }

@@ -22,6 +22,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
             Watch.Descriptor,
             CsiVolumes.Descriptor,
             GitStacks.Descriptor,
+            V1.Identities.Descriptor, V1.Audit.Descriptor,
             Builds.Descriptor, V1.Images.Descriptor, ImageArchives.Descriptor,
         }
         from method in service.Methods

@@ -45,7 +45,7 @@ internal sealed class ExternalOrder
     public ExternalOrder(ClusterRecord cluster, SigningRequest request, UserIdentity user, DateTimeOffset end)
     {
         (_cluster, _request, _user, _end) = (cluster, request, user, end);
-        (_unit, _name) = (UserIdentity.UnitOf(user.Role), user.Name);
+        (_unit, _name) = (user.Unit, user.Name);
     }
 
     public ClusterRecord Cluster => _cluster;

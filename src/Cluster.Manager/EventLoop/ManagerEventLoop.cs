@@ -1,5 +1,6 @@
 using Cluster.Control;
 using Cluster.Control.Api;
+using Cluster.Control.Audit;
 using Cluster.Control.EventLoop;
 using Cluster.Manager.Raft;
 using Cluster.Raft;
@@ -195,7 +196,8 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     {
         if (!request.IsNone && WhyNoRoom("no change is accepted until space is freed") is { } full) return full;
         TaskCompletionSource<(SubmitOutcome Outcome, Result<T> Value)> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        void Submit() => Core.Submit(actor, request, kind, command, (outcome, value) => answer.SetResult((outcome, value)));
+        Func<WorkingTransaction, Result<T>> audited = ChangeAudit.Around(actor, kind?.Operation, command);
+        void Submit() => Core.Submit(actor, request, kind, audited, (outcome, value) => answer.SetResult((outcome, value)));
 
         // Only the commands of users have a request id. They pass the reports of agents.
         await (request.IsNone ? _work.AddAsync(Submit, ct) : _work.AddOfUserAsync(Submit, ct));

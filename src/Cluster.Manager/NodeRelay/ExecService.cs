@@ -2,6 +2,7 @@ using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Manager.Api;
+using Cluster.Manager.Audit;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
 using Cluster.Model.Naming;
@@ -16,8 +17,9 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Manager.NodeRelay;
 
-/// <summary>Runs commands in containers for users. The manager's log records each caller and container.</summary>
-internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer, ILogger<ExecService> logger)
+/// <summary>Runs commands in containers for users. The audit trail and the manager's log record each caller and container.</summary>
+internal sealed partial class ExecService(
+    NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer, AuditTrail audit, ILogger<ExecService> logger)
     : V1.Exec.ExecBase
 {
     public override async Task Run(
@@ -49,6 +51,7 @@ internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot
             LogRun(authorizer.CallerOf(context).Actor, $"a connection to port {start.ForwardPort}", task.Id);
         else if (isSignal) LogRun(authorizer.CallerOf(context).Actor, $"kill -s {start.Signal}", task.Id);
         else if (!start.ListProcesses) LogRun(authorizer.CallerOf(context).Actor, start.Command[0], task.Id);
+        audit.RecordExec(authorizer.CallerOf(context), committed.Current, task, start);
         await nodes.RunAsync(start, requestStream, responseStream, context.CancellationToken);
     }
 
@@ -61,6 +64,7 @@ internal sealed partial class ExecService(NodeExec nodes, Observed<StoreSnapshot
             throw Replies.Refused(ErrorKind.FailedPrecondition, $"attach: {given.TaskId} is not a one-off task on a node");
         string program = container.Command.Concat(container.Args).FirstOrDefault() ?? "the image's command";
         LogRun(authorizer.CallerOf(context).Actor, $"{program}, as a one-off task of service {origin.Service},", task.Id);
+        audit.RecordAttach(authorizer.CallerOf(context), view, task);
         ExecStart start = new() { TaskId = task.Id.ToString(), NodeId = task.NodeId.ToString(), Attach = true, Terminal = given.Terminal };
         await nodes.RunAsync(start, input, output, context.CancellationToken);
     }

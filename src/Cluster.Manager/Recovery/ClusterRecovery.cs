@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Cluster.Api.Codec;
 using Cluster.Control.Api;
+using Cluster.Control.Identities;
 using Cluster.Manager.CertificateAuthority;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
@@ -52,6 +53,7 @@ public static class ClusterRecovery
     /// </summary>
     /// <param name="volumes">The volumes on this machine. If it was a node of the same name before, services return to
     /// them.</param>
+    /// <param name="revokesIdentities">Whether to revoke all user certificates: the backup lacks later revocations.</param>
     public static async Task<Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)>> RestoreAsync(
         Stream backup,
         ReadOnlyMemory<byte> csrDer,
@@ -63,6 +65,7 @@ public static class ClusterRecovery
         Func<ulong, string> directoryOf,
         IIdSource ids,
         TimeProvider timeProvider,
+        bool revokesIdentities,
         CancellationToken ct)
     {
         StoreSnapshot state;
@@ -85,7 +88,7 @@ public static class ClusterRecovery
         if (self.Error is { } error) return error;
         self = self.Value with { Description = self.Value.Description with { Volumes = volumes } };
         LogIdentity log = new(directoryOf(incarnation), cluster.Id, incarnation, raftMemberId, dataKey);
-        WriteLog(log, state, self.Value, timeProvider.GetUtcNow());
+        WriteLog(log, state, self.Value, timeProvider.GetUtcNow(), revokesIdentities);
         return (cluster, self.Value, incarnation);
     }
 
@@ -137,13 +140,14 @@ public static class ClusterRecovery
     }
 
     /// <summary>Writes a single-member log that starts with the state. The log is complete when this returns.</summary>
-    private static void WriteLog(LogIdentity log, StoreSnapshot state, NodeRecord survivor, DateTimeOffset now)
+    private static void WriteLog(LogIdentity log, StoreSnapshot state, NodeRecord survivor, DateTimeOffset now, bool revokesIdentities = false)
     {
         // Cluster time continues from the wall clock, unless that is obviously wrong.
         ClusterTime wall = ClusterTime.FromUtc(now);
         bool isLater = wall > state.Time && wall - state.Time <= ClusterClock.MaxStep;
-        WorkingTransaction transaction = new(state.BeginIncarnation(log.Incarnation), isLater ? wall : state.Time);
+        WorkingTransaction transaction = new(state.BeginIncarnation(log.Incarnation), isLater ? wall : state.Time) { Actor = $"local:{survivor.Id}" };
         RecoveryCommands.KeepOneManager(transaction, survivor);
+        if (revokesIdentities) RevocationCommands.RevokeAllAfterRestore(transaction);
         StoreSnapshot start = transaction.Seal();
 
         using FileRaftStorage storage = log.Open();

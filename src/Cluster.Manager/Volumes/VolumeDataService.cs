@@ -2,6 +2,7 @@ using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Manager.Api;
+using Cluster.Manager.Audit;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.NodeRelay;
@@ -16,11 +17,11 @@ using Task = System.Threading.Tasks.Task;
 namespace Cluster.Manager.Volumes;
 
 /// <summary>
-/// Passes users' requests about volumes to the nodes. The manager's log records who reads or changes files.
+/// Passes users' requests about volumes to the nodes. The audit trail and the manager's log record who reads or changes files.
 /// </summary>
 internal sealed partial class VolumeDataService(
     NodeExec nodes, Observed<StoreSnapshot> committed, Authorizer authorizer, NodeId self, TimeProvider timeProvider,
-    ILogger<VolumeDataService> logger)
+    AuditTrail audit, ILogger<VolumeDataService> logger)
     : VolumeData.VolumeDataBase
 {
     private const int MaxNodesAtOnce = 64, MaxBytes = 3 << 20;
@@ -78,6 +79,7 @@ internal sealed partial class VolumeDataService(
             throw Replies.Refused(ErrorKind.FailedPrecondition, reason);
         if (request.Action is not (VolumeAction.List or VolumeAction.Find))
             LogRun(authorizer.CallerOf(context).Actor, request.Action, request.Volume, node.Id);
+        audit.RecordVolume(authorizer.CallerOf(context), node, request);
         await nodes.RunAsync(StartOf(node.Id, request), requestStream, responseStream, context.CancellationToken);
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace Cluster.Model.Certificates;
 
@@ -26,6 +27,14 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
     private const string ReaderUnit = "cluster-reader";
     private const string OperatorUnit = "cluster-operator";
     private const string AdministratorUnit = "cluster-administrator";
+    private const string ScopedReaderUnit = "cluster-scoped-reader";
+    private const string ScopedOperatorUnit = "cluster-scoped-operator";
+
+    /// <summary>
+    /// Whether the certificate is limited to the scope in its record. It has an OU of its own, so that it is worthless
+    /// without that record, and to earlier releases. An administrator cannot be scoped.
+    /// </summary>
+    public bool IsScoped { get; init; }
 
     /// <summary>Returns null if the name is valid.</summary>
     public static ClusterError? CheckName(string name) =>
@@ -36,14 +45,16 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
                 $"name: '{name}' is not a valid user name; you can use 1-{MaxNameLength} letters, digits, '.', '_', '-' and '@', "
                     + "beginning with a letter or digit");
 
-    public static string UnitOf(UserRole role) => role switch
+    /// <summary>The certificate's OU.</summary>
+    public string Unit => Role switch
     {
+        UserRole.Reader => IsScoped ? ScopedReaderUnit : ReaderUnit,
+        _ when IsScoped => ScopedOperatorUnit,
         UserRole.Administrator => AdministratorUnit,
-        UserRole.Operator => OperatorUnit,
-        _ => ReaderUnit,
+        _ => OperatorUnit,
     };
 
-    public X500DistinguishedName ToSubject() => CertificateSubject.Of(ClusterId, UnitOf(Role), Name);
+    public X500DistinguishedName ToSubject() => CertificateSubject.Of(ClusterId, Unit, Name);
 
     /// <summary>
     /// Returns null if this is not a user certificate: a subject field is missing, duplicated or malformed.
@@ -54,10 +65,18 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
         UserRole? role = subject.Unit switch
         {
             AdministratorUnit => UserRole.Administrator,
-            OperatorUnit => UserRole.Operator,
-            ReaderUnit => UserRole.Reader,
+            OperatorUnit or ScopedOperatorUnit => UserRole.Operator,
+            ReaderUnit or ScopedReaderUnit => UserRole.Reader,
             _ => null,
         };
-        return role is not null && CheckName(subject.Name) is null ? new UserIdentity(subject.ClusterId, subject.Name, role.Value) : null;
+        if (role is null || CheckName(subject.Name) is not null) return null;
+        return new UserIdentity(subject.ClusterId, subject.Name, role.Value) { IsScoped = subject.Unit is ScopedOperatorUnit or ScopedReaderUnit };
+    }
+
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append($"ClusterId = {ClusterId}, Name = {Name}, Role = {Role}");
+        if (IsScoped) builder.Append(", IsScoped = True");
+        return true;
     }
 }

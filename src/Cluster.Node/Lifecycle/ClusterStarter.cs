@@ -64,7 +64,7 @@ internal sealed class ClusterStarter(INodeRoles roles, RoleHost host, KeyStore k
         {
             result = await roles.RestoreAsync(new RestoreRequest(
                 backup, CertificateRequests.Create(key), advertise.Value, manager.RaftMemberId, manager.DataKey,
-                settings.Name.Length > 0 ? settings.Name : Environment.MachineName, files.LogDirectoryOf), ct);
+                settings.Name.Length > 0 ? settings.Name : Environment.MachineName, files.LogDirectoryOf, settings.RevokesIdentities), ct);
         }
         finally
         {

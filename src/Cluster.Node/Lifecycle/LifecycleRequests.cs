@@ -16,7 +16,8 @@ internal sealed record InitSettings(string Name, string AdvertiseAddress, string
 
 /// <param name="Name">This node's name in the cluster. Empty means its host name.</param>
 /// <param name="DataPathAddress">See <see cref="DataPath"/>.</param>
-internal sealed record RestoreSettings(string Name, string ListenAddress, string AdvertiseAddress, string DataPathAddress);
+internal sealed record RestoreSettings(
+    string Name, string ListenAddress, string AdvertiseAddress, string DataPathAddress, bool RevokesIdentities = false);
 
 /// <param name="Cluster">Null if the cluster already existed.</param>
 internal sealed record InitOutcome(NodeId NodeId, ClusterRecord? Cluster, string ManagerAddress);

@@ -42,10 +42,13 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
         try
         {
             await using Stream backup = pipe.Reader.AsStream();
-            return ToResponse(await ToldAsync(() => lifecycle.RestoreAsync(
+            InitResponse response = ToResponse(await ToldAsync(() => lifecycle.RestoreAsync(
                 backup,
-                new RestoreSettings(settings.Name, settings.ListenAddress, settings.AdvertiseAddress, settings.DataPathAddress),
+                new RestoreSettings(
+                    settings.Name, settings.ListenAddress, settings.AdvertiseAddress, settings.DataPathAddress, settings.RevokeIdentities),
                 context.CancellationToken)));
+            response.IdentitiesRevoked = settings.RevokeIdentities;
+            return response;
         }
         finally
         {

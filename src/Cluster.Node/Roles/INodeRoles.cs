@@ -63,7 +63,7 @@ public sealed record ForceNewClusterRequest(
 /// <param name="DirectoryOf">Returns the log directory of an incarnation.</param>
 public sealed record RestoreRequest(
     Stream Backup, ReadOnlyMemory<byte> CsrDer, string AdvertiseAddress, ulong RaftMemberId, ImmutableArray<byte> DataKey, string Hostname,
-    Func<ulong, string> DirectoryOf);
+    Func<ulong, string> DirectoryOf, bool RevokesIdentities = false);
 
 public sealed record RestoredCluster(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation);
 

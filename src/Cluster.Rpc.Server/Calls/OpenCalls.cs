@@ -15,6 +15,20 @@ internal sealed class OpenCalls(RpcServerOptions options)
 
     public void Remove(IOpenCall call) => _open.TryRemove(call, out _);
 
+    /// <summary>Never fails: the authorizer decides with what it knows.</summary>
+    public async ValueTask PrepareAsync(string method, RpcPeer peer, CancellationToken ct)
+    {
+        if (options.PrepareAuthorization is null) return;
+        try
+        {
+            await options.PrepareAuthorization(method, peer, ct);
+        }
+        catch (Exception e)
+        {
+            if (!ct.IsCancellationRequested) options.OnUnhandled?.Invoke(method, e);
+        }
+    }
+
     /// <summary>Returns the authorizer's decision, or an error if the authorizer throws.</summary>
     public Status Authorize(string method, RpcPeer peer)
     {
@@ -35,15 +49,27 @@ internal sealed class OpenCalls(RpcServerOptions options)
     {
         foreach (IOpenCall call in _open.Keys)
         {
-            if (Authorize(call.MethodName, call.RpcPeer) is not { StatusCode: not StatusCode.OK } error) continue;
-            try
-            {
-                call.Refuse(error);
-            }
-            catch (Exception e) // of whoever is told of the end: the others are to be judged all the same
-            {
-                options.OnUnhandled?.Invoke(call.MethodName, e);
-            }
+            if (Authorize(call.MethodName, call.RpcPeer) is { StatusCode: not StatusCode.OK } error) End(call, error);
+        }
+    }
+
+    public void EndStreams(Func<RpcPeer, bool> isChosen, Status error)
+    {
+        foreach (IOpenCall call in _open.Keys)
+        {
+            if (call is OpenCall { Method.Type: not MethodType.Unary } && isChosen(call.RpcPeer)) End(call, error);
+        }
+    }
+
+    private void End(IOpenCall call, Status error)
+    {
+        try
+        {
+            call.Refuse(error);
+        }
+        catch (Exception e) // of whoever is told of the end: the others are to be judged all the same
+        {
+            options.OnUnhandled?.Invoke(call.MethodName, e);
         }
     }
 }

@@ -26,6 +26,9 @@ internal static class Schema
         VolumeRows.Kind,
         CsiVolumeRows.Kind,
         ProblemRows.Kind,
+        IdentityRows.Kind,
+        RevokedNameRows.Kind,
+        AuditRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);

@@ -128,6 +128,8 @@ public sealed class CodecRoundTripTests
         random.Next<TaskRecord>(), random.Next<PortClaim>(), random.Next<RestartHistory>(), random.Next<RequestRecord>(),
         random.Next<NetworkRecord>(), random.Next<AddressClaim>(), random.Next<PublishedPort>(), random.Next<SecretRecord>(),
         random.Next<StackRecord>(), random.Next<Revision>(), random.Next<Cluster.Model.Problems.ProblemRecord>(),
+        random.Next<Cluster.Model.Identities.IdentityRecord>(), random.Next<Cluster.Model.Identities.RevokedName>(),
+        random.Next<Cluster.Model.Audit.AuditEntry>(),
     ];
 
     private static IEnumerable<object> Keys(RandomModel random) =>
@@ -136,6 +138,8 @@ public sealed class CodecRoundTripTests
         random.Next<TaskId>(), random.Next<PortClaimKey>(), random.Next<SlotKey>(), random.Next<RequestId>(),
         random.Next<NetworkId>(), random.Next<AttachedAddress>(), random.Next<PublishedPortKey>(), random.Next<SecretId>(), random.Next<StackId>(),
         random.Next<RevisionKey>(), random.Next<Cluster.Model.Problems.ProblemKey>(),
+        random.Next<Cluster.Model.Identities.IdentityId>(), random.Next<Cluster.Model.Identities.RevokedNameKey>(),
+        random.Next<Cluster.Model.Audit.AuditEntryId>(),
     ];
 
     private sealed record StoreEntryHeader(

@@ -56,6 +56,7 @@ public sealed partial class MethodAccessTests
         "RouteControl/ListRoutes", "Control/GetSecretRecipients", "Usage/ExplainScaling", "Images/ListImages",
         "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
+        "Identities/GetOwnIdentity",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
         "GitStacks/GetGitProgress",
         "ClusterStatus/GetStatus",
@@ -81,6 +82,8 @@ public sealed partial class MethodAccessTests
     private static readonly string[] ForAdministering =
     [
         "Control/CreateBackup", "Control/GetJoinTokens", "Control/GetUnlockKey", "Control/IssueUserCertificate", "Control/RotateJoinToken",
+        "Audit/ListAuditEvents", "Identities/ListIdentities", "Identities/RevokeIdentities", "Identities/UnblockLogins",
+        "Identities/UpdateIdentities",
         "Control/RetireSecretRecipients", "Control/RotateSecretRecipient",
         "Control/RotateRoot", "Control/RotateUnlockKey", "Control/UpdateCluster", "RouteControl/UpdateRouteSettings",
     ];
@@ -90,6 +93,7 @@ public sealed partial class MethodAccessTests
         "Managers/Announce", "Managers/MarkNodeReady", "Managers/ReadNodeLogs", "Managers/ReportSessions", "Managers/RunOnNode",
         "Managers/TakeNodeNews", "Managers/UpdateTaskStatuses", "Managers/UpdateStatusesOfNodes",
         "Managers/ReportVolumes", "RaftPeers/SendSnapshot",
+        "Audit/RecordAuditEvents", "Identities/RecordIdentity",
         "Managers/ReportLoad",
         "GitStacks/PollGit",
         "ClusterStatus/GetLeaderStatus",

@@ -203,7 +203,7 @@ internal sealed class RunningManager : IAsyncDisposable
     }
 
     /// <summary>Another machine that becomes the only manager of the cluster that the backup is of.</summary>
-    public async Task<RunningManager> RestoreAsync(byte[] backup)
+    public async Task<RunningManager> RestoreAsync(byte[] backup, bool revokesIdentities = false)
     {
         string directory = Directory.CreateTempSubdirectory("cluster-manager-").FullName;
         ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -213,7 +213,7 @@ internal sealed class RunningManager : IAsyncDisposable
         var result = await ClusterRecovery.RestoreAsync(
             content, Csr(key), "restored", volumes: [], raftMemberId: 77, address, _options.DataKey,
             incarnation => Path.Combine(directory, $"raft-{incarnation}"),
-            new SystemIds(), TimeProvider.System, CancellationToken.None);
+            new SystemIds(), TimeProvider.System, revokesIdentities, CancellationToken.None);
         if (result.Error is { } error)
         {
             Directory.Delete(directory, recursive: true);

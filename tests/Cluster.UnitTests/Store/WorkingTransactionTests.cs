@@ -98,6 +98,9 @@ public sealed class WorkingTransactionTests
             tx.Put(StoreRows.Stack(1));
             tx.Put(StoreRows.Revision(1, 1));
             tx.Put(new Cluster.Model.Csi.CsiVolume { Id = new(1), Spec = Csi.CsiScene.Spec("data") });
+            tx.Put(new Cluster.Model.Identities.IdentityRecord { Id = new(1), Name = "ann" });
+            tx.Put(new Cluster.Model.Identities.RevokedName { Name = "bob", Revocation = new(default, "user:ann") });
+            tx.Put(new Cluster.Model.Audit.AuditEntry { Id = new(1) });
             tx.Put(StoreRows.VolumeClaim("db", 1, "data", 1));
             tx.Put(new Cluster.Model.Volumes.VolumeRecord { Id = new(1), Name = "data", NodeId = new(1) });
             tx.Put(new Cluster.Model.Problems.ProblemRecord { Id = "node-down/1", Kind = "node-down", Subject = new("node", "1", "w1") });

@@ -31,7 +31,7 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
     {
         Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
             request.CsrDer, request.AdvertiseAddress, request.RaftMemberId, request.Spec, request.Root, request.Availability, request.Name,
-            new SystemIds(), _time, ct);
+            new SystemIds(), _time, request.RevokesIdentities, ct);
         return founded.Error is { } error ? error : new BootstrapState(founded.Value.Cluster, founded.Value.Node);
     }
 

@@ -1,0 +1,130 @@
+using System.Globalization;
+using Cluster.Control.Audit;
+using Cluster.Model.Audit;
+using Cluster.Model.Identities;
+
+namespace Cluster.Control.Identities;
+
+/// <summary>
+/// Stores the records of new certificates, each with its entry in the audit trail. Each new record removes expired
+/// ones, so an idle cluster writes nothing. The record of an unexpired certificate is never removed.
+/// </summary>
+public static class IdentityRecording
+{
+    public const int MaxRecords = 20_000;
+
+    /// <summary>Logins stop here, so that administrators can still issue identities.</summary>
+    public const int MaxRecordsForLogins = 15_000;
+
+    /// <summary>One runaway CI job must not keep everybody else from logging in.</summary>
+    public const int MaxLoginsOfName = 1_000;
+
+    private const int MaxRemovals = 8;
+
+    /// <summary>Recording a certificate again changes nothing.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="record">The record.</param>
+    /// <param name="address">The client's address, for the audit trail.</param>
+    public static Result<bool> Record(WorkingTransaction transaction, IdentityRecord record, string address)
+    {
+        if (!IdentityRules.AreRecorded(transaction))
+        {
+            return FeatureLevels.TooLow("identities cannot be recorded");
+        }
+
+        if (transaction.GetIdentity(record.Id) is not null)
+        {
+            return false;
+        }
+
+        if ((CheckPermission(transaction, record) ?? MakeRoom(transaction, record)) is { } error)
+        {
+            return error;
+        }
+
+        record = record with { IssuedBy = AuditCommands.NameOf(transaction, record.IssuedBy) };
+        transaction.Put(record);
+        AuditCommands.Append(transaction, EntryOf(transaction, record) with { Address = address });
+        return true;
+    }
+
+    /// <summary>The user or the issuer may have been revoked while the certificate was signed.</summary>
+    private static ClusterError? CheckPermission(WorkingTransaction transaction, IdentityRecord record)
+    {
+        if (record.IsLogin && IdentityRules.CheckLogin(transaction, record.Name, record.Subject) is { } blocked)
+        {
+            return blocked;
+        }
+
+        if (record.IssuerId.IsNone || IdentityRules.IssuerOf(record) is not { } issuer)
+        {
+            return null;
+        }
+
+        return IdentityRules.RevocationOf(transaction, issuer, transaction.GetIdentity(record.IssuerId)) is null
+            ? null
+            : new ClusterError(
+                ErrorKind.PermissionDenied,
+                $"user {issuer} was revoked, and can no longer grant access"
+            );
+    }
+
+    private static ClusterError? MakeRoom(WorkingTransaction transaction, IdentityRecord record)
+    {
+        ClusterTime now = transaction.ScheduleNow;
+        if (record.IsLogin && transaction.IdentitiesOf(record.Name, now).Count() >= MaxLoginsOfName)
+        {
+            return new ClusterError(
+                ErrorKind.LimitExceeded,
+                $"user {record.Name} has {MaxLoginsOfName} unexpired identities, which is the limit: "
+                    + "log in less often, or with a shorter lifetime"
+            );
+        }
+
+        foreach (
+            IdentityRecord old in transaction.IdentitiesByKeptUntil.Take(MaxRemovals).Where(one => one.KeptUntil < now)
+        )
+        {
+            transaction.Delete(old);
+        }
+
+        int limit = record.IsLogin ? MaxRecordsForLogins : MaxRecords;
+        int excess = transaction.CountOf(Table.Identities) + 1 - limit;
+        foreach (IdentityRecord old in transaction.IdentitiesByExpiry.Take(excess).Where(one => one.ExpiresAt < now))
+        {
+            transaction.Delete(old);
+        }
+
+        if (transaction.CountOf(Table.Identities) < limit)
+        {
+            return null;
+        }
+
+        return new ClusterError(
+            ErrorKind.LimitExceeded,
+            $"the cluster has {limit} unexpired identities, which is the limit: wait until some expire, and use shorter lifetimes"
+        );
+    }
+
+    private static AuditEntry EntryOf(WorkingTransaction transaction, IdentityRecord record)
+    {
+        string holder = $"user:{record.Name}";
+        (AuditKind kind, string actor, string action) = record.Origin switch
+        {
+            IdentityOrigin.CertIssue => (AuditKind.Identity, record.IssuedBy, "identity.issue"),
+            IdentityOrigin.Unrecorded => (AuditKind.Identity, holder, "identity.first-use"),
+            _ => (AuditKind.Login, holder, "login"),
+        };
+        string scope = record.Scope is null ? "" : $" of {record.Scope}";
+        string source = record.IsLogin ? $", by {IdentityText.Of(record.Origin)} from {record.IssuedBy}" : "";
+        string detail = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{IdentityText.Of(record.Role)}{scope}, until {record.ExpiresAt.ToUtc():u}{source}, id {record.Id}"
+        );
+        return AuditCommands.EntryOf(transaction, kind, action, $"user {record.Name}") with
+        {
+            Actor = actor,
+            Detail = detail,
+        };
+    }
+}

@@ -72,6 +72,7 @@ public sealed class ControlLoops
             new(new FirstResponseLoop(), 1.0),
             new(new StackReleaseLoop(), 1.0),
             new(new RootRotationLoop(), 1.0),
+            new(new Alerts.AlertLoop(), 1.0),
         ];
     }
 

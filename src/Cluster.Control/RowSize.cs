@@ -25,6 +25,8 @@ internal static class RowSize
             + revision.Services.Sum(static spec => Of(spec.Container) + TextOf(spec.Labels)),
         VolumeRecord volume => (8 + (2 * volume.Holders.Count) + volume.Images.Count) * Typical,
         CsiVolume volume => Of(volume),
+        Model.Alerts.AlertRecord { Alert.Content: var content } => 2 * Typical
+            + 3 * (content.Summary.Length + content.Reason.Length + content.NextCommand.Length + content.Related.Sum(static one => one.Length)),
         StackRecord { Git: { } git } => Of(git),
         _ => Typical,
     };

@@ -25,6 +25,12 @@ internal static class PageActions
         "abort" => Steer(UpdateAction.Abort),
         "rollback" => static (daemon, given, ct) => Silently(
             ServiceChange.RollBackAsync(daemon, Get(given, "service"), Revision(given), ct)),
+        "add-receiver" => AlertsPage.AddAsync,
+        "test-receiver" => AlertsPage.TestAsync,
+        "resume-receiver" => AlertsPage.ResumeAsync,
+        "remove-receiver" => AlertsPage.RemoveAsync,
+        "add-silence" => AlertsPage.SilenceAsync,
+        "end-silence" => AlertsPage.EndSilenceAsync,
         "check" => StackEditor.CheckAsync,
         "deploy" => StackEditor.DeployAsync,
         "rollback-stack" => static (daemon, given, ct) => Silently(

@@ -25,6 +25,7 @@ internal static class PageQueries
         "task" => TaskAsync,
         "node" => NodeAsync,
         "network" => NetworkAsync,
+        "alerts" => static (daemon, _, ct) => AlertsPage.ReadAsync(daemon, ct),
         "images" => static (daemon, _, ct) => ImagesAsync(daemon, ct),
         "routes" => static (daemon, _, ct) => RoutesAsync(daemon, ct),
         "volumes" => VolumeList.ReadAsync,

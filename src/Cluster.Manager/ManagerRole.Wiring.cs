@@ -4,6 +4,7 @@ using Cluster.Api.Roles;
 using Cluster.Api.V1;
 using Cluster.Control.Dispatcher;
 using Cluster.Control.EventLoop;
+using Cluster.Manager.Alerts;
 using Cluster.Manager.Api;
 using Cluster.Manager.Audit;
 using Cluster.Manager.Authorization;
@@ -106,9 +107,10 @@ public sealed partial class ManagerRole
         FailedTasks failed = new();
         FailoverCounts failovers = new();
         _control.Core.BatchCommitted += (_, changes) => failovers.Committed(changes);
+        _alerts = new AlertRunner(_control, options.TimeProvider, options.Loggers.CreateLogger<AlertRunner>());
         _metrics = new ManagerMetrics(
             _raft, _control, sessions, assignments, new ControlLoopMeter(_control.Core, options.TimeProvider), failed,
-            _serviceCounts, _reports, failovers, options.LogDirectory, limits.MaxRequests);
+            _serviceCounts, _reports, failovers, _alerts, options.LogDirectory, limits.MaxRequests);
         Subscribe(_control.Core, peers, sessions, new AutolockNotifier(options.LockChanged), failed);
 
         _newestImages = new NewestImageFinder(options.NodeId, options.FindOwnImageAsync, _channels.To, options.TimeProvider);
@@ -159,6 +161,7 @@ public sealed partial class ManagerRole
                 V1.Exec.BindService(exec),
                 Watch.BindService(watch),
                 RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),
+                Alerting.BindService(new AlertingService(_control, _alerts, authorizer, ids)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
                 GitStacks.BindService(new GitStacksService(_control, _git, authorizer, ids)),
                 V1.Identities.BindService(new IdentitiesService(_control, authorizer, identityWriter, options.TimeProvider)),

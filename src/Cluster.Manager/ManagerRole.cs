@@ -39,6 +39,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly ManagerChannels _channels, _leaderChannels;
     private readonly ManagerRegistration _registration;
     private readonly MembershipReconciler _membership;
+    private readonly Alerts.AlertRunner _alerts;
     private readonly CsiCallRunner _csi;
     private readonly GitSyncRunner _git;
     private readonly GitWebhooks _webhooks;
@@ -171,6 +172,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             _control.RunAsync(_raft, TickSessions, together.Token),
             _raft.RunAsync(together.Token),
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _alerts.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _git.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _images.RunAsync(together.Token), CancellationToken.None),

@@ -31,6 +31,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public CsiVolumeCalls Csi => new(this, new CsiVolumes.CsiVolumesClient(Channel));
 
+    public AlertCalls Alerts => new(this, new Alerting.AlertingClient(Channel));
+
     public GitStacks.GitStacksClient Git => new(Channel);
 
     public Managers.ManagersClient Managers => new(Channel);

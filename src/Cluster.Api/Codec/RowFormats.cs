@@ -152,6 +152,9 @@ internal static class RowFormats
             WriteKey = static key => new() { Id = key.Id },
             ReadKey = static proto => new(proto.Id),
         },
+        AlertRowFormats.Receivers,
+        AlertRowFormats.Alerts,
+        AlertRowFormats.Silences,
         new RowFormat<IdentityId, IdentityRecord, V1.StoredIdentity>(
             Case.Identity, "identity", static proto => new() { Identity = proto }, static row => row.Identity)
         {

@@ -45,6 +45,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
                 throw new CliException($"--from takes {Credential.Password.Flag}, but no FILE, --identity or {PassphraseInput.Flag}");
             using LocalRepository repository = new(Context, options.Address, options.Address, options.Credentials);
             await new ClusterRestore(daemon, Context, options, repository).RunAsync(ct);
+            if (!options.IsDryRun) await Alerts.PausedReceivers.WarnAfterRestoreAsync(daemon, Context.Error, ct);
             return;
         }
 
@@ -53,5 +54,6 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         await using Stream content = backup.OpenContent();
         string address = await StateUpload.SendAsync(daemon, settings, content, Context, ct);
         await Context.Error.WriteLineAsync(StateUpload.AdviceFor(address));
+        await Alerts.PausedReceivers.WarnAfterRestoreAsync(daemon, Context.Error, ct);
     }
 }

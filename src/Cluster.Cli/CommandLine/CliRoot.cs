@@ -1,3 +1,4 @@
+using Cluster.Cli.Alerts;
 using Cluster.Cli.Backups;
 using Cluster.Cli.Backups.Scheduling;
 using Cluster.Cli.Build;
@@ -116,6 +117,11 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         ]),
         Noun("registry", "Manage registry logins and certificates", () =>
             [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),
+        Noun("alert", "Send problems to a webhook, Slack, ntfy or a mail server, and silence them", () =>
+        [
+            new AlertAddCommand(context), new AlertListCommand(context), AlertNamesCommand.Test(context), new AlertSilenceCommand(context),
+            AlertNamesCommand.Unsilence(context), AlertNamesCommand.Resume(context), AlertNamesCommand.Remove(context),
+        ]),
         Noun("backup", "Back up and restore the cluster", () =>
         [
             new BackupScheduleCommand(context), new BackupRunCommand(context), new BackupStatusCommand(context), new BackupListCommand(context),

@@ -47,6 +47,7 @@ internal static class CompletionValues
             ["STACK"] = async (daemon, ct) => (await daemon.ListStacksAsync(ct)).Select(static row => row.Stack.Name),
             ["NETWORK"] = NetworksAsync,
             ["--network"] = NetworksAsync,
+            ["RECEIVER"] = async (daemon, ct) => (await daemon.Alerts.ListAsync(ct)).Receivers.Select(static row => row.Receiver.Spec.Name),
             ["REGISTRY"] = RegistriesAsync,
             [ContainerText.Argument] = ContainersAsync,
             [ContainerText.OrTask] = async (daemon, ct) => [.. await ContainersAsync(daemon, ct), .. await TasksAsync(daemon, ct)],

@@ -1,3 +1,4 @@
+using Cluster.Model.Alerts;
 using Cluster.Model.Audit;
 using Cluster.Model.Csi;
 
@@ -94,6 +95,8 @@ public static class ChangeAudit
             NetworkRecord network when change.Before is null || change.IsDeletion => new("network", network.Spec.Name),
             VolumeRecord volume => new("volume", volume.Name),
             CsiVolume volume => new("volume", volume.Name),
+            ReceiverRecord receiver => new("receiver", receiver.Name, receiver.Spec.TypeName),
+            SilenceRecord silence => new("silence", silence.Id.ToString(), AlertWords.SelectorOf(silence.Spec)),
             NodeRecord node => new("node", node.Spec.Name, FactsOf(node, change.Before as NodeRecord)),
             ClusterRecord cluster => new("cluster", "", FactsOf(cluster, change.Before as ClusterRecord)),
             _ => null,

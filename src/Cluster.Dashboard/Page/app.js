@@ -10,7 +10,7 @@ import {mark, nothing, number} from './text.js';
 
 /** Each place has a path, a name, a view for its list, and perhaps a view for one of its objects. */
 const groups = [
-  [['', t('Overview'), 'overview-view']],
+  [['', t('Overview'), 'overview-view'], ['alerts', t('Alerts'), 'alerts-view']],
   [
     ['stacks', t('Stacks'), 'stacks-view', 'stack-view'],
     ['services', t('Services'), 'services-view', 'service-view'],

@@ -7,6 +7,7 @@ import {compareNames, joined, nothing, number, percent, quiet, slotName} from '.
 
 const icons = {
   overview: 'M4 4h7v9H4zM15 4h5v5h-5zM15 13h5v7h-5zM4 17h7v3H4z',
+  alerts: 'M6 17v-6a6 6 0 0 1 12 0v6M4 17h16M10 20.5h4',
   stacks: 'M12 3 3 8l9 5 9-5zM3 12l9 5 9-5M3 16l9 5 9-5',
   services: 'M12 3 4 7.5v9L12 21l8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9',
   jobs: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 7v5l3 2',

@@ -1,6 +1,7 @@
 // All views but the overview, and the search that jumps to any of their objects.
 
 import {open} from './actions.js';
+import './alerts.js';
 import {cluster} from './cluster.js';
 import {h, patch} from './dom.js';
 import {t} from './language.js';

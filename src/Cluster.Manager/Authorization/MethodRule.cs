@@ -20,6 +20,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
             VolumeData.Descriptor, VolumeRelay.Descriptor,
             RouteControl.Descriptor,
             Watch.Descriptor,
+            Alerting.Descriptor,
             CsiVolumes.Descriptor,
             GitStacks.Descriptor,
             V1.Identities.Descriptor, V1.Audit.Descriptor,

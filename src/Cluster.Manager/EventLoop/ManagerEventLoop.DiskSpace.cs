@@ -13,6 +13,9 @@ internal sealed partial class ManagerEventLoop
 
     private readonly Observed<ImmutableDictionary<MemberId, FullDisk>> _fullDisks = new(ImmutableDictionary<MemberId, FullDisk>.Empty);
 
+    /// <summary>Whether no full disk keeps this leader from committing. Safe on any thread.</summary>
+    public bool CanStoreChanges => WhyNoRoom("") is null;
+
     /// <summary>Records another manager's disk report. Runs on the event loop.</summary>
     /// <param name="reason">The reason why the disk accepts no more data, or empty if there is room.</param>
     public void TakeDisk(MemberId manager, string reason) => _fullDisks.Publish(

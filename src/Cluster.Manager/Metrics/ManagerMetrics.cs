@@ -16,7 +16,8 @@ namespace Cluster.Manager.Metrics;
 /// </summary>
 internal sealed class ManagerMetrics(
     RaftHost raft, ManagerEventLoop control, AgentSessions sessions, AssignmentMessages assignments, ControlLoopMeter loops, FailedTasks failed,
-    Control.Api.ServiceCountCache counts, NodeReports reports, FailoverCounts failovers, string logDirectory, int maxRequests)
+    Control.Api.ServiceCountCache counts, NodeReports reports, FailoverCounts failovers, Alerts.AlertRunner alerts, string logDirectory,
+    int maxRequests)
 {
     public async Task WriteAsync(MetricsText text, CancellationToken ct)
     {
@@ -49,6 +50,7 @@ internal sealed class ManagerMetrics(
         VolumeMetrics.WriteReplicas(text, volumes);
         VolumeMetrics.WriteFailovers(text, committed, failovers);
         VolumeMetrics.WriteMissingData(text, committed);
+        Alerts.AlertMetrics.Write(text, committed, alerts, control.IsLeading);
     }
 
     /// <summary>Runs on the event loop.</summary>

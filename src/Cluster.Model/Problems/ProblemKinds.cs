@@ -26,4 +26,28 @@ public static class ProblemKinds
     public const string DataMissing = "data-missing";
     public const string WritesLost = "writes-lost";
     public const string CertificateNotRenewed = "certificate-not-renewed";
+
+    /// <summary>The kinds that are stored, and so can alert.</summary>
+    public static IReadOnlyList<string> Stored { get; } =
+    [
+        NodeDown,
+        NodeCannotStartTasks,
+        DiskFilling,
+        HighCpu,
+        QuorumAtRisk,
+        MissingReplicas,
+        CrashLoop,
+        OutOfMemory,
+        FailingRequests,
+        DeployFailed,
+        GitSyncFailed,
+        JobFailed,
+        JobOverdue,
+        BackupFailed,
+        BackupOverdue,
+        ReplicaStale,
+        DataMissing,
+        WritesLost,
+        CertificateNotRenewed,
+    ];
 }

@@ -74,6 +74,14 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
         async Task ClusterAsync(string command) => (await lab.ClusterAsync(command.Split(' '), ct)).OrThrow();
     });
 
+    [Fact]
+    public async Task An_administrator_manages_receivers_and_silences() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
+        await using var browser = await OpenAsync(lab, place, "alma", "administrator", ct);
+        await Alerts.AlertsPageTour.RunAsync(lab, browser, ct);
+    });
+
     public void Dispose() => Directory.Delete(_homes, recursive: true);
 
     /// <summary>Does what the manual says: issues a certificate, imports it, and opens the manager's address.</summary>

@@ -80,7 +80,7 @@ public sealed partial class PageFileTests
     [Fact]
     public void All_files_together_are_small() => Assert.InRange(Files.Values.Sum(PackedSizeOf), 1, 120_000);
 
-    private static bool IsGerman(string file) => file is "de.js" or "de-insight.js";
+    private static bool IsGerman(string file) => file is "de.js" || file.StartsWith("de-", StringComparison.Ordinal);
 
     private static string PlaceholdersOf(string text) =>
         string.Concat(Placeholder().Matches(text).Select(static name => name.Value).Order(StringComparer.Ordinal));

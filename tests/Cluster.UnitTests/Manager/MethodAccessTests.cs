@@ -54,6 +54,7 @@ public sealed partial class MethodAccessTests
         "Control/ListRevisions", "Control/ListServices", "Control/ListStacks", "Control/ListTasks", "Control/ListVolumeClaims",
         "Logs/SubscribeLogs", "Managers/DescribeManager", "Usage/ReadUsage", "VolumeData/ListNodeVolumes",
         "RouteControl/ListRoutes", "Control/GetSecretRecipients", "Usage/ExplainScaling", "Images/ListImages",
+        "Alerting/ListAlerts",
         "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
         "Identities/GetOwnIdentity",
@@ -70,6 +71,7 @@ public sealed partial class MethodAccessTests
         "Control/RollbackService", "Control/RollbackStack", "Control/SetRegistry", "Control/UpdateFile", "Control/UpdateNode",
         "Control/UpdateService", "Exec/Run", "Control/CreateConfig", "Control/CreateSecret", "Control/RemoveConfig",
         "Control/RemoveSecret", "Control/UpdateConfig", "Control/UpdateSecret",
+        "Alerting/AddSilence", "Alerting/EndSilence",
         "Builds/BuildImage", "Builds/DescribeImage", "ImageArchives/LoadArchive", "Images/PushImage", "Images/RemoveImage",
         "Images/SaveImages", "Images/TagImage",
         "Control/AdoptVolume", "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
@@ -84,6 +86,7 @@ public sealed partial class MethodAccessTests
         "Control/CreateBackup", "Control/GetJoinTokens", "Control/GetUnlockKey", "Control/IssueUserCertificate", "Control/RotateJoinToken",
         "Audit/ListAuditEvents", "Identities/ListIdentities", "Identities/RevokeIdentities", "Identities/UnblockLogins",
         "Identities/UpdateIdentities",
+        "Alerting/AddReceiver", "Alerting/RemoveReceiver", "Alerting/ResumeReceiver", "Alerting/TestReceiver",
         "Control/RetireSecretRecipients", "Control/RotateSecretRecipient",
         "Control/RotateRoot", "Control/RotateUnlockKey", "Control/UpdateCluster", "RouteControl/UpdateRouteSettings",
     ];

@@ -96,6 +96,9 @@ public sealed class WorkingTransactionTests
             tx.Put(StoreRows.Published(80, 1));
             tx.Put(StoreRows.File(1));
             tx.Put(StoreRows.Stack(1));
+            tx.Put(new Cluster.Model.Alerts.ReceiverRecord { Id = new(1), Spec = Alerts.AlertScene.Spec() });
+            tx.Put(new Cluster.Model.Alerts.AlertRecord { Key = new(new(1), "node-down/1") });
+            tx.Put(new Cluster.Model.Alerts.SilenceRecord { Id = new(1), Spec = new() });
             tx.Put(StoreRows.Revision(1, 1));
             tx.Put(new Cluster.Model.Csi.CsiVolume { Id = new(1), Spec = Csi.CsiScene.Spec("data") });
             tx.Put(new Cluster.Model.Identities.IdentityRecord { Id = new(1), Name = "ann" });

@@ -31,7 +31,7 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
     {
         Result<(ClusterRecord Cluster, NodeRecord Node)> founded = await ClusterBootstrap.BootstrapAsync(
             request.CsrDer, request.AdvertiseAddress, request.RaftMemberId, request.Spec, request.Root, request.Availability, request.Name,
-            new SystemIds(), _time, request.RevokesIdentities, ct);
+            new SystemIds(), _time, ct);
         return founded.Error is { } error ? error : new BootstrapState(founded.Value.Cluster, founded.Value.Node);
     }
 
@@ -49,7 +49,7 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
     {
         Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)> restored = await ClusterRecovery.RestoreAsync(
             request.Backup, request.CsrDer, request.Hostname, volumes: [], request.RaftMemberId, request.AdvertiseAddress, request.DataKey,
-            request.DirectoryOf, new SystemIds(), _time, ct);
+            request.DirectoryOf, new SystemIds(), _time, request.RevokesIdentities, ct);
         return restored.Error is { } error
             ? error
             : new RestoredCluster(restored.Value.Cluster, restored.Value.Node, restored.Value.Incarnation);

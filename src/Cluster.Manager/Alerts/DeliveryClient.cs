@@ -1,0 +1,124 @@
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Cluster.Model.Alerts;
+using Cluster.Model.Parsing;
+using Cluster.Model.Validation;
+using Cluster.Rpc;
+
+namespace Cluster.Manager.Alerts;
+
+/// <summary>
+/// Makes one attempt to reach a receiver, within a time limit. Each attempt has its own connection. No result contains the
+/// receiver's URL or credentials.
+/// </summary>
+internal sealed class DeliveryClient(TimeProvider time)
+{
+    public const string TlsError =
+        "the TLS handshake failed: check the server's certificate, or give its CA with --ca-cert";
+
+    private const int MaxResponse = 300;
+
+    /// <summary>Shorter parts of a URL are no secret, and occur in ordinary words.</summary>
+    private const int MinSecretPart = 4;
+
+    public Task<DeliveryResult> SendAsync(AlertMessage message, TimeSpan timeout, CancellationToken ct) =>
+        message.Receiver.Type == ReceiverType.Smtp
+            ? AttemptAsync(message.Receiver, token => SmtpDelivery.SendAsync(message, token), timeout, ct)
+            : AttemptAsync(message.Receiver, token => HttpDelivery.SendAsync(message, token), timeout, ct);
+
+    public Task<DeliveryResult> PingAsync(ReceiverSpec heartbeat, TimeSpan timeout, CancellationToken ct) =>
+        AttemptAsync(heartbeat, token => HttpDelivery.PingAsync(heartbeat, token), timeout, ct);
+
+    public static X509ChainPolicy ChainPolicyOf(ReceiverSpec receiver)
+    {
+        if (receiver.CaCertificates.Length == 0)
+        {
+            return HandshakeChainPolicy.Create(roots: null);
+        }
+
+        X509Certificate2Collection roots = [];
+        roots.ImportFromPem(receiver.CaCertificates);
+        return HandshakeChainPolicy.Create(roots);
+    }
+
+    private async Task<DeliveryResult> AttemptAsync(
+        ReceiverSpec receiver,
+        Func<CancellationToken, Task<DeliveryResult>> send,
+        TimeSpan timeout,
+        CancellationToken ct
+    )
+    {
+        using CancellationTokenSource limit = new(timeout, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
+        DeliveryResult result;
+        try
+        {
+            result = await send(either.Token);
+        }
+        catch (Exception e) // the edge: a server can make the libraries throw nearly anything
+        {
+            ct.ThrowIfCancellationRequested();
+            result = limit.IsCancellationRequested
+                ? new(DeliveryOutcome.Failed, $"no response within {GoDuration.Format(timeout)}")
+                : new(DeliveryOutcome.Failed, Explain(e), e.GetBaseException().Message);
+        }
+
+        string response = AlertText.OneLine(Redact(result.Response, receiver)).Trim();
+        return result with { Response = TextRules.Truncate(response, MaxResponse) };
+    }
+
+    /// <summary>The messages of exceptions contain host names and the server's text, so the stored error has neither.</summary>
+    private static string Explain(Exception e) =>
+        e switch
+        {
+            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => TlsError,
+            MailKit.Security.SslHandshakeException => TlsError,
+            _ => e.GetBaseException() switch
+            {
+                SocketException
+                {
+                    SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData
+                } => "the host name cannot be resolved",
+                SocketException socket =>
+                    $"connection failed: {new SocketException((int)socket.SocketErrorCode).Message}",
+                _ => "the server closed the connection, or sent an invalid response",
+            },
+        };
+
+    /// <summary>Servers repeat the path or the login in their responses.</summary>
+    private static string Redact(string text, ReceiverSpec receiver)
+    {
+        Uri url = new(receiver.Url);
+        IEnumerable<string> parts = url
+            .PathAndQuery.Split('/', '?', '&', '=')
+            .SelectMany(static part => new[] { part, Uri.UnescapeDataString(part) })
+            .Where(static part => part.Length >= MinSecretPart);
+        string[] logins =
+            receiver.Password.Length == 0
+                ? []
+                :
+                [
+                    receiver.Password,
+                    $"{receiver.Username}:{receiver.Password}",
+                    $"\0{receiver.Username}\0{receiver.Password}",
+                ];
+        string[] secrets =
+        [
+            receiver.Url,
+            url.Host,
+            receiver.Token,
+            receiver.Password,
+            .. parts,
+            .. logins.Select(static login => Convert.ToBase64String(Encoding.UTF8.GetBytes(login))),
+        ];
+        foreach (
+            string secret in secrets.Where(static one => one.Length > 0).OrderByDescending(static one => one.Length)
+        )
+        {
+            text = text.Replace(secret, "***", StringComparison.OrdinalIgnoreCase);
+        }
+
+        return text;
+    }
+}

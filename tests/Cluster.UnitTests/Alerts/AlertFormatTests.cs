@@ -1,0 +1,135 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Cluster.Manager.Alerts;
+using Cluster.Model.Alerts;
+using Cluster.Testing.Control;
+using MimeKit;
+using Xunit;
+
+namespace Cluster.UnitTests.Alerts;
+
+public sealed class AlertFormatTests
+{
+    private const string Odd =
+        "a\r\nBcc: x@example.org\r\n.\r\n\"},\"x\":1 <!channel> <https://example.org|link> ``` @all & \0\u001b\u202e Grüße 😀";
+
+    public static TheoryData<string> Texts =>
+        [
+            Odd,
+            "=?utf-8?q?a=0D=0Ab?=",
+            new string('"', 1000),
+            new string('<', 1000),
+            string.Concat(Enumerable.Repeat("😀", 500)),
+        ];
+
+    [Fact]
+    public void The_webhook_has_the_documented_shape()
+    {
+        string example = Architecture.Sources.Read("docs/alerts.md").Split("```json")[1].Split("```")[0];
+        FiredAlert alert = new()
+        {
+            Id = "5f0c7a52e1b94d38a6c2f09b7d41e863",
+            FiredAt = ControlScene.Start + TimeSpan.FromMinutes(1),
+            Content = new()
+            {
+                ProblemId = "node-down/0000000000000000000000002",
+                Kind = "node-down",
+                IsCritical = true,
+                SubjectKind = "node",
+                SubjectId = "0000000000000000000000002",
+                SubjectName = "w1",
+                Since = ControlScene.Start,
+                Summary = "node w1 is down",
+                Reason = "it sends no heartbeats",
+                NextCommand = "cluster node ps w1",
+                Related = ["service shop_web runs 1 of 3 tasks"],
+                RelatedCount = 1,
+            },
+        };
+        string sent = AlertJson.ForWebhook(
+            AlertMessage.Of(alert, new(1), AlertScene.Spec() with { ClusterName = "prod" })
+        );
+        Assert.Equal(JsonNode.Parse(example)!.ToJsonString(), JsonNode.Parse(sent)!.ToJsonString());
+    }
+
+    [Theory]
+    [MemberData(nameof(Texts))]
+    public void The_webhook_keeps_any_text(string text) =>
+        Assert.Equal(text, (string?)JsonNode.Parse(AlertJson.ForWebhook(Message(text)))!["problem"]!["reason"]);
+
+    [Theory]
+    [MemberData(nameof(Texts))]
+    public void Slack_gets_any_text_as_code_without_markup(string text)
+    {
+        string sent = (string)JsonNode.Parse(AlertJson.ForSlack(Message(text)))!["text"]!;
+        Assert.Matches(@"\A:warning: `[^`<>\n]+`\n```\n[^`<>]+\n```\z", sent);
+        Assert.InRange(sent.Length, 1, 4000);
+    }
+
+    [Theory]
+    [MemberData(nameof(Texts))]
+    public void Ntfy_gets_any_text_within_its_limits(string text)
+    {
+        string sent = AlertJson.ForNtfy(Message(text), "topic");
+        JsonNode json = JsonNode.Parse(sent)!;
+        Assert.InRange(Encoding.UTF8.GetByteCount(sent), 1, 8192);
+        Assert.InRange(Encoding.UTF8.GetByteCount((string)json["message"]!), 1, 4096);
+        Assert.DoesNotContain((string)json["title"]!, char.IsControl);
+    }
+
+    [Theory]
+    [MemberData(nameof(Texts))]
+    public void No_text_adds_a_header_or_a_line_to_a_mail(string text)
+    {
+        using MimeMessage mail = SmtpDelivery.MailOf(Message(text));
+        using MemoryStream raw = new();
+        mail.WriteTo(raw);
+        Assert.True(Ascii.IsValid(raw.ToArray()));
+        Assert.All(Encoding.ASCII.GetString(raw.ToArray()).Split('\n'), static line =>
+            Assert.InRange(line.Length, 0, 998)
+        );
+
+        raw.Position = 0;
+        using MimeMessage read = MimeMessage.Load(raw);
+        Assert.Equal(
+            mail.Headers.Select(static header => header.Field),
+            read.Headers.Select(static header => header.Field)
+        );
+        Assert.Empty(read.Bcc);
+        Assert.Equal(mail.Subject, read.Subject);
+        Assert.DoesNotContain(read.Subject!, char.IsControl);
+        Assert.Equal(
+            ["Problem:", "Reason:", "Next:", "Since:", "Cluster:", "Related", "-"],
+            read.TextBody!.Trim().Split('\n').Select(static line => line.Split(' ')[0])
+        );
+    }
+
+    private static AlertMessage Message(string text)
+    {
+        AlertContent content = new()
+        {
+            ProblemId = "crash-loop/1",
+            Kind = "crash-loop",
+            Summary = text,
+            Reason = text,
+            NextCommand = "cluster explain web",
+            Related = [text],
+            RelatedCount = 1,
+        };
+        ReceiverSpec receiver = AlertScene.Spec() with
+        {
+            MailFrom = "cluster@example.org",
+            MailTo = ["ops@example.org"],
+        };
+        return AlertMessage.Of(
+            new FiredAlert
+            {
+                Id = "1",
+                Content = content,
+                FiredAt = ControlScene.Start,
+            },
+            new(1),
+            receiver
+        );
+    }
+}

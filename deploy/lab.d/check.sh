@@ -201,7 +201,7 @@ known_sockets() {
     done | tr -s ' ' '\n' | sort -u
 }
 
-# What containerd, runc and the agent keep for each task, network namespaces, and logs.
+# What containerd, runc and the agent keep for each task, network namespaces, and logs. Those in logs/retained outlive their tasks.
 list_directories() {
     local directory
     for directory in "$node_run"/containerd/state/*task*/"$container_namespace" "$node_run/containerd/runc/$container_namespace" \

@@ -5,6 +5,7 @@ using Cluster.Containers.Files;
 using Cluster.Containers.Images;
 using Cluster.Containers.Logs;
 using Cluster.Containers.Logs.Forwarding;
+using Cluster.Containers.Logs.Retention;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Registries;
 using Cluster.Containers.Runtime;
@@ -39,6 +40,7 @@ public sealed class ContainerEngine : IDisposable
     private readonly VolumeStore _volumes;
     private readonly MountMaker _mounts;
     private readonly LogCollector _logs;
+    private readonly RetainedLogs _retainedLogs;
     private readonly LogCollectorLock? _collectorLock;
     private readonly LogForwarders _forwarders;
     private readonly HealthCheckRunner _checker;
@@ -86,6 +88,7 @@ public sealed class ContainerEngine : IDisposable
         _volumes = new VolumeStore(_paths.Volumes);
         _volumes.KeepLeft();
         _logs = new LogCollector(_paths.TaskLogs, timeProvider, loggers.CreateLogger<LogCollector>());
+        _retainedLogs = new RetainedLogs(_paths.RetainedLogs, timeProvider, loggers.CreateLogger<RetainedLogs>());
         if (options.StandbyProgram is { } standby)
             _collectorLock = new LogCollectorLock(_paths.TaskLogs, standby, timeProvider, loggers.CreateLogger<LogCollectorLock>());
         _forwarders = new LogForwarders(_logs, host.Hostname, timeProvider, loggers.CreateLogger<LogForwarder>());
@@ -112,7 +115,11 @@ public sealed class ContainerEngine : IDisposable
         _runtime = new ContainerdRuntime(
             _client, _images, maker, _mounts, tasks, _checker, commands, inventory, _volumes, files, secrets, _logs, _forwarders, _streams, _rescue,
             cgroups, new ContainerRoots(_images, snapshots, _mounts, files, tasks, cgroups), shims.Kill, host, parallelStarts, timeProvider,
-            loggers.CreateLogger<ContainerdRuntime>());
+            loggers.CreateLogger<ContainerdRuntime>())
+        {
+            RetainedLogs = _retainedLogs,
+        };
+        Logs = new LogStore(_logs, _retainedLogs, _runtime.CatchUpAsync, timeProvider);
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
         Parts = new EngineParts(options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes);
         Checks = new Doctor.EngineChecks(Parts, () => _supervisor.IsStarting, _appArmor, () => maker.FailedCreations, timeProvider);
@@ -121,6 +128,8 @@ public sealed class ContainerEngine : IDisposable
     public ILocalRuntime Runtime => _runtime;
 
     public IImageStore Images => _images;
+
+    public Agent.Logs.ILogStore Logs { get; }
 
     /// <summary>Checks the kernel, the disks, containerd and runc.</summary>
     public Agent.Doctor.IHostChecks Checks { get; }
@@ -212,7 +221,7 @@ public sealed class ContainerEngine : IDisposable
         Task[] parts =
         [
             _supervisor.RunAsync(ending.Token), KeepLogsAsync(ending.Token), _strays.RunAsync(ending.Token), _rescue.RunAsync(ending.Token),
-            Sweeper.RunAsync(ending.Token),
+            Sweeper.RunAsync(ending.Token), _retainedLogs.RunAsync(ending.Token),
         ];
         await Task.WhenAny(parts);
         await ending.CancelAsync();
@@ -250,6 +259,7 @@ public sealed class ContainerEngine : IDisposable
         _forwarders.Dispose();
         _streams.Dispose();
         _logs.Dispose();
+        _retainedLogs.Dispose();
         _runtime.Dispose();
         _checker.Dispose();
         _appArmor.Dispose();

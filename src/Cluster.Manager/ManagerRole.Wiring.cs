@@ -125,10 +125,14 @@ public sealed partial class ManagerRole
             Reports = _reports, RegistryLookup = registries, UseLogins = options.UseLogins,
         };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
-        LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider);
         ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
         NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());
+        LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider)
+        {
+            Nodes = new NodeLogClient(nodeExec.TryRunAsync, nodeLogs, _control.Committed, options.TimeProvider),
+            Authorizer = authorizer,
+        };
         NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
         _sites = new CertificateManager(_control, proxies, options.DnsHook, ids, options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());

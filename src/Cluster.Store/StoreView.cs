@@ -49,6 +49,8 @@ public abstract partial class StoreView
 
     public NodeRecord? GetNode(NodeId id) => Rows(NodeRows.Kind).Get(id);
 
+    public IEnumerable<Model.Logs.RemovedNode> RemovedNodes => Rows(RemovedNodeRows.Kind).All;
+
     public NodeRecord? FindNodeByPublicKey(ReadOnlySpan<byte> digest) => Index(NodeRows.ByPublicKey).Get(new([.. digest]));
 
     public NodeRecord? FindNodeByName(string name) => Index(NodeRows.ByName).Get(NodeRows.KeyOf(name));

@@ -30,4 +30,5 @@ public enum Table
     Identities,
     RevokedNames,
     AuditEntries,
+    RemovedNodes,
 }

@@ -6,6 +6,7 @@ using Cluster.Benchmarks.Fleet;
 using Cluster.Benchmarks.Kills;
 using Cluster.Benchmarks.Labs;
 using Cluster.Benchmarks.Limits;
+using Cluster.Benchmarks.Logs;
 using Cluster.Benchmarks.Memory;
 using Cluster.Benchmarks.Networks;
 using Cluster.Benchmarks.Quorum;
@@ -50,6 +51,7 @@ internal static class Program
         ("stack", StackBenchmark.RunAsync),
         ("remote-build", RemoteBuildBenchmark.RunAsync),
         ("limits", LimitsBenchmark.RunAsync),
+        ("logs", LogSearchBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
         ("failover", FailoverBenchmark.RunAsync),
         ("restore", RestoreBenchmark.RunAsync),

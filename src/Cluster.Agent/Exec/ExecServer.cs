@@ -22,7 +22,7 @@ internal sealed partial class ExecServer(
     private const int UsagesInMessage = 500, AnswerBytes = 32 << 10;
 
     private readonly RequestedWork _work = new(ending), _images = new(ending), _forwards = new(ending);
-    private readonly RequestedWork _questions = new(ending);
+    private readonly RequestedWork _questions = new(ending), _searches = new(ending);
 
     public OneOffs.OneOffTasks? OneOffs { get; init; }
 
@@ -82,8 +82,17 @@ internal sealed partial class ExecServer(
             return 0;
         });
 
+    /// <summary>Searches are counted separately, because followers stay for long.</summary>
+    public void Start(ManagerMessage.LogSearchRequest request, Logs.LogQueryServer? logs) =>
+        _searches.Start(request.ExecId, (others, ct) => ServeAsync(
+            request.ExecId, "searching logs",
+            (client, token) => logs?.ServeAsync(request.Query, others, client, token)
+                ?? throw new RuntimeException("this node does not search logs", IsTemporary: false),
+            ct));
+
     public void Stop(string execId)
     {
+        _searches.Stop(execId);
         _questions.Stop(execId);
         _work.Stop(execId);
         _images.Stop(execId);
@@ -91,7 +100,7 @@ internal sealed partial class ExecServer(
     }
 
     public Task DrainAsync() =>
-        Task.WhenAll(_work.DrainAsync(), _images.DrainAsync(), _forwards.DrainAsync(), _questions.DrainAsync());
+        Task.WhenAll(_work.DrainAsync(), _images.DrainAsync(), _forwards.DrainAsync(), _questions.DrainAsync(), _searches.DrainAsync());
 
     internal static Api.V1.TaskUsage ToProto(TaskUsage usage) => new()
     {

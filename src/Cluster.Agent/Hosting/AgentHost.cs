@@ -68,6 +68,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
         AgentCore core = new(node, file.Loaded);
         options.Others?.Tasks.Begin(node, core.Statuses);
         options.Insight?.Timelines.KeepOnly(file.Loaded.Statuses.Select(static stored => stored.TaskId));
+        options.Logs?.Adopt(core.Assigned.Select(task => Model.Logs.LogSource.Of(task, options.NodeId)));
         LogStarted(options.Logger, options.NodeId, file.Loaded.Statuses.Length, file.Loaded.Version);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(ct);
         OneOffs.OneOffTasks oneOffs = new(options.Runtime, options.TimeProvider, stopping.Token);

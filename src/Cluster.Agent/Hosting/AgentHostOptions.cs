@@ -45,6 +45,9 @@ public sealed record AgentHostOptions
     /// <summary>Records figures and timelines, and answers questions about them. Null if the node does not.</summary>
     public Insight.NodeInsight? Insight { get; init; }
 
+    /// <summary>Null if this node neither retains nor searches logs.</summary>
+    public Logs.ILogStore? Logs { get; init; }
+
     public required IDispatcherClient Dispatcher { get; init; }
 
     /// <summary>Serves the files and snapshots of volumes to users and other nodes. Null if there are none.</summary>

@@ -155,8 +155,12 @@ internal sealed partial class SessionRunner(
     {
         await foreach (ManagerMessage message in live.Session.ReadAsync(ct))
         {
+            if (message is ManagerMessage.HeartbeatAcknowledgement { HeartbeatPeriod: null } answer) options.Logs?.UseRetention(answer.LogRetention);
             switch (message)
             {
+                case ManagerMessage.LogSearchRequest request:
+                    commands.Start(request, options.Logs is { } store ? new LogQueryServer(store, options.NodeId) : null);
+                    break;
                 case ManagerMessage.LogRequest request:
                     logs.Start(request);
                     break;

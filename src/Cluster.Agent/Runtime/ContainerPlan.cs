@@ -43,6 +43,9 @@ public sealed record ContainerPlan
 
     public LogDriver? LogDriver { get; init; }
 
+    /// <summary>Null for a standalone container, whose log is deleted with it.</summary>
+    public Model.Logs.LogSource? LogSource { get; init; }
+
     /// <summary>The cluster volumes of type block, which the container gets as devices.</summary>
     public ValueList<Model.Parsing.DeviceMapping> BlockVolumes { get; init; } = [];
 

@@ -78,7 +78,10 @@ public interface IContainerRuntime
     /// </summary>
     Task RemoveAsync(TaskId taskId, CancellationToken ct);
 
-    /// <summary>Removes the last remains of the task: its logs and anonymous volumes.</summary>
+    /// <summary>
+    /// Removes the last remains of the task: its logs and anonymous volumes. <see cref="Logs.ILogStore"/> may retain the
+    /// log.
+    /// </summary>
     Task RemoveLogsAsync(TaskId taskId, CancellationToken ct);
 
     /// <summary>

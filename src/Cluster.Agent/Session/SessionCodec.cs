@@ -91,7 +91,7 @@ internal static class SessionCodec
         Api.V1.ManagerMessage.MessageOneofCase.InventoryRequest => ManagerMessage.InventoryRequest.Instance,
         Api.V1.ManagerMessage.MessageOneofCase.HeartbeatAck => message.HeartbeatAck.HeartbeatPeriodTicks > 0
             ? new ManagerMessage.HeartbeatAcknowledgement(TimeSpan.FromTicks(message.HeartbeatAck.HeartbeatPeriodTicks))
-            : ManagerMessage.HeartbeatAcknowledgement.Instance,
+            : ManagerMessage.HeartbeatAcknowledgement.Instance with { LogRetention = LogCodec.ToModel(message.HeartbeatAck.LogRetention) },
         Api.V1.ManagerMessage.MessageOneofCase.Managers => new ManagerMessage.ManagerList(message.Managers.Addresses.ToValueList()),
         Api.V1.ManagerMessage.MessageOneofCase.RoleChange => ToModel(message.RoleChange),
         Api.V1.ManagerMessage.MessageOneofCase.LogRequest => ToModel(message.LogRequest),
@@ -138,6 +138,7 @@ internal static class SessionCodec
             return new ManagerMessage.VolumeDataRequest(request.ExecId, volume.Memory);
         if (request.Start?.ReadUsage == true) return new ManagerMessage.UsageRequest(request.ExecId);
         if (request.Start?.Question is { } question) return new ManagerMessage.Question(request.ExecId, question);
+        if (request.Start?.LogQuery is { } query) return new ManagerMessage.LogSearchRequest(request.ExecId, query);
         if (request.Start?.ReadProxy == true) return new ManagerMessage.ProxyRequest(request.ExecId);
         TaskId task = TaskIdOf(request.Start?.TaskId ?? "", "start.task_id");
         if (request.Start is { ForwardPort: > 0 and <= ushort.MaxValue } forward)

@@ -85,6 +85,9 @@ public abstract record ManagerMessage
     public sealed record HeartbeatAcknowledgement(TimeSpan? HeartbeatPeriod) : ManagerMessage
     {
         public static readonly HeartbeatAcknowledgement Instance = new(HeartbeatPeriod: null);
+
+        /// <summary>The cluster's setting. It comes only without a period.</summary>
+        public Model.Logs.LogRetention LogRetention { get; init; }
     }
 
     public sealed record ManagerList(ValueList<string> Addresses) : ManagerMessage;
@@ -100,6 +103,9 @@ public abstract record ManagerMessage
     }
 
     public sealed record LogClose(string SubscriptionId) : ManagerMessage;
+
+    /// <summary>Requests a search of the node's logs.</summary>
+    public sealed record LogSearchRequest(string ExecId, Api.V1.NodeLogQuery Query) : ManagerMessage;
 
     /// <summary>Requests running a command in a task's container.</summary>
     public sealed record ExecRequest(string ExecId, TaskId TaskId, ExecPlan Plan) : ManagerMessage;

@@ -37,6 +37,7 @@ internal static class TaskPlanner
         {
             CsiMounts = task.CsiMounts,
             ExpectedVolumes = task.Volumes,
+            LogSource = Model.Logs.LogSource.Of(task, node.NodeId),
         };
     }
 
@@ -106,6 +107,8 @@ public sealed record TaskPlan(
     /// <summary>The data that the container's local volumes must have.</summary>
     public ValueList<ExpectedVolume> ExpectedVolumes { get; init; } = [];
 
+    public Model.Logs.LogSource? LogSource { get; init; }
+
     public ContainerPlan In(NetworkSandbox network) => new()
     {
         TaskId = TaskId,
@@ -114,6 +117,7 @@ public sealed record TaskPlan(
         Container = Container,
         Resources = Resources,
         LogDriver = LogDriver,
+        LogSource = LogSource,
         Network = network,
         Secrets = Secrets,
         HasPipes = Container.OneOff is not null,

@@ -65,7 +65,7 @@ public sealed class LogPositions
             string[] notes = [.. batch.Notes.Where(_notes.Add)];
             batch.Notes.Clear();
             batch.Notes.Add(notes);
-            return kept + notes.Length > 0;
+            return kept + notes.Length + batch.Sources.Count + batch.Warnings.Count > 0 || batch.HasRetained;
         }
     }
 

@@ -179,6 +179,7 @@ internal static class RowFormats
             WriteKey = static id => new() { Id = id.ToString() },
             ReadKey = static proto => FieldReader.RequiredId<AuditEntryId>(proto.Id, "id"),
         },
+        LogCodec.RemovedNodeFormat,
     ];
 
     private static readonly Dictionary<Type, RowFormat> ByRow = All.ToDictionary(static format => format.RowType);

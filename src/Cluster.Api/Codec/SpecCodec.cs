@@ -99,6 +99,7 @@ public static class SpecCodec
         ProblemOverdueAfterTicks = model.ProblemLimits.OverdueAfter.Ticks,
         ProblemMaintenanceTimeoutTicks = model.ProblemLimits.MaintenanceTimeout.Ticks,
         ProblemEventDurationTicks = model.ProblemLimits.EventDuration.Ticks,
+        LogRetention = LogCodec.ToProto(model.LogRetention),
     };
 
     public static ClusterSpec ToModel(this V1.ClusterSpec proto)
@@ -123,6 +124,7 @@ public static class SpecCodec
             ProblemLimits = new(
                 proto.ProblemDiskPercent, new TimeSpan(proto.ProblemOverdueAfterTicks), new TimeSpan(proto.ProblemMaintenanceTimeoutTicks),
                 new TimeSpan(proto.ProblemEventDurationTicks)),
+            LogRetention = LogCodec.ToModel(proto.LogRetention),
         };
     }
 

@@ -33,12 +33,12 @@ internal sealed class ContainerLogsCommand : CliCommand
         LogText text = new(Context, flags.GetValue(_timestamps), flags.GetValue(_details));
         if (await ExecTarget.IsOfClusterAsync(daemon, name, ct))
         {
-            if (flags.GetValue(_until) is not null) throw new CliException($"--until is for containers on this machine, and {name} is not one");
             SubscribeLogsRequest ofService = new()
             {
                 Follow = flags.GetValue(_follow),
                 Tail = LogText.Tail(flags.GetValue(_tail)),
                 SinceTicks = PointInTime.Parse("--since", flags.GetValue(_since), Context.Time).Ticks,
+                Search = new LogSearch { UntilTicks = PointInTime.Parse("--until", flags.GetValue(_until), Context.Time).Ticks },
             };
             await PrintAsync(ending => new ServiceLogs(Context, daemon, text).PrintAsync(name, ofService, ending), isEndless: ofService.Follow, ct);
             return;

@@ -83,6 +83,9 @@ internal sealed class InfoCommand : CliCommand
     {
         json["Autolock"] = spec.Autolock ? "true" : "false";
         json["TaskHistoryLimit"] = spec.TaskHistoryLimit.ToString(CultureInfo.InvariantCulture);
+        Model.Logs.LogRetention logs = LogCodec.ToModel(spec.LogRetention);
+        json["LogRetention"] = GoDuration.Format(logs.MaxAge);
+        json["LogRetentionSize"] = ByteSize.Format(logs.MaxBytes);
         json["HeartbeatPeriod"] = GoDuration.Format(new TimeSpan(spec.HeartbeatPeriodTicks));
         json["NodeCertExpiry"] = GoDuration.Format(new TimeSpan(spec.CertificateExpiryTicks));
         OverlaySettings overlays = spec.ToModel().Overlays;

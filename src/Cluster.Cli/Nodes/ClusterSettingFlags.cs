@@ -39,6 +39,16 @@ internal sealed class ClusterSettingFlags
             + "unreachable for a little more than half of it (new clusters: 42s)",
     };
 
+    private readonly Option<string> _logRetention = new("--log-retention")
+    {
+        Description = "Time for which nodes retain the logs of removed tasks; 0 retains none (new clusters: 7d)",
+    };
+
+    private readonly Option<string> _logRetentionSize = new("--log-retention-size")
+    {
+        Description = "Space on each node for the logs of removed tasks; 0 retains none (new clusters: 1g)",
+    };
+
     private readonly Option<bool> _autolock = new("--autolock")
     {
         Description =
@@ -63,7 +73,7 @@ internal sealed class ClusterSettingFlags
 
     public IReadOnlyList<Option> All =>
         [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _encryptTraffic, _historyLimit, _externalCas, _volumeCopies,
-            _volumeCopiesEvery, _volumeFailoverTimeout];
+            _volumeCopiesEvery, _volumeFailoverTimeout, _logRetention, _logRetentionSize];
 
     /// <summary>Returns the requested autolock setting, or null to leave it unchanged.</summary>
     public bool? Autolock(ParseResult flags) => IsGiven(_autolock, flags) ? flags.GetValue(_autolock) : null;
@@ -88,6 +98,8 @@ internal sealed class ClusterSettingFlags
         if (copies > 0) spec.VolumeCopies = copies;
         if (every > TimeSpan.Zero) spec.VolumeCopyIntervalTicks = every.Ticks;
         if (flags.GetValue(_volumeFailoverTimeout) is { } timeout) spec.VolumeFailoverTimeoutTicks = Duration(_volumeFailoverTimeout, timeout);
+        if (flags.GetValue(_logRetention) is { } age) (spec.LogRetention ??= new()).AgeTicks = GoDuration.Parse(age).OrFail(_logRetention).Ticks;
+        if (flags.GetValue(_logRetentionSize) is { } size) (spec.LogRetention ??= new()).Bytes = ByteSize.Parse(size).OrFail(_logRetentionSize);
         if (!IsGiven(_externalCas, flags)) return;
         spec.ExternalCas.Clear();
         string[] externalCas = flags.GetValue(_externalCas) ?? [];

@@ -125,6 +125,8 @@ internal static class ClusterChange
             throw new CliException(Model.FeatureLevels.TooLow("the volume failover timeout cannot change").Message);
         if (cluster.Spec.EncryptTraffic && cluster.FeatureLevel < Model.FeatureLevels.Third)
             throw new CliException(Model.FeatureLevels.TooLow("traffic cannot be encrypted").Message);
+        if (cluster.Spec.LogRetention is not null && cluster.FeatureLevel < Model.FeatureLevels.Third)
+            throw new CliException(Model.FeatureLevels.TooLow("the log retention cannot change").Message);
         UpdateClusterRequest request = new() { Version = cluster.Meta.Version, Spec = cluster.Spec };
         return await daemon.ChangeAsync(
             id => daemon.Control.UpdateClusterAsync(new UpdateClusterRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);

@@ -6,11 +6,15 @@ namespace Cluster.Cli.Services;
 /// <summary>
 /// Builds the prefix of a log line, such as <c>web.1.abc123def456@w1 | </c>. Each task and node is looked up once.
 /// </summary>
-internal sealed class LogPrefixes(DaemonConnection daemon, Service service, bool noTaskIds, bool noResolve, bool noTrunc)
+/// <param name="service">The service of all lines, for an older manager, which sends no sources.</param>
+internal sealed class LogPrefixes(DaemonConnection daemon, Service? service, bool noTaskIds, bool noResolve, bool noTrunc)
 {
     private readonly Dictionary<string, string> _prefixes = [];
+    private readonly Dictionary<string, TaskLogSource> _sources = [];
     private Dictionary<string, string>? _hosts;
     private int _width;
+
+    public void Add(TaskLogSource source) => _sources[source.TaskId] = source;
 
     public async Task<string> OfAsync(LogLine line, CancellationToken ct)
     {
@@ -27,9 +31,18 @@ internal sealed class LogPrefixes(DaemonConnection daemon, Service service, bool
     private async Task<string> MakeAsync(LogLine line, CancellationToken ct)
     {
         _hosts ??= noResolve ? [] : (await daemon.ListNodesAsync(ct)).ToDictionary(node => node.Id, node => node.Spec.Name);
-        string name = noResolve ? service.Id : service.Spec.Name;
+        _sources.Remove(line.TaskId, out TaskLogSource? source);
+        string name = (noResolve ? source?.ServiceId ?? service?.Id : source?.ServiceName ?? service?.Spec.Name) ?? "?";
+        string slot = source is null ? await SlotAsync(line.TaskId, ct) : SlotOf(source.Slot, source.Slot == 0 ? line.NodeId : "");
         string task = noTaskIds ? "" : "." + (noTrunc ? line.TaskId : HumanText.ShortId(line.TaskId));
-        return $"{name}.{await SlotAsync(line.TaskId, ct)}{task}@{Visible.Value(_hosts.GetValueOrDefault(line.NodeId, line.NodeId))}";
+        return $"{Visible.Value(name)}.{slot}{task}@{Visible.Value(_hosts.GetValueOrDefault(line.NodeId, line.NodeId))}";
+    }
+
+    /// <param name="slotNodeId">Empty unless the service is global.</param>
+    private string SlotOf(int slot, string slotNodeId)
+    {
+        if (slotNodeId.Length == 0) return slot.ToString(System.Globalization.CultureInfo.InvariantCulture);
+        return noTrunc ? slotNodeId : HumanText.ShortId(slotNodeId);
     }
 
     private async Task<string> SlotAsync(string taskId, CancellationToken ct)
@@ -38,8 +51,7 @@ internal sealed class LogPrefixes(DaemonConnection daemon, Service service, bool
         {
             GetTaskRequest request = new() { Task = taskId };
             Api.V1.Task task = (await daemon.CallAsync(() => daemon.Control.GetTaskAsync(request, daemon.Soon(ct)))).Task;
-            if (task.SlotNodeId.Length == 0) return task.Slot.ToString(System.Globalization.CultureInfo.InvariantCulture);
-            return noTrunc ? task.SlotNodeId : HumanText.ShortId(task.SlotNodeId);
+            return SlotOf(task.Slot, task.SlotNodeId);
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {

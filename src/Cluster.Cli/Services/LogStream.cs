@@ -5,13 +5,14 @@ namespace Cluster.Cli.Services;
 
 /// <summary>
 /// Streams logs from a manager. If the manager goes away while following, the stream resumes on the next one that
-/// responds, without missing or repeating a line.
+/// responds, without missing or repeating a line. The lines of an older manager, which ignores the search, are filtered here.
 /// </summary>
 internal sealed class LogStream(CliContext context, DaemonConnection daemon, SubscribeLogsRequest request)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), Timeout = TimeSpan.FromMinutes(1);
 
     private readonly LogPositions _positions = new();
+    private readonly LogBatchFilter _filter = new(request.Search, LogCodec.FilterOf(request.Search).OrFail());
     private readonly long _beganAt = context.Time.GetUtcNow().UtcTicks;
 
     /// <summary>The time since which no manager has responded. Null while one does.</summary>
@@ -30,6 +31,10 @@ internal sealed class LogStream(CliContext context, DaemonConnection daemon, Sub
             request.Positions.Clear();
             request.Positions.Add(_positions.List());
 
+            // The reader has the lines of removed tasks up to its newest line, or did not want them.
+            long skippedUpTo = request.Tail >= 0 ? _beganAt : request.Search.RetainedSinceTicks;
+            request.Search.RetainedSinceTicks = request.Positions.Select(static position => position.AtTicks).DefaultIfEmpty(skippedUpTo).Max();
+
             // For a task that has printed nothing so far, all output is new.
             if (request.Tail == 0) request.SinceTicks = _beganAt;
             request.Tail = -1;
@@ -45,7 +50,10 @@ internal sealed class LogStream(CliContext context, DaemonConnection daemon, Sub
             while (await call.ResponseStream.MoveNext(ct))
             {
                 (_lostAt, _pause) = (null, TimeSpan.Zero);
-                if (_positions.Take(call.ResponseStream.Current)) await show(call.ResponseStream.Current);
+                LogBatch batch = call.ResponseStream.Current;
+                if (!_positions.Take(batch)) continue;
+                _filter.Apply(batch);
+                await show(batch);
             }
 
             return true;

@@ -5,9 +5,8 @@ namespace Cluster.Cli.Services;
 /// <summary><c>service logs</c>: prints the logs of a service or of one task.</summary>
 internal sealed class ServiceLogsCommand : CliCommand
 {
-    private readonly Option<bool> _follow;
-    private readonly Option<string> _tail;
-    private readonly Option<string> _since;
+    private readonly LogSearchFlags _search;
+    private readonly Option<bool> _removed;
     private readonly Option<bool> _timestamps;
     private readonly Option<bool> _details;
     private readonly Option<bool> _raw;
@@ -19,28 +18,23 @@ internal sealed class ServiceLogsCommand : CliCommand
     public ServiceLogsCommand(CliContext context)
         : base(context, "logs", "Show the logs of a service or task")
     {
-        _follow = Switch("--follow", "Follow log output until Ctrl-C", "-f");
-        _tail = Text("--tail", "Number of lines to show from the end of each task's logs (default: all)", "-n");
-        _since = Text("--since", $"Show logs since this time: {PointInTime.Forms}");
+        _search = new LogSearchFlags(this);
+        _removed = Switch("--removed", "Also show the logs of removed services that had the same name");
         _timestamps = Switch("--timestamps", "Show timestamps", "-t");
         _details = Switch("--details", "Show the labels and variables of each container selected by --log-opt labels=... and env=...");
         _raw = Switch("--raw", "Print only the lines, without the names of tasks");
         _noTaskIds = Switch("--no-task-ids", "Do not include task ids");
         _noResolve = Switch("--no-resolve", "Show ids instead of names");
         _noTrunc = Switch("--no-trunc", "Do not truncate ids");
-        _target = One("SERVICE|TASK", "Service name or id, or task id");
+        _target = One("SERVICE|TASK", "Service name or id, or task id, also of a removed one");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        SubscribeLogsRequest request = new()
-        {
-            Follow = flags.GetValue(_follow),
-            Tail = LogText.Tail(flags.GetValue(_tail)),
-            SinceTicks = PointInTime.Parse("--since", flags.GetValue(_since), Context.Time).Ticks,
-        };
+        SubscribeLogsRequest request = _search.Read(flags, Context.Time);
         ServiceLogs logs = new(Context, daemon, new LogText(Context, flags.GetValue(_timestamps), flags.GetValue(_details)))
         {
+            IncludesRemoved = flags.GetValue(_removed),
             IsRaw = flags.GetValue(_raw),
             NoTaskIds = flags.GetValue(_noTaskIds),
             NoResolve = flags.GetValue(_noResolve),

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Services;
+using Grpc.Core;
 
 namespace Cluster.Cli.Stacks;
 
@@ -8,21 +9,20 @@ namespace Cluster.Cli.Stacks;
 /// </summary>
 internal sealed class StackLogsCommand : CliCommand
 {
-    private readonly Option<bool> _follow, _timestamps, _raw, _noTaskIds;
-    private readonly Option<string> _tail, _since;
+    private readonly LogSearchFlags _search;
+    private readonly Option<bool> _removed, _timestamps, _raw, _noTaskIds;
     private readonly Argument<string> _stack;
     private readonly Argument<string[]> _services;
 
     public StackLogsCommand(CliContext context)
         : base(context, "logs", "Show the logs of a stack")
     {
-        _follow = Switch("--follow", "Follow log output until Ctrl-C", "-f");
-        _tail = Text("--tail", "Number of lines to show from the end of each task's logs (default: all)", "-n");
-        _since = Text("--since", $"Show logs since this time: {PointInTime.Forms}");
+        _search = new LogSearchFlags(this);
+        _removed = Switch("--removed", "Also show the logs of the stack's removed services");
         _timestamps = Switch("--timestamps", "Show timestamps", "-t");
         _raw = Switch("--raw", "Print only the lines, without the names of tasks");
         _noTaskIds = Switch("--no-task-ids", "Do not include task ids");
-        _stack = One("STACK", "Stack name, id or id prefix");
+        _stack = One("STACK", "Stack name, id or id prefix, or the name of a removed stack");
         _services = Added(new Argument<string[]>("SERVICE")
         {
             Description = "Show only these services, with or without the stack name prefix (default: all)",
@@ -32,64 +32,58 @@ internal sealed class StackLogsCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        SubscribeLogsRequest request = new()
+        SubscribeLogsRequest request = _search.Read(flags, Context.Time);
+        ServiceLogs logs = new(Context, daemon, new LogText(Context, flags.GetValue(_timestamps), hasDetails: false))
         {
-            Follow = flags.GetValue(_follow),
-            Tail = LogText.Tail(flags.GetValue(_tail)),
-            SinceTicks = PointInTime.Parse("--since", flags.GetValue(_since), Context.Time).Ticks,
+            IsRaw = flags.GetValue(_raw),
+            NoTaskIds = flags.GetValue(_noTaskIds),
+            IncludesRemoved = flags.GetValue(_removed),
         };
-        Service[] services =
-            await ChooseAsync(daemon, flags.GetRequiredValue(_stack), flags.GetValue(_services) ?? [], ct);
-        LogText text = new(Context, flags.GetValue(_timestamps), hasDetails: false);
-        using SemaphoreSlim output = new(1);
-
-        // Old lines are printed service by service. Followed streams are read at once; a failure ends all.
-        int streams = request.Follow ? Math.Max(1, services.Length) : 1;
-        await PrintAsync(
-            ending => Parallel.ForEachAsync(
-                services, new ParallelOptions { MaxDegreeOfParallelism = streams, CancellationToken = ending },
-                ReadAsync),
-            isEndless: request.Follow, ct);
-        await text.EndAsync();
-
-        async ValueTask ReadAsync(Service service, CancellationToken ending)
-        {
-            LogPrefixes prefixes = new(daemon, service, flags.GetValue(_noTaskIds), noResolve: false, noTrunc: false);
-            Services.LogStream stream =
-                new(Context, daemon, new SubscribeLogsRequest(request) { ServiceId = service.Id });
-            await stream.ReadAsync(batch => WriteAsync(batch, prefixes, ending), ending);
-        }
-
-        async Task WriteAsync(LogBatch batch, LogPrefixes prefixes, CancellationToken ending)
-        {
-            await output.WaitAsync(ending);
-            try
-            {
-                foreach (LogLine line in batch.Lines)
-                    await text.WriteAsync(line, flags.GetValue(_raw) ? "" : await prefixes.OfAsync(line, ending));
-                foreach (string note in batch.Notes)
-                    await Context.Error.WriteLineAsync($"cluster: {Visible.Value(note)}");
-                await Output.FlushAsync(ending);
-            }
-            finally
-            {
-                output.Release();
-            }
-        }
+        string name = flags.GetRequiredValue(_stack);
+        string[] wanted = flags.GetValue(_services) ?? [];
+        await PrintAsync(ending => PrintStackAsync(daemon, logs, name, wanted, request, ending), isEndless: request.Follow, ct);
     }
 
-    private static async Task<Service[]> ChooseAsync(
-        DaemonConnection daemon, string name, string[] wanted, CancellationToken ct)
+    private static async Task PrintStackAsync(
+        DaemonConnection daemon, ServiceLogs logs, string name, string[] wanted, SubscribeLogsRequest request, CancellationToken ct)
     {
-        Stack stack = await daemon.GetStackAsync(name, ct);
+        Stack stack;
+        try
+        {
+            stack = await daemon.GetStackAsync(name, ct);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            SelectRemoved(request, name, wanted);
+            if (await logs.TryPrintRemovedAsync(request, ct)) return;
+            throw;
+        }
+
         Service[] all = [.. (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service)
             .OrderBy(static service => service.Spec.Name, StringComparer.Ordinal)];
-        return wanted.Length == 0 ? all : [.. wanted.Select(Find).Distinct()];
+        Service[] services = wanted.Length == 0 ? all : [.. wanted.Select(Find).OfType<Service>().Distinct()];
+        string? missing = Array.Find(wanted, service => Find(service) is null);
+        if (missing is not null && !logs.IncludesRemoved) throw NoSuchService(missing, ", or add --removed");
+        if (logs.IncludesRemoved) SelectRemoved(request, stack.Name, wanted);
+        if (services.Length > 0)
+        {
+            await logs.PrintAsync(services, request, ct);
+            return;
+        }
 
-        Service Find(string service) =>
-            Array.Find(all, one => one.Spec.Name == $"{stack.Name}_{service}")
-            ?? Array.Find(all, one => one.Spec.Name == service)
-            ?? throw new CliException(
-                $"stack {stack.Name} has no service {service}: see 'cluster stack services {stack.Name}'");
+        bool hasLogs = logs.IncludesRemoved && await logs.TryPrintRemovedAsync(request, ct);
+        if (missing is not null && !hasLogs) throw NoSuchService(missing, "");
+
+        Service? Find(string service) =>
+            Array.Find(all, one => one.Spec.Name == $"{stack.Name}_{service}") ?? Array.Find(all, one => one.Spec.Name == service);
+
+        CliException NoSuchService(string service, string advice) =>
+            new($"stack {stack.Name} has no service {service}: see 'cluster stack services {stack.Name}'{advice}");
+    }
+
+    private static void SelectRemoved(SubscribeLogsRequest request, string stack, string[] wanted)
+    {
+        request.Search.Stack = stack;
+        request.Search.Names.Add(wanted.SelectMany(service => (string[])[$"{stack}_{service}", service]));
     }
 }

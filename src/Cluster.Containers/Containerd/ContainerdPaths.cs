@@ -58,6 +58,8 @@ internal sealed class ContainerdPaths
 
     public string TaskLogs => Path.Combine(State, "logs", "tasks");
 
+    public string RetainedLogs => Path.Combine(State, "logs", "retained");
+
     /// <summary>
     /// Holds one directory per task, with the files that are mounted over /etc/hosts and the like. Containers can write
     /// to them without limit, so they are not in the run directory, a small memory file system that the whole machine

@@ -18,6 +18,9 @@ internal sealed class LogDirectory(string path)
     /// <summary>The file with the details for each line. Absent if there are none.</summary>
     public string Details => System.IO.Path.Combine(Path, "details");
 
+    /// <summary>The file that says whose log this is. Absent for a standalone container.</summary>
+    public string Source => System.IO.Path.Combine(Path, "source");
+
     /// <summary>The file with the retention policy. It exists while the container may write.</summary>
     public string Policy => System.IO.Path.Combine(Path, "policy");
 

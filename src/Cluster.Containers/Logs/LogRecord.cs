@@ -31,6 +31,13 @@ internal static class LogRecord
         BinaryPrimitives.WriteUInt32LittleEndian(target[ChecksumAt..], Crc32C.Of(target[TimeAt..(HeaderBytes + data.Length)]));
     }
 
+    /// <summary>These read a header without verifying the checksum, for a search that skips most records.</summary>
+    public static int PeekDataLength(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadInt32LittleEndian(header);
+
+    public static long PeekTicks(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadInt64LittleEndian(header[TimeAt..]);
+
+    public static bool PeekGoesOn(ReadOnlySpan<byte> header) => (header[StreamAt] & GoesOn) != 0;
+
     /// <summary>Returns false if the source does not begin with a complete, intact record.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out LogRecordHeader entry)
     {

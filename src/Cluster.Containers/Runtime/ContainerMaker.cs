@@ -83,6 +83,7 @@ internal sealed partial class ContainerMaker(
         ReportClamped(plan);
         await CreateContainerAsync(plan, image, logPolicy, health, spec, mountPlan.Volumes, ct);
         if (logPolicy is not null) logs.Describe(plan.TaskId, LogDetails.Of(plan.LogDriver, plan.Container.Labels, spec.Process.Env));
+        if (logPolicy is not null && plan.LogSource is { } source) Logs.Retention.LogSourceFile.TryWrite(logs.Files(plan.TaskId), source);
         await upgrades.WaitUntilCurrentAsync(ct);
         await ContainerTimeout.MakeAsync(mounts, token => CreateTaskAsync(plan, logPolicy, spec.Process.Env, root, token), timeProvider, ct);
         mountMaker.Finish(plan.TaskId);

@@ -42,6 +42,8 @@ internal sealed partial class ContainerdRuntime(
     private readonly UsageReader _usage = new(cgroups, timeProvider, !host.MissingControllers.Contains(Model.Doctor.CgroupControllers.Memory));
     private readonly SemaphoreSlim _starts = new(parallelStarts, parallelStarts), _makes = new(parallelStarts, parallelStarts);
 
+    public required Logs.Retention.RetainedLogs RetainedLogs { private get; init; }
+
     public Task<HealthCheckConfig?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("prepare a container", async () =>
     {
         string id = plan.TaskId.ToString();
@@ -222,6 +224,7 @@ internal sealed partial class ContainerdRuntime(
     public Task RemoveLogsAsync(TaskId taskId, CancellationToken ct) => GuardAsync("remove a task's logs", async () =>
     {
         await forwarders.EndAsync(taskId);
+        RetainedLogs.Take(taskId, logs.Files(taskId));
         logs.Remove(taskId);
         volumes.RemoveAnonymous(taskId);
         return true;
@@ -250,7 +253,7 @@ internal sealed partial class ContainerdRuntime(
     /// Collects everything that the container has printed so far. If it has just exited, its shim may still hold the
     /// last output, which is available once the run is finished.
     /// </summary>
-    private async Task CatchUpAsync(TaskId taskId, CancellationToken ct)
+    public async Task CatchUpAsync(TaskId taskId, CancellationToken ct)
     {
         if (logs.Running(taskId) is not { } tail) return;
         try

@@ -58,7 +58,7 @@ internal sealed class NamespaceCleaner(
     /// </summary>
     public void RemoveDirectories()
     {
-        List<string> directories = [paths.Tasks, paths.Secrets, paths.TaskLogs, paths.Volumes, paths.Builds];
+        List<string> directories = [paths.Tasks, paths.Secrets, paths.TaskLogs, paths.RetainedLogs, paths.Volumes, paths.Builds];
         if (PeerProcess.Listening(paths.Socket) == 0) directories.Add(paths.ContainerdRoot);
         foreach (string directory in directories)
         {

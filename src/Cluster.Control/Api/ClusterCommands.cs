@@ -81,6 +81,8 @@ public static class ClusterCommands
             return FeatureLevels.TooLow("the volume failover timeout cannot change");
         if (spec.ProblemLimits != default && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the thresholds of problems cannot change");
+        if (spec.LogRetention != default && cluster.FeatureLevel < FeatureLevels.Third)
+            return FeatureLevels.TooLow("the log retention cannot change");
         if (EncryptionChecks.CheckUpdate(transaction, cluster, spec) is { } unable) return unable;
         if (spec.Restore is not null && cluster.Spec.Restore is null)
             return ClusterError.FailedPrecondition("restore: only 'cluster backup restore --from' starts a restore");

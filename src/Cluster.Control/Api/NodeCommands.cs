@@ -72,6 +72,7 @@ public static class NodeCommands
 
         ContainerAddresses.Release(transaction, node);
         VolumeClaims.KeepName(transaction, node);
+        Logs.RemovedNodes.Remember(transaction, node);
         transaction.DeleteNode(id);
         return id;
     }

@@ -82,6 +82,7 @@ internal sealed class RunningAgent : IAgentRole
             StatePath = Path.Combine(settings.StateDirectory, "tasks"),
             Runtime = containers.RuntimeOfCluster,
             Images = engine.Images,
+            Logs = engine.Logs,
             Volumes = volumeEngine.Runtime,
             Networks = containers.NetworksOfCluster,
             Others = containers,

@@ -25,6 +25,7 @@ internal static class TaskCleanup
                 await TryAsync(() => runtime.RemoveLogsAsync(task.TaskId, ct));
             }
         });
+        await TryAsync(() => Task.Run(engine.Logs.RemoveRetained, ct));
         await TryAsync(() => containers.NetworksOfCluster.ReconcileAsync([], ct));
         await TryAsync(() => containers.NetworksOfCluster.ApplyAsync(NetworkTable.Empty, ct));
         if (obstacles.Count > 0) throw new IOException(string.Join("; ", obstacles));

@@ -25,6 +25,9 @@ class LogView extends View {
   wanted = {find: '', service: '', node: '', stream: '', period: '', from: '', to: ''};
   lines = [];
   notes = new Set();
+
+  /** The name and service of each task that has lines, also if the task is gone. */
+  owners = new Map();
   length = page;
   count = 0;
 
@@ -79,12 +82,15 @@ class LogView extends View {
     });
   }
 
-  add({lines, notes}) {
+  add({sources, lines, notes}) {
+    for (const source of sources) this.owners.set(source.task, source);
     for (const note of notes) this.notes.add(note);
     for (const line of lines) {
       // The task may be gone by the time that its line is drawn.
       const task = cluster.task.get(line.task);
-      this.lines.push({...line, key: ++this.count, name: task ? taskName(task) : '?', service: task?.service});
+      const {name, service} = task ? {name: taskName(task), service: task.service}
+        : this.owners.get(line.task) ?? {name: '?'};
+      this.lines.push({...line, key: ++this.count, name, service});
     }
     this.isSorted = false;
     if (this.lines.length > 2 * mostKept) this.sort();
@@ -134,8 +140,8 @@ class LogView extends View {
     return h('div', {key, class: isError && 'error'},
       h('time', {title: moment(at)}, !isToday && `${day.format(at)} `, clock.format(at)),
       !this.subject.task && h('a',
-        {href: `#/tasks/${task}`, tabindex: -1, title: `${name}, ${cluster.nodeName(node)}`,
-          style: {color: `var(--series-${colour})`}},
+        {href: cluster.task.has(task) && `#/tasks/${task}`, tabindex: -1,
+          title: `${name}, ${cluster.nodeName(node)}`, style: {color: `var(--series-${colour})`}},
         this.subject.stack ? name.replace(`${this.subject.stack}_`, '') : name),
       h('span', null, this.found ? text.split(this.found).map((part, index) => index % 2 ? h('mark', null, part) : part)
         : text));
@@ -185,7 +191,7 @@ class LogView extends View {
     return h('section', {class: isBrief ? 'card logs brief' : 'card logs'},
       isBrief ? h('header', null, h('h2', null, t('Last output'))) : this.controls(services),
       h('div', {role: 'status'},
-        [...this.notes].slice(-3).map(note => h('p', {class: 'banner waiting', key: note}, note))),
+        [...this.notes].slice(-5).map(note => h('p', {class: 'banner waiting', key: note}, note))),
       h('div',
         {
           class: 'log', role: 'log', tabindex: 0, 'aria-live': 'off', 'aria-label': t('Logs'),

@@ -22,7 +22,10 @@ internal sealed class LogRoutes(NodeConnection node)
     private async Task FollowServiceAsync(ApiCall call)
     {
         Service service = (await node.Control.GetServiceAsync(new GetServiceRequest { Service = call["id"] }, node.Soon(call.Ct))).Service;
-        await FollowAsync(call, new SubscribeLogsRequest { ServiceId = service.Id }, service.Id, service.Spec.Container.Tty);
+
+        // A search adds the logs of removed tasks, and orders the lines. Its warnings are dropped: clients would fail at them.
+        SubscribeLogsRequest request = new() { ServiceId = service.Id, Search = new() };
+        await FollowAsync(call, request, service.Id, service.Spec.Container.Tty);
     }
 
     private async Task FollowTaskAsync(ApiCall call, string task)

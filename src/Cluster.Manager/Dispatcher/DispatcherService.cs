@@ -139,7 +139,8 @@ internal sealed class DispatcherService(
             switch (message.MessageCase)
             {
                 case AgentMessage.MessageOneofCase.Heartbeat:
-                    stream.TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck() });
+                    LogRetentionLimits? retention = LogCodec.ToProto(control.Committed.Current.Cluster?.Spec.LogRetention ?? default);
+                    stream.TrySend(new ManagerMessage { HeartbeatAck = new HeartbeatAck { LogRetention = retention } });
                     break;
                 case AgentMessage.MessageOneofCase.Load:
                     if (loadPace.TryPass()) load.Take(session.NodeId, message.Load);

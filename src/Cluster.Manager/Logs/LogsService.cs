@@ -18,8 +18,19 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
 {
     private const int MaxQueuedBatches = 64;
 
+    public required NodeLogClient Nodes { private get; init; }
+
+    public required Authorization.Authorizer Authorizer { private get; init; }
+
     public override async Task SubscribeLogs(SubscribeLogsRequest request, IServerStreamWriter<LogBatch> responseStream, ServerCallContext context)
     {
+        if (request.Search is not null)
+        {
+            LogSelection selection = LogSelection.Of(request, Authorizer.CallerOf(context).Scope, committed.Current, timeProvider);
+            await new ClusterLogSearch(selection, Nodes, committed, timeProvider).RunAsync(responseStream, context.CancellationToken);
+            return;
+        }
+
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         Channel<LogBatch> batches = Channel.CreateBounded<LogBatch>(MaxQueuedBatches);
         Func<StoreView, IEnumerable<TaskRecord>> select = Selection(request, committed.Current);
@@ -88,7 +99,7 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
         batches.TryComplete();
     }
 
-    private static bool HasLogs(TaskRecord task) =>
+    public static bool HasLogs(TaskRecord task) =>
         !task.NodeId.IsNone && task.Status.State >= TaskState.Starting && task.Status.State != TaskState.Orphaned;
 
     private static RpcException Invalid(string message) => new(new Status(StatusCode.InvalidArgument, message));

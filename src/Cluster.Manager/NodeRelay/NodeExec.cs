@@ -57,7 +57,7 @@ internal sealed class NodeExec(
     }
 
     /// <summary>Returns false if no manager has a session with the node.</summary>
-    private async Task<bool> TryRunAsync(
+    public async Task<bool> TryRunAsync(
         ExecStart start, IAsyncStreamReader<ExecInput> input, IAsyncStreamWriter<ExecOutput> output, CancellationToken ct)
     {
         if (await broker.OpenAsync(NodeOf(start), start, ct) is { } here)

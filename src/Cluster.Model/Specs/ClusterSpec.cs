@@ -58,6 +58,9 @@ public sealed record ClusterSpec
     /// <summary>Stored from <see cref="FeatureLevels.Third"/> on.</summary>
     public Problems.ProblemLimits ProblemLimits { get; init; }
 
+    /// <summary>Stored from <see cref="FeatureLevels.Third"/> on.</summary>
+    public Logs.LogRetention LogRetention { get; init; }
+
     /// <summary>Null unless a restore from a backup repository is under way.</summary>
     public Backups.PendingRestore? Restore { get; init; }
 }

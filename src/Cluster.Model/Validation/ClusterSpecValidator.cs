@@ -38,6 +38,7 @@ public static class ClusterSpecValidator
         ?? Entries("snapshot interval", spec.SnapshotInterval, MinSnapshotInterval)
         ?? Entries("log entries for slow followers", spec.TrailingLogEntries, min: 1)
         ?? spec.VolumeCopies.Validate()
+        ?? spec.LogRetention.Validate()
         ?? Between(
             "volume failover timeout", new LeaseTerms(spec.VolumeFailoverTimeout).FailOverAfter, LeaseTerms.MinFailoverTimeout,
             VolumeLease.FailOverAfter)

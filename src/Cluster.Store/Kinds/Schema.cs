@@ -32,6 +32,7 @@ internal static class Schema
         IdentityRows.Kind,
         RevokedNameRows.Kind,
         AuditRows.Kind,
+        RemovedNodeRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);

@@ -32,7 +32,9 @@ internal sealed class FileSearch
     private static bool IsBeside(string network, string host) =>
         network.Length > host.Length && network.StartsWith(host, StringComparison.Ordinal) && !char.IsAsciiDigit(network[host.Length]);
 
-    /// <summary>What containerd, runc and the agent keep for each task, network namespaces, and logs.</summary>
+    /// <summary>
+    /// What containerd, runc and the agent keep for each task, network namespaces, and logs. Those in logs/retained outlive their tasks.
+    /// </summary>
     private static IEnumerable<string> Directories(LabHost host)
     {
         string containerd = host.RunDirectory + "/containerd";

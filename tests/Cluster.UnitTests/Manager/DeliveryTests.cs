@@ -122,6 +122,36 @@ public sealed class DeliveryTests : IAsyncLifetime
         }
     }
 
+    /// <summary>This agent has no log store, so it refuses a search as an older version does.</summary>
+    [Fact]
+    public async Task Filters_the_logs_of_a_node_that_cannot_search() => await RunAgentAsync(async () =>
+    {
+        await _manager.CreateServiceAsync("web", Base36.Format(1), replicas: 1);
+        await WhenAsync(() => _machine.Containers.Values.Any(container => container.State == RuntimeTaskState.Running));
+        DateTimeOffset then = TimeProvider.System.GetUtcNow();
+        _runtime.Change(() =>
+        {
+            foreach ((int second, string line) in ((string[])["fine", "error 1", "error 2"]).Index())
+                _machine.Log(_machine.Containers.Keys.Single(), new(then.AddSeconds(second), default, System.Text.Encoding.UTF8.GetBytes(line)));
+        });
+        SubscribeLogsRequest request = new()
+        {
+            ServiceId = (await new ControlClient(_channel).GetServiceAsync(new GetServiceRequest { Service = "web" })).Service.Id,
+            Tail = -1,
+            Search = new() { Matches = { new LogMatch { Pattern = "err.r" } }, UntilTicks = then.AddSeconds(1).UtcTicks },
+        };
+        LogBatch all = new();
+        while (all.Lines.Count == 0) // the manager may not know yet that the task runs
+        {
+            all = new();
+            using AsyncServerStreamingCall<LogBatch> call = new Logs.LogsClient(_channel).SubscribeLogs(request, cancellationToken: _giveUp.Token);
+            while (await call.ResponseStream.MoveNext(_giveUp.Token)) all.MergeFrom(call.ResponseStream.Current);
+        }
+
+        Assert.Equal("error 1", Assert.Single(all.Lines).Data.ToStringUtf8());
+        Assert.Contains(all.Warnings, warning => warning.Contains("runs an older version", StringComparison.Ordinal));
+    });
+
     [Fact]
     public async Task Says_what_containers_use() => await RunAgentAsync(async () =>
     {

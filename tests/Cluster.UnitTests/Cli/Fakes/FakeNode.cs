@@ -169,11 +169,16 @@ internal sealed class FakeLogs : Logs.LogsBase
 
     public List<LogBatch> Batches { get; } = [];
 
+    /// <summary>False: it is an older manager, which serves one service or task in a call.</summary>
+    public bool Searches { get; set; }
+
     /// <summary>What is printed after the manager has gone away; null: it stays.</summary>
     public LogBatch? AfterBreak { get; set; }
 
     public override async Task SubscribeLogs(SubscribeLogsRequest request, IServerStreamWriter<LogBatch> responseStream, ServerCallContext context)
     {
+        if (!Searches && request.ServiceId.Length + request.TaskId.Length == 0)
+            throw new RpcException(new Status(StatusCode.InvalidArgument, "give either service_id or task_id"));
         Asked = request;
         foreach (LogBatch batch in Batches) await responseStream.WriteAsync(batch, context.CancellationToken);
         if (AfterBreak is not { } later) return;

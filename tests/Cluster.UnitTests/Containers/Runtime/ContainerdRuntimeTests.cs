@@ -101,7 +101,10 @@ public sealed class ContainerdRuntimeTests : IDisposable
         using ContainerdClient client = new(Socket, "test");
         using ContainerdRuntime runtime = new(
             client, null!, null!, null!, new TaskCalls(client, time), null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-            new Cgroups("test", isV2: true), null!, killShim!, Spec.SpecFixture.Host, 1, time, NullLogger<ContainerdRuntime>.Instance);
+            new Cgroups("test", isV2: true), null!, killShim!, Spec.SpecFixture.Host, 1, time, NullLogger<ContainerdRuntime>.Instance)
+        {
+            RetainedLogs = null!,
+        };
         await operation(runtime);
     }
 

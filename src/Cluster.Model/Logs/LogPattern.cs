@@ -1,0 +1,16 @@
+namespace Cluster.Model.Logs;
+
+/// <summary>One condition on the text of a log line.</summary>
+/// <param name="Text">A regular expression, unless <see cref="IsFixed"/>.</param>
+public sealed record LogPattern(string Text)
+{
+    public bool IsFixed { get; init; }
+
+    public bool IgnoresCase { get; init; }
+
+    /// <summary>The line must not contain the pattern.</summary>
+    public bool IsExcluded { get; init; }
+
+    /// <summary>Whether the pattern stands for itself, so that no regular expression is needed.</summary>
+    public bool IsPlain => IsFixed || Text.AsSpan().IndexOfAny(@"\.[](){}|?*+^$") < 0;
+}

@@ -48,7 +48,7 @@ internal static class ChangeFeed
     {
         ["at"] = ObjectJson.Milliseconds(one.Time),
         ["version"] = one.Version,
-        ["by"] = one.By,
+        ["by"] = one.NamedBy,
         ["type"] = one.Type,
         ["action"] = one.Action,
         ["id"] = one.Id,

@@ -146,7 +146,7 @@ internal static class ObjectJson
         json["isRemoving"] = stack.Removing;
         json["revision"] = stack.Revision.Number;
         json["deployedAt"] = Milliseconds(stack.Revision.At);
-        json["by"] = stack.Revision.By;
+        json["by"] = DockerFormat.Events.ActorText.WithName(stack.Revision.By, _ => stack.Revision.NodeName);
         json["git"] = stack.Git is not { } git ? null : new JsonObject
         {
             ["url"] = git.Source.Url,

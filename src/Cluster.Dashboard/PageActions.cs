@@ -31,6 +31,8 @@ internal static class PageActions
         "remove-receiver" => AlertsPage.RemoveAsync,
         "add-silence" => AlertsPage.SilenceAsync,
         "end-silence" => AlertsPage.EndSilenceAsync,
+        "revoke-identity" => IdentitiesPage.RevokeAsync,
+        "unblock-logins" => IdentitiesPage.UnblockAsync,
         "check" => StackEditor.CheckAsync,
         "deploy" => StackEditor.DeployAsync,
         "rollback-stack" => static (daemon, given, ct) => Silently(

@@ -22,6 +22,8 @@ internal static class PageQueries
         "service-revisions" => static (daemon, of, ct) => RevisionsAsync(daemon, of, isStack: false, ct),
         "stack-revisions" => static (daemon, of, ct) => RevisionsAsync(daemon, of, isStack: true, ct),
         "export" => StackEditor.ExportAsync,
+        "identities" => IdentitiesPage.ListAsync,
+        "audit" => IdentitiesPage.ReadAuditAsync,
         "task" => TaskAsync,
         "node" => NodeAsync,
         "network" => NetworkAsync,
@@ -90,7 +92,7 @@ internal static class PageQueries
         {
             ["number"] = revision.Key.Number,
             ["at"] = ObjectJson.Milliseconds(revision.At),
-            ["by"] = revision.By,
+            ["by"] = DockerFormat.Events.ActorText.WithName(revision.By, _ => revision.NodeName),
             ["outcome"] = revision.Release?.Reason ?? revision.Outcome,
             ["release"] = revision.Release is not { } release ? null : new JsonObject
             {

@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Backups.Catalog;
 using Cluster.Cli.Backups.Restoring;
+using Cluster.Cli.Identities;
 using Cluster.Cli.Nodes;
 
 namespace Cluster.Cli.Backups;
@@ -15,6 +16,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
     private readonly Option<string> _advertise;
     private readonly Option<string> _listen;
     private readonly Option<string> _dataPath;
+    private readonly Option<bool> _revoke;
 
     public BackupRestoreCommand(CliContext context)
         : base(context, "restore", "Restore a cluster, with this machine as its only manager: its state from a file, "
@@ -27,6 +29,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
             "Address or network device at which other nodes reach this one, as ADDRESS[:PORT] (default: detected, with the listen port)");
         _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)");
         _dataPath = Text("--data-path-addr", NodeInitCommand.DataPathHelp);
+        _revoke = Switch("--revoke-identities", RestoredIdentities.FlagHelp);
         foreach (Option option in _repository.Options) Add(option);
     }
 
@@ -39,18 +42,20 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
             ListenAddress = flags.GetValue(_listen) ?? "",
             DataPathAddress = flags.GetValue(_dataPath) ?? "",
         };
+        bool? revokes = flags.GetResult(_revoke) is { Implicit: false } ? flags.GetValue(_revoke) : null;
         if (await _repository.ReadAsync(Context, flags, settings, ct) is { } options)
         {
             if (NamesFile(flags))
                 throw new CliException($"--from takes {Credential.Password.Flag}, but no FILE, --identity or {PassphraseInput.Flag}");
             using LocalRepository repository = new(Context, options.Address, options.Address, options.Credentials);
-            await new ClusterRestore(daemon, Context, options, repository).RunAsync(ct);
+            await new ClusterRestore(daemon, Context, options with { RevokesIdentities = revokes }, repository).RunAsync(ct);
             if (!options.IsDryRun) await Alerts.PausedReceivers.WarnAfterRestoreAsync(daemon, Context.Error, ct);
             return;
         }
 
         BackupFile backup = await OpenAsync(flags, ct);
         backup.Check(ct);
+        settings.RevokeIdentities = await RestoredIdentities.DecideAsync(Context, revokes, ct);
         await using Stream content = backup.OpenContent();
         string address = await StateUpload.SendAsync(daemon, settings, content, Context, ct);
         await Context.Error.WriteLineAsync(StateUpload.AdviceFor(address));

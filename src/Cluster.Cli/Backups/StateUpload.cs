@@ -45,6 +45,7 @@ internal static class StateUpload
             await context.Error.WriteLineAsync(EncryptionNote);
         }
 
+        await Identities.RestoredIdentities.ReportAsync(context, settings, response);
         return response.ManagerAddress;
     }
 

@@ -10,6 +10,7 @@ using Cluster.Cli.Dashboard;
 using Cluster.Cli.Debugging;
 using Cluster.Cli.Events;
 using Cluster.Cli.Explanations;
+using Cluster.Cli.Identities;
 using Cluster.Cli.Images;
 using Cluster.Cli.Info;
 using Cluster.Cli.Live;
@@ -128,7 +129,11 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new BackupUnscheduleCommand(context), new BackupJobCommand(context),
             new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context),
         ]),
-        Noun("cert", "Manage user certificates", () => [new CertIssueCommand(context)]),
+        Noun("cert", "Manage user certificates", () =>
+        [
+            new CertIssueCommand(context), new CertListCommand(context), new CertUpdateCommand(context), new CertRevokeCommand(context),
+            new CertUnblockCommand(context), new CertWhoamiCommand(context),
+        ]),
         Noun("context", "Manage contexts: saved connections to other clusters", () =>
             [new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)]),
         Noun("debug", "Show internal state for troubleshooting", () =>
@@ -141,6 +146,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         new DashboardCommand(context),
         new TopCommand(context),
         new EventsCommand(context),
+        new Audit.AuditCommand(context),
         Noun("system", "Manage this machine", () => [new SystemPruneCommand(context)]),
         new CompletionCommand(context),
         new HelpCommand(context),

@@ -8,6 +8,9 @@ namespace Cluster.Cli.Nodes;
 /// <summary><c>node ca</c>: shows or rotates the cluster's root certificate.</summary>
 internal sealed class NodeCaCommand : CliCommand
 {
+    public const string IdentityNote =
+        "note: the rotation revokes all existing user certificates, including those of CI: afterwards, issue new ones and take a new backup";
+
     private readonly Option<bool> _rotate;
     private readonly Option<string> _certificate;
     private readonly Option<string> _key;
@@ -56,6 +59,7 @@ internal sealed class NodeCaCommand : CliCommand
                 return daemon.Control.RotateRootAsync(request, daemon.Soon(ct));
             },
             ct);
+        if (!flags.GetValue(_quiet)) await Context.Error.WriteLineAsync(IdentityNote);
         if (!flags.GetValue(_detach))
         {
             RotationWaiter waiter = new(daemon, Context, flags.GetValue(_quiet));

@@ -73,6 +73,8 @@ internal sealed class NodeInitCommand : CliCommand
         {
             await Output.WriteLineAsync($"Cluster recovered: this node ({response.NodeId}) is now its only manager. "
                 + "The former managers become workers when they return; 'cluster node promote' makes them managers again.");
+            await Context.Error.WriteLineAsync(
+                "warning: revocations that this manager had not received are undone: check them with 'cluster cert ls'");
             return;
         }
 

@@ -132,7 +132,7 @@ public static class RevocationCommands
         string hint = NearestName.Of(name, names) is { } nearest ? $" (did you mean '{nearest}'?)" : "";
         return ClusterError.NotFound(
             $"no identity is named '{name}'{hint}. A certificate from an earlier release is not known until it is used, "
-                + "nor is a person who has not logged in lately: to revoke the name anyway, add --force"
+                + "nor is a person who has not logged in recently: to revoke the name anyway, add --force"
         );
     }
 

@@ -24,7 +24,7 @@ const groups = [
     ['images', t('Images'), 'images-view'],
     ['secrets', t('Secrets and configs'), 'secrets-view'],
   ],
-  [['changes', t('Changes'), 'changes-view']],
+  [['changes', t('Changes'), 'changes-view'], ['identities', t('Identities'), 'identities-view']],
 ];
 const places = [...groups.flat(), ['tasks', '', null, 'task-view'], ['deploy', '', 'deploy-view']];
 const titleEvery = 5000;
@@ -151,7 +151,9 @@ class ClusterApp extends View {
 
   navigation() {
     const here = place();
-    return h('nav', {'aria-label': t('Main navigation')}, groups.map(group => h('div', null, group.map(([path, name]) =>
+    const isOffered = ([path]) => path !== 'identities' || cluster.viewer.role === 'administrator';
+    const offered = groups.map(group => group.filter(isOffered));
+    return h('nav', {'aria-label': t('Main navigation')}, offered.map(group => h('div', null, group.map(([path, name]) =>
       h('a', {href: `#/${path}`, 'aria-current': path === here && 'page'},
         icon(path || 'overview'), h('span', null, name),
         !path && this.troubles > 0 && h('span', {class: 'count'}, number(this.troubles)))))));

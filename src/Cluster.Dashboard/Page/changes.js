@@ -15,7 +15,7 @@ export const kindWords = {
 const places = {service: 'services', node: 'nodes', network: 'networks', stack: 'stacks'};
 const icons = {...places, secret: 'secrets', config: 'secrets', volume: 'volumes', cluster: 'overview'};
 
-/** 'local:ID' is root on that node. */
+/** 'local:NAME' is root on that node. Older records have the node's id instead. */
 export function who(by) {
   const [kind, name] = by.split(/:(.*)/s);
   const node = cluster.nodeName(name);

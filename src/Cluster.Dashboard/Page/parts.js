@@ -18,6 +18,7 @@ const icons = {
   images: 'M8 8h12v12H8zM4 16V4h12',
   secrets: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3M12 15v1',
   changes: 'M3 12h4l3-7 4 14 3-7h4',
+  identities: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM4 21a8 6 0 0 1 16 0',
   search: 'M10.5 4a6.5 6.5 0 1 0 0 13 6.5 6.5 0 0 0 0-13zM15.5 15.5 20 20',
   menu: 'M4 7h16M4 12h16M4 17h16',
   add: 'M12 5v14M5 12h14',

@@ -4,6 +4,7 @@ import {open} from './actions.js';
 import './alerts.js';
 import {cluster} from './cluster.js';
 import {h, patch} from './dom.js';
+import './identities.js';
 import {t} from './language.js';
 import './lists.js';
 import './nodes.js';

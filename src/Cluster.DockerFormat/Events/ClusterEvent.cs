@@ -18,6 +18,9 @@ public sealed record ClusterEvent(
     /// <summary><see cref="By"/> in human-readable form, such as <c>root on m1</c>.</summary>
     public required string ByName { get; init; }
 
+    /// <summary><see cref="By"/> with a node's name in place of its id, such as <c>local:m1</c>.</summary>
+    public string NamedBy { get; init; } = "";
+
     public string Attribute(string key) => Attributes.FirstOrDefault(pair => pair.Key == key).Value ?? "";
 
     /// <summary>

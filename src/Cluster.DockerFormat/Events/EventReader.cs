@@ -43,6 +43,7 @@ public sealed class EventReader
             {
                 By = actor,
                 ByName = ActorText.Of(actor, Host),
+                NamedBy = ActorText.WithName(actor, Host),
             };
         }
     }

@@ -13,6 +13,10 @@ public static class AuditText
 
     public static string Of(AuditKind kind) => kind.ToString().ToLowerInvariant();
 
+    /// <summary>Returns null if the text names no kind.</summary>
+    public static AuditKind? KindOf(string text) =>
+        Enum.GetValues<AuditKind>().Cast<AuditKind?>().FirstOrDefault(kind => Of(kind!.Value) == text);
+
     /// <summary>Cleaning an entry again does not change it.</summary>
     public static AuditEntry Clean(AuditEntry entry) =>
         entry with

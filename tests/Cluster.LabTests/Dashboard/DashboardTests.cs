@@ -84,6 +84,25 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
 
     public void Dispose() => Directory.Delete(_homes, recursive: true);
 
+    [Fact]
+    public async Task An_administrator_revokes_a_user_and_reads_the_audit_trail() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        string leaver = Path.Combine(_homes, "leaver.pem");
+        (await lab.ClusterAsync(["cert", "issue", "leaver", "-o", leaver], ct)).OrThrow();
+        using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
+        await using var browser = await OpenAsync(lab, place, "adele", "administrator", ct);
+        await OpenAsync(browser, "Identities", name: null, ct);
+        await browser.ActAsync(
+            ["//tr[td[1]='leaver']//button[.='Revoke user']", "//dialog//button[.='Revoke user']"], "//tr[td[1]='leaver'][td='revoked']", ct);
+        Assert.Contains("was revoked", (await lab.ClusterAsync(["--identity", leaver, "node", "ls"], ct)).Errors, StringComparison.Ordinal);
+        await browser.HasAsync("//tr[td='adele'][td='identity.revoke'][contains(., 'user leaver')]", ct);
+        await browser.ActAsync(
+            ["//tr[td[1]='leaver']//button[.='Allow logins']", "//dialog//button[.='Allow logins']"], "//tr[td='identity.unblock']", ct);
+
+        (await lab.ClusterAsync(["cert", "revoke", "adele"], ct)).OrThrow();
+        await browser.ShowsAsync("Not connected", ct);
+    });
+
     /// <summary>Does what the manual says: issues a certificate, imports it, and opens the manager's address.</summary>
     private async Task<Browser> OpenAsync(Lab lab, NamespaceThread place, string name, string role,
         CancellationToken ct)

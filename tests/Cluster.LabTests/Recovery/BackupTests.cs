@@ -29,16 +29,21 @@ public sealed class BackupTests(QuorumLabFixture fixture, ITestOutputHelper outp
                 var backup = Path.Combine(directory.FullName, "cluster.backup");
                 var passphrase = Path.Combine(directory.FullName, "passphrase");
                 await File.WriteAllTextAsync(passphrase, "correct horse\n", ct);
+                var identities = new Identities.IdentitiesAcrossRestore(lab, directory.FullName);
+                await identities.BeforeBackupAsync(ct);
                 var counts = load.Counts();
                 (await lab.ClusterAsync(["backup", "create", "--passphrase-file", passphrase, backup], ct)).OrThrow();
                 await load.StopAsync();
+                await identities.AfterBackupAsync(ct);
                 (await lab.ClusterAsync(["node", "update", "--encrypt-traffic", "--timeout", "5m"], ct)).OrThrow();
 
                 var lost = await LoseAllManagersAsync(lab, ct);
                 string[] flags = ["--passphrase-file", passphrase, "--advertise-addr", Lab.AddressOf(lab.Managers[0])];
                 var restored = (await lab.ClusterAsync(["backup", "restore", backup, .. flags], ct)).OrThrow();
                 Assert.Contains("Traffic encryption is off in this backup", restored.Errors, StringComparison.Ordinal);
+                Assert.Contains("A restore undoes the revocations", restored.Errors, StringComparison.Ordinal);
                 await TakeBackAsync(lab, lost, ct);
+                await identities.AfterRestoreAsync(ct);
 
                 // The nodes remember the setting that the backup lacks.
                 Assert.Equal("on", (await lab.ClusterAsync(["info", "--format", "{{.TrafficEncryption}}"], ct)).OrThrow().Output);

@@ -28,7 +28,8 @@ public sealed class RootCommandTests
         ];
 
         CliResult waited = await daemon.RunAsync(["node", "ca", .. flags]);
-        Assert.Equal((certificate.ExportCertificatePem() + "\n", "the root CA has been rotated\n"), (waited.Output, waited.Error));
+        string note = Cluster.Cli.Nodes.NodeCaCommand.IdentityNote + "\n";
+        Assert.Equal((certificate.ExportCertificatePem() + "\n", note + "the root CA has been rotated\n"), (waited.Output, waited.Error));
         RotateRootRequest request = Assert.IsType<RotateRootRequest>(Assert.Single(daemon.Control.Changes));
         Assert.Equal(certificate.RawData, request.CertificateDer.ToByteArray());
         Assert.Equal(pair.ExportPkcs8PrivateKey(), request.KeyPkcs8.ToByteArray());
@@ -36,7 +37,7 @@ public sealed class RootCommandTests
             (TimeSpan.FromHours(48).Ticks, "https://ca.test/sign"), (request.CertificateExpiryTicks, Assert.Single(request.ExternalCas).Url));
 
         Assert.Equal("", (await daemon.RunAsync(["node", "ca", .. flags, "--quiet"])).Error);
-        Assert.Equal("", (await daemon.RunAsync(["node", "ca", .. flags, "--detach"])).Error);
+        Assert.Equal(note, (await daemon.RunAsync(["node", "ca", .. flags, "--detach"])).Error);
         Assert.Equal(certificate.ExportCertificatePem() + "\n", await daemon.OkAsync("node", "ca"));
     }
 }

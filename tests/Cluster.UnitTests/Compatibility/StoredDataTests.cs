@@ -115,6 +115,14 @@ public abstract class StoredDataTests(string release) : IDisposable
             (await node.Control.GetClusterAsync(new GetClusterRequest())).Cluster.FeatureLevel == FeatureLevels.Supported);
     }
 
+    [Fact]
+    public async Task Its_identities_keep_their_rights_until_they_are_revoked()
+    {
+        SetClock clock = new() { Ahead = _stored.MadeAt + TimeSpan.FromMinutes(1) - TimeProvider.System.GetUtcNow() };
+        await using NodeDaemon node = await NodeDaemon.StartAsync(state => StoredData.Copy(_stored.PathOf("state"), state), clock);
+        await Identities.ReleasedIdentities.CheckAsync(node, _stored.PathOf(""));
+    }
+
     private protected void Check(string name, JsonNode found)
     {
         string path = Path.Combine(_stored.Release, "found", $"{name}.json");

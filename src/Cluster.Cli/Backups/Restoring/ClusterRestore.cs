@@ -37,6 +37,20 @@ internal sealed class ClusterRestore(
             return;
         }
 
+        if (begun is null)
+        {
+            options.Node.RevokeIdentities = await Identities.RestoredIdentities.DecideAsync(
+                context,
+                options.RevokesIdentities,
+                ct
+            );
+        }
+        else if (options.RevokesIdentities == true)
+        {
+            // The interrupted command may have been given without the flag.
+            await daemon.RevokeAsync(new() { All = true }, ct);
+        }
+
         try
         {
             await LoadImagesAsync(source, ct);

@@ -32,4 +32,7 @@ internal sealed record RestoreOptions
     public bool IsStateOnly { get; init; }
 
     public bool RemovesSchedules { get; init; }
+
+    /// <summary>Whether to revoke all user certificates. Null if the user has not said.</summary>
+    public bool? RevokesIdentities { get; init; }
 }

@@ -1,5 +1,15 @@
 # What somebody should hear of. All managers tell of the cluster's nodes and services: the leader is believed, which alone knows the newest state.
 groups:
+  # The cluster's own list, as 'cluster status' shows it. Many of the other rules overlap with it: remove those that you do not want to tune.
+  - name: problems
+    rules:
+      - alert: ClusterProblem
+        expr: max by (kind, severity, subject, stack) (cluster_problem{cause=""} and on (instance) cluster_raft_is_leader == 1)
+        for: 1m
+        annotations:
+          summary: "{{ $labels.subject }} has the problem {{ $labels.kind }}"
+          description: "'cluster status' shows the reason and the next command."
+
   - name: managers
     rules:
       - alert: ClusterHasNoLeader

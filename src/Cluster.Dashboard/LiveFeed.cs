@@ -6,7 +6,7 @@ using UserRole = Cluster.Model.Certificates.UserRole;
 
 namespace Cluster.Dashboard;
 
-/// <summary>Streams the cluster's whole state, then each change as it commits, and the current leader.</summary>
+/// <summary>Streams the cluster's whole state, then each change as it commits, the current leader, and the problems.</summary>
 /// <param name="daemon">A connection with the viewer's permissions.</param>
 /// <param name="events">The stream to the browser.</param>
 /// <param name="viewer">The viewing user. Null means root.</param>
@@ -21,10 +21,17 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
     /// <summary>The page holds every task, and the server needs some kilobytes for each while it lists them.</summary>
     private const int MaxTasks = 100_000;
 
+    private readonly HealthFeed _health = new(events, daemon.Clock);
+
     public async Task RunAsync(CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        await EventStream.RunUntilOneEndsAsync([FollowStateAsync(ending.Token), FollowManagersAsync(ending.Token)], ending);
+        Task[] parts =
+        [
+            FollowStateAsync(ending.Token), FollowManagersAsync(ending.Token), _health.RunAsync(ending.Token),
+            new StatusFeed(daemon, events).RunAsync(ending.Token),
+        ];
+        await EventStream.RunUntilOneEndsAsync(parts, ending);
     }
 
     private async Task FollowStateAsync(CancellationToken ct)
@@ -49,6 +56,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
                 ["events"] = new JsonArray([.. reader.Read(batch).Where(ChangeFeed.IsWorthTelling).Select(ChangeFeed.Of)]),
             };
             await events.SendAsync("changes", changes, ct);
+            _health.TakeChanges(batch.Events);
         }
     }
 
@@ -60,12 +68,13 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
             ["role"] = ObjectJson.Word(viewer?.Role ?? UserRole.Administrator),
             ["mayChange"] = viewer is not { Role: UserRole.Reader },
         },
-        ["node"] = new JsonArray([.. (await daemon.ListNodesAsync(ct)).Select(node => ObjectJson.Of(node.ToModel()))]),
-        ["service"] = new JsonArray([.. services.Select(service => ObjectJson.Of(service.ToModel()))]),
+        ["node"] = new JsonArray([.. (await daemon.ListNodesAsync(ct)).Select(node => ObjectJson.Of(_health.Take(node.ToModel())))]),
+        ["service"] = new JsonArray([.. services.Select(service => ObjectJson.Of(_health.Take(service.ToModel())))]),
 
         // Similar tasks stand together, so that they compress well.
         ["task"] = Pack((await daemon.ListTasksAsync(serviceId: "", nodeId: "", ct))
-            .OrderBy(static task => task.ServiceId).ThenBy(static task => task.Slot).Select(ObjectJson.Of)),
+            .OrderBy(static task => task.ServiceId).ThenBy(static task => task.Slot).Select(_health.Take).Select(ObjectJson.Of)),
+        ["health"] = _health.ListChanged(),
         ["stack"] = new JsonArray([.. (await daemon.ListStacksAsync(ct)).Select(row => ObjectJson.Of(row.Stack.ToModel()))]),
         ["network"] = new JsonArray([.. (await daemon.ListNetworksAsync(ct)).Select(ObjectJson.Of)]),
         ["file"] = new JsonArray(

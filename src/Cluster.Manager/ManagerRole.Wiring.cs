@@ -136,6 +136,10 @@ public sealed partial class ManagerRole
         NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
         _sites = new CertificateManager(_control, proxies, options.DnsHook, ids, options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());
+        _problems = new Problems.ProblemRunner(
+            _control, new Problems.LeaderSignals(_raft, _sites, _control.Committed, options.TimeProvider),
+            new Problems.NodeSampler(new NodeQuestions(nodeExec.ReadAsync, options.TimeProvider), _control.Committed, options.TimeProvider),
+            options.TimeProvider, options.Loggers.CreateLogger<Problems.ProblemRunner>());
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
         _webhooks = new GitWebhooks(_control, _git, leader);
@@ -184,6 +188,8 @@ public sealed partial class ManagerRole
                     nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider,
                     audit, options.Loggers.CreateLogger<VolumeDataService>())),
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
+                ClusterStatus.BindService(
+                    new Problems.ClusterStatusService(_control, _problems, leader, _serviceCounts, options.NodeId, options.TimeProvider)),
                 V1.Insight.BindService(
                     new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
                 V1.Doctor.BindService(new Doctor.DoctorService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),

@@ -59,6 +59,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly OwnCertificate _own;
     private readonly Images.NewestImageFinder _newestImages;
     private readonly CertificateManager _sites;
+    private readonly Problems.ProblemRunner _problems;
     private readonly ManagerMetrics _metrics;
     private readonly bool _isStillJoining;
     private Task _running = Task.CompletedTask;
@@ -89,7 +90,11 @@ public sealed partial class ManagerRole : IAsyncDisposable
         await _snapshots.SaveNowAsync(await _control.AskAsync(() => _control.Core.State, ct), ct);
 
     /// <summary>Writes this manager's metrics about itself and the cluster. Safe on any thread.</summary>
-    public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => _metrics.WriteAsync(text, ct);
+    public async Task WriteMetricsAsync(MetricsText text, CancellationToken ct)
+    {
+        await _metrics.WriteAsync(text, ct);
+        Problems.ProblemMetrics.Write(text, _problems.List(_control.Committed.Current));
+    }
 
     /// <summary>
     /// Returns a certificate for this manager's other servers, whose clients check names and addresses. It contains the
@@ -176,6 +181,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _git.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _images.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _problems.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _sessions.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _statuses.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _load.RunAsync(together.Token), CancellationToken.None),

@@ -91,6 +91,16 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.All(expected, what => Assert.True(batch.Counts[$"migration: {what}"] > 0, $"'{what}' never happened"));
     }
 
+    [Fact]
+    public void Holds_for_the_list_of_problems()
+    {
+        SeedBatch batch = SeedBatch.Run(Enumerable.Range(0, 12).Select(i => World.SimulationWorld.FirstProblemSeed + (ulong)i));
+        output.WriteLine($"{batch.Counts}");
+        Assert.True(!batch.Failures.Any(), string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
+        string[] expected = ["node-down", "missing-replicas", "missing-replicas, a consequence", "missing-replicas, expected", "deploy-failed"];
+        Assert.All(expected, what => Assert.True(batch.Counts[$"problem: {what}"] > 0, $"'{what}' never happened"));
+    }
+
     [Theory]
     [MemberData(nameof(Kept))]
     public void Holds_for_kept_seeds(ulong seed, string found)

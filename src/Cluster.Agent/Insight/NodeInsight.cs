@@ -35,6 +35,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(2);
 
     private readonly MetricsHistory _figures = new(Path.Combine(directory, "figures"));
+    private readonly ProblemSampler _forProblems = new(directory, sources.ReadRequestsAsync, time);
 
     /// <summary>Each kind of work runs one at a time, and a slow one does not hold up the others.</summary>
     private readonly SemaphoreSlim _readingTurn = new(1, 1), _seriesTurn = new(1, 1), _tracingTurn = new(1, 1);
@@ -74,6 +75,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
             {
                 { Series: { Steps: > 0 and <= MaxSteps, StepSeconds: > 0 and <= 86400 } series } =>
                     await SeriesAsync(series, ct),
+                { Present: not null, ForProblems: true } => new NodeAnswer { Present = await _forProblems.ReadAsync(ct) },
                 { Present: { } asked } => await PresentAsync(withTasks: asked.TasksOf.Length > 0, ct),
                 { Timelines: { } asked } => TimelinesOf(asked.TaskIds),
                 { Ways: { } ways } => (await InTurnAsync(

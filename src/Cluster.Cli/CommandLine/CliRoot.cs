@@ -140,6 +140,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             [new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)]),
         new Maintenance.UpgradeCommand(context),
         new Ssh.DialStdioCommand(context),
+        new Problems.StatusCommand(context),
         new ExplainCommand(context),
         new Doctor.DoctorCommand(context),
         new ForwardCommand(context),

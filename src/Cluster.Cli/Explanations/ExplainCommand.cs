@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Nodes;
+using Cluster.Cli.Problems;
 using Cluster.Cli.Scaling;
 using Cluster.Cli.Services;
 using Cluster.Cli.Stacks;
@@ -31,26 +32,31 @@ internal sealed class ExplainCommand : CliCommand
         string name = flags.GetRequiredValue(_name);
         if (await StackExplanation.FindAsync(daemon, name, ct) is not { } stack)
         {
-            await ExplainAsync((await FindAsync(daemon, name, ct)).ToModel(), flags, daemon, isAlone: true, ct);
+            ServiceRecord named = (await FindAsync(daemon, name, ct)).ToModel();
+            await ExplainAsync(named, await ExplainedProblems.ReadAsync(daemon, ct), flags, daemon, isAlone: true, ct);
             return;
         }
 
         foreach (string line in StackExplanation.Describe(stack)) await Output.WriteLineAsync(line);
+        ExplainedProblems problems = await ExplainedProblems.ReadAsync(daemon, ct);
+        foreach (string line in problems.OfStack(stack.Name)) await Output.WriteLineAsync("  " + line);
         foreach (string line in Git.GitText.Explain(stack)) await Output.WriteLineAsync("  " + line);
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service);
         foreach (Service service in services.OrderBy(static service => service.Spec.Name, StringComparer.Ordinal))
-            await ExplainAsync(service.ToModel(), flags, daemon, isAlone: false, ct);
+            await ExplainAsync(service.ToModel(), problems, flags, daemon, isAlone: false, ct);
     }
 
     /// <param name="isAlone">Whether the user named this service, and so also wants to know where more tasks would fit.</param>
-    private async Task ExplainAsync(ServiceRecord service, ParseResult flags, DaemonConnection daemon, bool isAlone, CancellationToken ct)
+    private async Task ExplainAsync(
+        ServiceRecord service, ExplainedProblems problems, ParseResult flags, DaemonConnection daemon, bool isAlone, CancellationToken ct)
     {
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
         await Output.WriteLineAsync(Summary(service, tasks));
+        foreach (string line in problems.OfService(service.Id.ToString())) await Output.WriteLineAsync("  " + line);
         foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         foreach (string line in await GateText.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in await RequestHealthText.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
+        foreach (string line in RequestHealthText.Explain(service)) await Output.WriteLineAsync("  " + line);
         foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
         foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         IReadOnlyList<TaskDiagnosis> troubles = TaskDiagnosis.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));

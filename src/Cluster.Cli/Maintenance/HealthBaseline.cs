@@ -13,10 +13,10 @@ namespace Cluster.Cli.Maintenance;
 /// </summary>
 internal sealed class HealthBaseline(CliContext context, ManagerPool managers, RestartGuard guard)
 {
-    public const string ConfigName = "cluster-maintenance-baseline";
+    public const string ConfigName = Model.Problems.MaintenanceMarks.BaselineConfig;
     public const string AcceptFlag = "--accept-degraded";
 
-    private const string NodeLabel = "node";
+    private const string NodeLabel = Model.Problems.MaintenanceMarks.NodeLabel;
 
     private StoredFile? _stored;
 

@@ -49,6 +49,26 @@ internal sealed class ClusterSettingFlags
         Description = "Space on each node for the logs of removed tasks; 0 retains none (new clusters: 1g)",
     };
 
+    private readonly Option<int?> _problemDiskPercent = new("--problem-disk-percent")
+    {
+        Description = "Disk usage of a node from which it is a problem, 10 to 99 (new clusters: 90)",
+    };
+
+    private readonly Option<string> _problemOverdueAfter = new("--problem-overdue-after")
+    {
+        Description = "Time after which a scheduled job or backup that is due and has not succeeded is a problem (new clusters: 3h)",
+    };
+
+    private readonly Option<string> _problemMaintenanceTimeout = new("--problem-maintenance-timeout")
+    {
+        Description = "Time for which the effects of a drain, a reboot or an upgrade are no problem (new clusters: 15m)",
+    };
+
+    private readonly Option<string> _problemEventDuration = new("--problem-event-duration")
+    {
+        Description = "Time for which a memory kill, a rolled-back update or lost writes stay a problem (new clusters: 1h)",
+    };
+
     private readonly Option<bool> _autolock = new("--autolock")
     {
         Description =
@@ -73,7 +93,8 @@ internal sealed class ClusterSettingFlags
 
     public IReadOnlyList<Option> All =>
         [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _encryptTraffic, _historyLimit, _externalCas, _volumeCopies,
-            _volumeCopiesEvery, _volumeFailoverTimeout, _logRetention, _logRetentionSize];
+            _volumeCopiesEvery, _volumeFailoverTimeout, _logRetention, _logRetentionSize,
+            _problemDiskPercent, _problemOverdueAfter, _problemMaintenanceTimeout, _problemEventDuration];
 
     /// <summary>Returns the requested autolock setting, or null to leave it unchanged.</summary>
     public bool? Autolock(ParseResult flags) => IsGiven(_autolock, flags) ? flags.GetValue(_autolock) : null;
@@ -100,10 +121,21 @@ internal sealed class ClusterSettingFlags
         if (flags.GetValue(_volumeFailoverTimeout) is { } timeout) spec.VolumeFailoverTimeoutTicks = Duration(_volumeFailoverTimeout, timeout);
         if (flags.GetValue(_logRetention) is { } age) (spec.LogRetention ??= new()).AgeTicks = GoDuration.Parse(age).OrFail(_logRetention).Ticks;
         if (flags.GetValue(_logRetentionSize) is { } size) (spec.LogRetention ??= new()).Bytes = ByteSize.Parse(size).OrFail(_logRetentionSize);
+        ApplyProblemLimits(spec, flags);
         if (!IsGiven(_externalCas, flags)) return;
         spec.ExternalCas.Clear();
         string[] externalCas = flags.GetValue(_externalCas) ?? [];
         if (externalCas is not ["none"]) spec.ExternalCas.Add(ExternalCaSyntax.Parse(externalCas));
+    }
+
+    private void ApplyProblemLimits(ClusterSpec spec, ParseResult flags)
+    {
+        if (flags.GetValue(_problemDiskPercent) is { } percent)
+            spec.ProblemDiskPercent = percent > 0 ? percent : throw new CliException($"{_problemDiskPercent.Name} must be greater than zero");
+        if (flags.GetValue(_problemOverdueAfter) is { } overdue) spec.ProblemOverdueAfterTicks = Duration(_problemOverdueAfter, overdue);
+        if (flags.GetValue(_problemMaintenanceTimeout) is { } timeout)
+            spec.ProblemMaintenanceTimeoutTicks = Duration(_problemMaintenanceTimeout, timeout);
+        if (flags.GetValue(_problemEventDuration) is { } duration) spec.ProblemEventDurationTicks = Duration(_problemEventDuration, duration);
     }
 
     private static bool IsGiven(Option option, ParseResult flags) => flags.GetResult(option) is { Implicit: false };

@@ -123,6 +123,8 @@ internal static class ClusterChange
         // An older leader would drop the setting without a word.
         if (cluster.Spec.VolumeFailoverTimeoutTicks != 0 && cluster.FeatureLevel < Model.FeatureLevels.Third)
             throw new CliException(Model.FeatureLevels.TooLow("the volume failover timeout cannot change").Message);
+        if (cluster.FeatureLevel < Model.FeatureLevels.Third && cluster.Spec.ToModel().ProblemLimits != default)
+            throw new CliException(Model.FeatureLevels.TooLow("the thresholds of problems cannot change").Message);
         if (cluster.Spec.EncryptTraffic && cluster.FeatureLevel < Model.FeatureLevels.Third)
             throw new CliException(Model.FeatureLevels.TooLow("traffic cannot be encrypted").Message);
         if (cluster.Spec.LogRetention is not null && cluster.FeatureLevel < Model.FeatureLevels.Third)

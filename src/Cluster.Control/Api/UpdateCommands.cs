@@ -8,6 +8,8 @@ namespace Cluster.Control.Api;
 /// </summary>
 public static class UpdateCommands
 {
+    internal const string AbortedOnRequest = "rolled back: aborted on request";
+
     public static readonly RequestKind<ServiceRecord> Request =
         ServiceCommands.UpdateRequest with { Operation = "service.steer" };
 
@@ -53,9 +55,8 @@ public static class UpdateCommands
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, previous);
         if (accepted.Error is { } error)
             return error with { Message = $"service {name} cannot roll back to its previous spec: {error.Message}" };
-        const string Reason = "rolled back: aborted on request";
         return ServiceCommands.Put(
-            transaction, ServiceRevisions.RollBack(transaction, service, accepted.Value, previous: null, Reason));
+            transaction, ServiceRevisions.RollBack(transaction, service, accepted.Value, previous: null, AbortedOnRequest));
     }
 
     private static Result<ServiceRecord> Find(StoreView view, ServiceId id, string verb) => view.GetService(id) switch

@@ -4,8 +4,9 @@ import {dismiss, notices} from './actions.js';
 import {cluster, firstPaint, redraw, reloadSoon, View} from './cluster.js';
 import {h} from './dom.js';
 import {language, languages, preference, t, tn} from './language.js';
-import {findTroubles} from './overview.js';
+import './overview.js';
 import {choice, gone, icon} from './parts.js';
+import {openProblems} from './problems.js';
 import {mark, nothing, number} from './text.js';
 
 /** Each place has a path, a name, a view for its list, and perhaps a view for one of its objects. */
@@ -90,7 +91,7 @@ class ClusterApp extends View {
       this.querySelector('main')?.focus({preventScroll: true});
     });
     // A hidden page is not drawn, but its tab still counts the troubles.
-    setInterval(() => document.hidden && this.setTitle(findTroubles().length), titleEvery);
+    setInterval(() => document.hidden && this.setTitle(openProblems().length), titleEvery);
     addEventListener('keydown', event => {
       // Fields and the shell need these keys themselves.
       if (event.target.closest?.('input, textarea, select, dialog, task-shell')) return;
@@ -104,14 +105,15 @@ class ClusterApp extends View {
     if (route().part) loadOthers();
     // An empty frame would only delay the first paint, unless the state is slow to come.
     if (!cluster.isLoaded && !cluster.trouble && !this.isLate) return;
-    this.troubles = cluster.isLoaded ? findTroubles().length : 0;
+    this.troubles = cluster.isLoaded ? openProblems().length : 0;
     super.draw();
     this.setTitle(this.troubles);
   }
 
   setTitle(troubles) {
     const heading = route().part && this.querySelector('h1')?.textContent;
-    const count = cluster.trouble ? '?' : troubles;
+    const isUnknown = cluster.trouble || (troubles === 0 && cluster.status?.unknowns.length > 0);
+    const count = isUnknown ? '?' : troubles;
     const title = `${count ? `(${count}) ` : ''}${heading ? `${heading} · ` : ''}${t('Cluster')}`;
     if (document.title !== title) document.title = title;
   }

@@ -57,6 +57,8 @@ export const cluster = {
   ...Object.fromEntries(kinds.map(kind => [kind, new Map()])),
   byService: new Groups(),
   byNode: new Groups(),
+  health: new Map(),
+  status: null,
   managers: null,
   viewer: {name: '', mayChange: false},
   changes: [],
@@ -183,6 +185,7 @@ function apply({kind, isGone, object}) {
 
   if (kind === 'task') index(held, !isGone && object);
   if (kind === 'service') cluster.byService.forget(object.id);
+  if (kind === 'service' && isGone) cluster.health.delete(object.id);
   if (kind === 'node' && (isGone || held?.state !== object.state || held.name !== object.name)) {
     cluster.byService.forgetAll();
     cluster.byNode.forget(object.id);
@@ -233,6 +236,7 @@ function takeState(state) {
   for (const kind of kinds) cluster[kind] = new Map(state[kind].map(object => [object.id, object]));
   [cluster.byService, cluster.byNode] = [new Groups(), new Groups()];
   for (const task of state.task) index(null, task);
+  cluster.health = new Map(state.health.map(health => [health.id, health]));
   [cluster.viewer, cluster.isLoaded, cluster.trouble] = [state.viewer, true, null];
   if (!hasRested) firstPaint.then(readHistory);
   restSoon();
@@ -240,6 +244,8 @@ function takeState(state) {
 
 function take({type, data}) {
   if (type === 'state') takeState(JSON.parse(data));
+  if (type === 'health') for (const health of JSON.parse(data)) cluster.health.set(health.id, health);
+  if (type === 'status') cluster.status = JSON.parse(data);
   if (type === 'managers') cluster.managers = JSON.parse(data);
   if (type === 'trouble') cluster.trouble = JSON.parse(data).error;
   if (type === 'changes') {
@@ -254,7 +260,7 @@ function take({type, data}) {
       timer = setTimeout(follow, askAgainAfter);
     }
   }
-  if (type === 'state' || type === 'managers') redraw();
+  if (type === 'state' || type === 'managers' || type === 'status') redraw();
   else changed();
 }
 

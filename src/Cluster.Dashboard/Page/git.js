@@ -1,9 +1,8 @@
 // What the pages show about stacks that follow Git.
 
-import {cluster} from './cluster.js';
 import {h} from './dom.js';
 import {t} from './language.js';
-import {card, facts, link, stackLink} from './parts.js';
+import {card, facts} from './parts.js';
 import {code, fact, lines, quiet, state, when} from './text.js';
 
 const states = {
@@ -24,13 +23,3 @@ export const gitCard = ({git}) => git && card(t('Git'), facts(
   fact(t('Last sync'), git.syncedAt && when(git.syncedAt)),
   fact(t('Problem'), git.problem && h('div', {class: 'reason'}, git.problem)),
   fact(t('Drift'), lines(git.drift))));
-
-/** The running release is left alone when a sync fails, so these are hints. */
-export function* gitTroubles() {
-  for (const {id, name, git} of cluster.all('stack').filter(stack => stack.git?.problem)) {
-    yield {
-      key: id, isHint: true, tone: 'waiting', subject: stackLink(name), word: t('sync failed'), text: git.problem,
-      help: () => link(`#/stacks/${name}`, t('Show stack')),
-    };
-  }
-}

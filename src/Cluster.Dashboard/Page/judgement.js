@@ -1,7 +1,8 @@
-// How tasks and services are doing, by the same rules as 'cluster service ls' and 'cluster service ps'.
+// The words and tones for the states of tasks, and for the health of services. The server decides that health.
 
 import {cluster} from './cluster.js';
 import {t, tn} from './language.js';
+import {problemOf, problemTone, problemWord} from './problems.js';
 import {percent} from './text.js';
 
 const failed = new Set(['failed', 'rejected', 'orphaned']);
@@ -75,67 +76,49 @@ export function reasonOf(task, tone = toneOf(task)) {
   return slot?.newest === task && slot.before?.template === task.template ? slot.before.error : '';
 }
 
-export const healthOf = service => cluster.byService.derive(service.id, 'health', () => judge(service));
+/** The tasks of a service that are not history. */
+export const currentTasks = service =>
+  [...slotsOf(service.id).values()].map(slot => slot.newest).filter(task => task.state !== 'shutdown');
 
-function judge(service) {
-  const up = new Set();
-  for (const task of cluster.byService.tasks(service.id))
-    if (task.desired === 'running' && toneOf(task) === 'up') up.add(slotOf(task));
-  const health = {running: up.size, completed: 0, renewed: 0, failures: 0, current: [], cause: null};
-  const reasons = new Map();
-  let reachable = 0;
-  for (const {newest: task, before} of slotsOf(service.id).values()) {
-    if (task.state === 'shutdown') continue;
-    const tone = toneOf(task);
-    const reason = reasonOf(task, tone);
-    health.current.push(task);
-    if (cluster.node.get(task.slotNode)?.state !== 'down') reachable++;
-    if (service.job && task.state === 'complete') health.completed++;
-    if (task.template === service.template && tone === 'up') health.renewed++;
-    if (!reason) continue;
-    reasons.set(reason, (reasons.get(reason) ?? 0) + 1);
-    health.failures = Math.max(health.failures, task.endedBefore);
-    if (!health.cause || health.cause === 'dependency') health.cause = causeOf(task, before);
-  }
-  health.wanted = service.isRemoving ? 0 : service.mode.startsWith('global') ? reachable : service.replicas;
-  health.reasons = [...reasons].sort((a, b) => b[1] - a[1]).map(([text, times]) => ({text, times}));
-  return Object.assign(health, toneOfService(service, health));
-}
+/** The tone and the word for each condition of a service. An update has its own words. */
+const conditions = {
+  starting: ['starting', t('starting')], running: ['up', t('running')], degraded: ['bad', t('degraded')],
+  notrunning: ['bad', t('not running')], waiting: ['waiting', t('waiting')], updating: ['starting'],
+  updatepaused: ['waiting'], updatefailed: ['bad'], idle: ['done', t('idle')], notasks: ['done', t('no tasks')],
+  removing: ['ending', t('removing')], skipped: ['done', t('skipped')], scheduled: ['done', t('scheduled')],
+  neverrun: ['done', t('never run')], jobrunning: ['starting', t('running')], jobfailed: ['bad', t('failed')],
+  completed: ['done', t('completed')],
+};
 
-/** The cause decides which button helps. */
-function causeOf(task, before) {
-  if (task.error && !task.node) return 'placement';
-  if (task.waits && !task.error) return 'dependency';
-  return (task.error ? task : before)?.state === 'rejected' ? 'settings' : 'program';
-}
+/** The health of a new service follows it by a moment. */
+const unreported = {condition: 'starting', wanted: 0, running: 0, completed: 0, updated: 0, failures: 0, faults: []};
 
 const trialWord = ({isCanary, share}) => `${isCanary ? t('Canary') : t('Blue-green')} ${percent(share / 100)}`;
 
-function toneOfService({isRemoving, isRunSkipped, update, job, scaling}, {running, wanted, completed, cause}) {
-  const isBad = cause && cause !== 'dependency';
-  if (isRemoving) return {tone: 'ending', word: t('removing')};
-  if (isRunSkipped) return {tone: 'done', word: t('skipped')};
-  if (update?.isPaused) return {tone: update.hasFailed ? 'bad' : 'waiting', word: stateWord(update.state)};
-  if (job) {
-    if (!job.run) return {tone: 'done', word: job.nextAt ? t('scheduled') : t('never run')};
-    if (completed >= wanted) return {tone: 'done', word: t('completed')};
-    if (running > 0) return {tone: 'starting', word: t('running')};
-    return isBad ? {tone: 'bad', word: t('failed')} : {tone: 'waiting', word: t('waiting')};
-  }
-  if (update?.isGoingOn)
-    return {tone: 'starting', word: update.trial ? trialWord(update.trial) : stateWord(update.state)};
-  if (wanted === 0) return {tone: 'done', word: scaling ? t('idle') : t('no tasks')};
-  if (running >= wanted) return {tone: 'up', word: t('running')};
-  if (isBad) return {tone: 'bad', word: running > 0 ? t('degraded') : t('not running')};
-  return cause ? {tone: 'waiting', word: t('waiting')} : {tone: 'starting', word: t('starting')};
+const updateWord = update => update.trial && update.isGoingOn ? trialWord(update.trial) : stateWord(update.state);
+
+export function healthOf({id, update}) {
+  const health = cluster.health.get(id) ?? unreported;
+  const [tone, word = update ? updateWord(update) : ''] = conditions[health.condition];
+  const shown = {...health, tone, word, cause: health.faults[0]?.cause};
+  // Tasks that run may still fail their requests.
+  const problem = (tone === 'up' || tone === 'done') && problemOf(id);
+  return problem ? {...shown, problem, tone: problemTone(problem), word: problemWord(problem)} : shown;
+}
+
+export function faultText({cause, detail}) {
+  if (cause === 'node') return t('node {node} is down', {node: detail});
+  return cause === 'dependency' ? t('waiting for {services}', {services: detail}) : detail;
 }
 
 /** One sentence for what is wrong with a service. Empty if nothing is. */
 export function complaintOf(service) {
-  const {reasons: [first], failures, tone} = healthOf(service);
+  const {faults: [first], failures, tone, problem} = healthOf(service);
   if (service.update?.isPaused) return service.update.message;
+  if (problem) return problem.reason;
   if (!first || tone === 'up' || service.isRunSkipped) return '';
-  const text = first.times > 1 ? tn(first.times, '{n} task: {text}', '{n} tasks: {text}', first) : first.text;
+  const one = faultText(first);
+  const text = first.tasks > 1 ? tn(first.tasks, '{n} task: {text}', '{n} tasks: {text}', {text: one}) : one;
   return failures > 1 ? t('{text}, {n} times in a row', {text, n: failures}) : text;
 }
 
@@ -153,13 +136,3 @@ export const loadOf = id => cluster.byNode.derive(id, 'load', () => {
   }
   return {tasks, services: [...services.values()]};
 });
-
-/** The managers that vote, and how many more of them may fail. Null until they are known. */
-export function quorum() {
-  if (!cluster.managers) return null;
-  const members = cluster.managers.members.map(member =>
-    ({...member, isReachable: member.isActive ?? cluster.node.get(member.node)?.state !== 'down'}));
-  const voters = members.filter(member => member.votes);
-  const spare = voters.filter(member => member.isReachable).length - (Math.floor(voters.length / 2) + 1);
-  return {leader: cluster.managers.leader, members, voters: voters.length, spare};
-}

@@ -6,7 +6,7 @@ import {cluster, detail, View} from './cluster.js';
 import {h} from './dom.js';
 import {edit} from './edit.js';
 import {revisions} from './history.js';
-import {complaintOf, healthOf, isOver, stateWord} from './judgement.js';
+import {complaintOf, currentTasks, faultText, healthOf, isOver, stateWord} from './judgement.js';
 import {t, tn} from './language.js';
 import {routeLink} from './lists.js';
 import './logs.js';
@@ -45,20 +45,20 @@ function actions(service) {
 /** Says once, and in full, what goes on or is wrong. */
 function banner(service) {
   const {update} = service;
-  const {renewed, wanted, tone, reasons} = healthOf(service);
+  const {updated, wanted, tone, faults} = healthOf(service);
   const complaint = complaintOf(service);
   if (!update?.isGoingOn && !update?.isPaused) return complaint && h('div', {class: `banner ${tone}`, key: 'banner'},
-    h('div', null, lines([complaint, ...reasons.slice(1, 3).map(one => one.text)])),
+    h('div', null, lines([complaint, ...faults.slice(1).map(faultText)])),
     h('div', {class: 'actions'}, helpFor(service)));
   const {trial} = update;
   const progress = trial
     ? t('{kind}: new tasks receive {share} of requests',
       {kind: trial.isCanary ? t('Canary') : t('Blue-green'), share: percent(trial.share / 100)})
-    : t('{done} of {all} tasks updated', {done: number(renewed), all: number(wanted)});
+    : t('{done} of {all} tasks updated', {done: number(updated), all: number(wanted)});
   const next = trial?.goesOnAt && !update.isPaused && t('The update continues {when}', {when: when(trial.goesOnAt)});
   return h('div', {class: `banner ${tone}`, key: 'banner'},
     h('div', null,
-      h('strong', null, progress), bar(trial ? trial.share / 100 : wanted && renewed / wanted, tone),
+      h('strong', null, progress), bar(trial ? trial.share / 100 : wanted && updated / wanted, tone),
       h('div', null, complaint || next || update.message)),
     h('div', {class: 'actions'}, updateButtons(service)));
 }
@@ -72,7 +72,7 @@ const scalingSteps = ({steps}) => card(t('Autoscaling'), table('steps', steps.to
 function overview(service, hasCrashed) {
   const {id, job, update} = service;
   const tasks = cluster.tasksOfService(id);
-  const current = new Set(healthOf(service).current);
+  const current = new Set(currentTasks(service));
   const isCurrent = task => !isOver(task) || current.has(task);
   const routes = service.hasRoutes && detail('routes', '', {version: service.version}).value?.routes;
   return [
@@ -98,7 +98,7 @@ function overview(service, hasCrashed) {
 }
 
 const tasksOn = (service, node) =>
-  some(healthOf(service).current.filter(task => task.node === node && !isOver(task)), taskLink);
+  some(currentTasks(service).filter(task => task.node === node && !isOver(task)), taskLink);
 
 const placement = service => [
   card(t('Eligible nodes'), loaded(

@@ -3,7 +3,7 @@
 import {act, button, confirm, notify} from './actions.js';
 import {ask, cluster, View} from './cluster.js';
 import {h} from './dom.js';
-import {complaintOf, healthOf, severity, stateWord, toneOf} from './judgement.js';
+import {complaintOf, currentTasks, healthOf, severity, stateWord, toneOf} from './judgement.js';
 import {t, tn} from './language.js';
 import {deployLink, noServices} from './overview.js';
 import {bar, card, filter, outside, serviceLink, stackLink, table, title} from './parts.js';
@@ -15,7 +15,7 @@ const runTones = {running: 'starting', completed: 'done', failed: 'bad', cancell
 /** The address at which the browser most probably reaches a published port. */
 function hostOf(service, port) {
   if (port.isHost)
-    return cluster.node.get(healthOf(service).current.find(task => toneOf(task) === 'up')?.node)?.address;
+    return cluster.node.get(currentTasks(service).find(task => toneOf(task) === 'up')?.node)?.address;
   if (location.protocol === 'https:') return location.hostname;
   for (const node of cluster.node.values()) if (node.state === 'ready') return node.address;
 }

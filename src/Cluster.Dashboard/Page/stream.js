@@ -5,7 +5,7 @@ function openStream() {
   const source = new EventSource('live?tasks=columns');
   const waiting = [];
   let take = event => waiting.push(event);
-  for (const name of ['state', 'changes', 'managers', 'trouble', 'error']) {
+  for (const name of ['state', 'changes', 'health', 'status', 'managers', 'trouble', 'error']) {
     source.addEventListener(name, event => take(event));
   }
   return {

@@ -116,9 +116,13 @@ internal sealed partial class CertificateManager(
         return hosts.Length > 0;
     }
 
-    private bool IsOrderDue(string host, SiteValidity present, RouteSettings settings, DateTimeOffset now) =>
+    /// <summary>Whether the host lacks a certificate from the ACME server that is not yet due for renewal.</summary>
+    public static bool NeedsOrder(string host, SiteValidity? present, RouteSettings settings, DateTimeOffset now) =>
         settings.AcmeServer.Length > 0 && host != RouteSpec.AnyHost && !IPAddress.TryParse(host, out _)
-            && (present.Issuer != settings.AcmeServer || now >= present.RenewAt)
+            && (present is null || present.Issuer != settings.AcmeServer || now >= present.RenewAt);
+
+    private bool IsOrderDue(string host, SiteValidity present, RouteSettings settings, DateTimeOffset now) =>
+        NeedsOrder(host, present, settings, now)
             && !(_failures.TryGetValue(host, out Failure? failure) && failure.Settings == settings
                 && failure.IsWaiting(now));
 

@@ -3,6 +3,21 @@ rule_files: [../../../deploy/monitoring/cluster.rules.yml]
 evaluation_interval: 1m
 
 tests:
+  - name: a dead node with a consequence, and a follower that is behind
+    interval: 1m
+    input_series:
+      - {series: 'cluster_raft_is_leader{instance="m1"}', values: 1x10}
+      - {series: 'cluster_raft_is_leader{instance="m2"}', values: 0x10}
+      - {series: 'cluster_problem{instance="m1",kind="node-down",severity="critical",subject="w1"}', values: 1x10}
+      - {series: 'cluster_problem{instance="m1",kind="missing-replicas",severity="warning",subject="web",cause="node-down"}', values: 1x10}
+      - {series: 'cluster_problem{instance="m2",kind="crash-loop",severity="warning",subject="web"}', values: 1x10}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ClusterProblem
+        exp_alerts:
+          - exp_labels: {kind: node-down, severity: critical, subject: w1}
+            exp_annotations: {summary: w1 has the problem node-down, description: "'cluster status' shows the reason and the next command."}
+
   - name: a cluster of three managers that has lost one, and a service that does not get on
     interval: 1m
     input_series:

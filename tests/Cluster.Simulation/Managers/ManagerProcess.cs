@@ -39,6 +39,7 @@ internal sealed class ManagerProcess
                 Control.Core.Submit(actor, command);
             },
             warning => world.Trace.Line(Name, warning));
+        Problems = world.HasProblemLoop ? new ProblemDriver(world, this) : null;
         _membersTick = TickMembers;
         _sessionTick = TickSessions;
         _sessionTurn = TurnSessions;
@@ -61,6 +62,9 @@ internal sealed class ManagerProcess
 
     public NodeSupervisor Supervisor { get; }
 
+    /// <summary>Null but for the seeds of <see cref="SimulationWorld.HasProblemLoop"/>.</summary>
+    public ProblemDriver? Problems { get; }
+
     public DeliveryChecks Deliveries { get; }
 
     /// <summary>Of agents, in the order in which they came.</summary>
@@ -78,6 +82,7 @@ internal sealed class ManagerProcess
     {
         (StoreSnapshot state, ulong appliedIndex) = Raft.Open();
         Control.Start(state, appliedIndex);
+        Problems?.Start();
         Raft.Start();
         PlanSessionTick();
         PlanMembersTick();
@@ -132,6 +137,7 @@ internal sealed class ManagerProcess
         if (silent > 0) _world.Counts.Add("session: expired", silent);
         if (leaderless > 0) _world.Counts.Add("session: ended without a leader", leaderless);
         Supervisor.Tick(Control.Published, Control.Core.Now);
+        Problems?.Turn();
         ReportSessions();
     }
 

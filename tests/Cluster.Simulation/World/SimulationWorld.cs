@@ -41,6 +41,9 @@ internal sealed class SimulationWorld
     /// <summary>In a million seeds from this one on, people deploy a stack with a migration.</summary>
     public const ulong FirstMigrationSeed = 970_000_000_000;
 
+    /// <summary>In a million seeds from this one on, the leader keeps the list of problems.</summary>
+    public const ulong FirstProblemSeed = 960_000_000_000;
+
     private static readonly ClusterTime Epoch = ClusterTime.FromUtc(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private static readonly TimeSpan CalmStep = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShortestElection = TimeSpan.FromMilliseconds(500);
@@ -99,11 +102,15 @@ internal sealed class SimulationWorld
 
     /// <summary>What its managers can read: in a part of all runs no more than the first release.</summary>
     public int FeatureLevel =>
-        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales && !HasMigrations ? FeatureLevels.First : FeatureLevels.Supported;
+        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales && !HasMigrations && !HasProblemLoop
+            ? FeatureLevels.First
+            : FeatureLevels.Supported;
 
     public bool HasReleases => Seed is >= FirstReleaseSeed and < FirstVolumeSeed;
 
     public bool HasMigrations => Seed is >= FirstMigrationSeed and < FirstMigrationSeed + 1_000_000;
+
+    public bool HasProblemLoop => Seed is >= FirstProblemSeed and < FirstProblemSeed + 1_000_000;
 
     private bool Scales => Seed is >= FirstScalingSeed and < FirstScalingSeed + 1_000_000;
 
@@ -238,7 +245,8 @@ internal sealed class SimulationWorld
         }
     }
 
-    private string? FindWrong() => _convergence.Find() ?? Data?.Find(History.Head) ?? Traffic?.Find(History.Head);
+    private string? FindWrong() => _convergence.Find() ?? Data?.Find(History.Head) ?? Traffic?.Find(History.Head)
+        ?? Leader?.Process?.Problems?.FindWrong(History.Head);
 
     private void Advance(TimeSpan time)
     {

@@ -5,7 +5,7 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.UnitTests.Cli;
 
-/// <summary>What the commands say about a failing migration, and about failing or missing requests.</summary>
+/// <summary>What the commands say about a failing migration, and about missing requests.</summary>
 public sealed class UpdateVerdictTests : IAsyncLifetime
 {
     private const string Error = "task: non-zero exit (1)";
@@ -33,15 +33,13 @@ public sealed class UpdateVerdictTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Explain_shows_failing_requests_and_an_update_without_a_verdict()
+    public async Task Explain_shows_an_update_without_a_verdict()
     {
         _web.Spec.Routes.Add(new Route { Host = "web.test" });
         _web.Update = new UpdateStatus { State = UpdateState.Completed, Warning = "too little traffic for a verdict" };
-        _daemon.Insight.Present.Services[_web.Id] = new UsageFigures { Requests = 4, Errors = 4 };
 
         string text = await _daemon.OkAsync("explain", "web");
 
-        Assert.Contains("100% of its requests in the last minute failed", text, StringComparison.Ordinal);
         Assert.Contains("its last update completed with too little traffic", text, StringComparison.Ordinal);
     }
 

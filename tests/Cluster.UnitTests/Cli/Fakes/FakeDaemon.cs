@@ -23,7 +23,7 @@ internal sealed class FakeDaemon : IAsyncDisposable
             Cluster.Api.V1.Control.BindService(Control), LocalNode.BindService(Node), Cluster.Api.V1.Images.BindService(Images),
             VolumeServices.Bind(Volumes, Local.Containers), Cluster.Agent.Standalone.StandaloneContainers.Bind(Local.Containers),
             Cluster.Api.V1.Usage.BindService(Usage),
-            Cluster.Api.V1.Insight.BindService(Insight),
+            Cluster.Api.V1.Insight.BindService(Insight), ClusterStatus.BindService(Status),
             Cluster.Api.V1.CsiVolumes.BindService(CsiVolumes),
             Cluster.Api.V1.Logs.BindService(Logs), Cluster.Api.V1.Watch.BindService(Watch), Cluster.Api.V1.Exec.BindService(Exec),
             Cluster.Api.V1.Managers.BindService(Managers), Cluster.Api.V1.Builds.BindService(Builds),
@@ -45,6 +45,8 @@ internal sealed class FakeDaemon : IAsyncDisposable
     public FakeUsage Usage { get; } = new();
 
     public FakeInsight Insight { get; } = new();
+
+    public FakeClusterStatus Status { get; } = new();
 
     public Csi.FakeCsiVolumes CsiVolumes { get; } = new();
 

@@ -1,0 +1,47 @@
+using Cluster.Api.V1;
+using Grpc.Core;
+
+namespace Cluster.Cli.Problems;
+
+/// <summary><c>status</c>: says whether all is well, and lists the cluster's problems.</summary>
+internal sealed class StatusCommand : CliCommand
+{
+    private readonly Option<string> _format;
+
+    public StatusCommand(CliContext context)
+        : base(
+            context,
+            "status",
+            "Show the state of the cluster and its problems; exits with 1 unless all is known to be well"
+        )
+    {
+        _format = Text("--format", "json, or a TEMPLATE such as '{{.Status}}'", "-f");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        StatusReport report = new(await ReadAsync(daemon, ct));
+        string? formatted = ObjectFormat.Render(flags.GetValue(_format), StatusJson.Of(report));
+        foreach (string line in formatted is null ? StatusText.Of(report, Context.Time) : [formatted])
+        {
+            await Output.WriteLineAsync(line);
+        }
+
+        ExitCode = report.Verdict == StatusReport.Ok ? 0 : 1;
+    }
+
+    private static async Task<GetStatusResponse> ReadAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        try
+        {
+            GetStatusRequest request = new() { WaitForNodes = true };
+            return await daemon.CallAsync(() => daemon.ClusterStatus.GetStatusAsync(request, daemon.Soon(ct)));
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            throw new CliException(
+                "the manager runs an older version, which does not look for problems: upgrade it, or use another manager"
+            );
+        }
+    }
+}

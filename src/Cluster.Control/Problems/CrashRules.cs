@@ -1,0 +1,116 @@
+using Cluster.Control.Orchestrator;
+using Cluster.Model.Parsing;
+using Cluster.Model.Problems;
+using TaskStatus = Cluster.Model.Objects.TaskStatus;
+
+namespace Cluster.Control.Problems;
+
+/// <summary>Finds services whose tasks are killed for memory, or keep exiting. <see cref="JobRules"/> covers jobs.</summary>
+internal static class CrashRules
+{
+    /// <summary>A task has recovered after twice the time between its predecessors' exits, but no sooner than this.</summary>
+    private static readonly TimeSpan ShortestRecovery = TimeSpan.FromMinutes(1);
+
+    /// <summary>A program that succeeds and is restarted this rarely is meant to work that way.</summary>
+    private static readonly TimeSpan ShortestCycle = TimeSpan.FromMinutes(1);
+
+    /// <summary>Leaves the updater time to report the failed update, which is the better description.</summary>
+    private static readonly TimeSpan UpdateGrace = TimeSpan.FromSeconds(10);
+
+    public static Symptom? FindOutOfMemory(Situation situation, ServiceFacts facts)
+    {
+        ServiceRecord service = facts.Service;
+        if (service.Job is not null)
+        {
+            return null;
+        }
+
+        TimeSpan duration = situation.Limits.EventDuration;
+        if (facts.LastOutOfMemory is not { } killed || situation.Now - killed.Status.Since >= duration)
+        {
+            // The task may have dropped out of the history. An update supersedes the event.
+            ProblemRecord? known = situation.Known(ProblemKinds.OutOfMemory, service.Id);
+            bool isOpen = situation.Now - known?.Since < duration && service.Revision.At <= known?.Since;
+            return isOpen ? Symptom.Keep(known) : null;
+        }
+
+        string name = service.Spec.Name;
+        long limit = service.Spec.Resources.Limits.MemoryBytes;
+        bool isAtLimit = limit > 0 && killed.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal);
+        string reason = isAtLimit
+            ? $"the kernel killed it at its limit of {ByteSize.Format(limit)}"
+            : "the kernel killed it because its node had no memory left; --reserve-memory finds a node with enough";
+        string command = isAtLimit
+            ? $"cluster service update --limit-memory {ByteSize.Format(2 * limit)} {name}"
+            : $"cluster service stats --since 1h {name}";
+        return Symptom
+            .Of(ProblemKinds.OutOfMemory, service)
+            .Says($"a task of service {name} ran out of memory", reason, command) with
+        {
+            Grace = service.Update is { IsGoingOn: true } ? UpdateGrace : TimeSpan.Zero,
+            Causes = [.. DeployRules.AsCause(facts)],
+        };
+    }
+
+    public static Symptom? FindCrashLoop(Situation situation, ServiceFacts facts)
+    {
+        ServiceRecord service = facts.Service;
+        SlotHealth[] looping = [.. facts.Restarted.Where(slot => IsLooping(slot, situation.Now))];
+        if (service.Job is not null || looping.Length == 0)
+        {
+            return null;
+        }
+
+        // Programs often exit when their database is gone.
+        IEnumerable<NodeId> lostNodes = RequestRules
+            .FindStoppedNeighbours(situation, service)
+            .SelectMany(static other => other.LostNodes);
+        IEnumerable<string> nodes = situation.Suspect(lostNodes, situation.Known(ProblemKinds.CrashLoop, service.Id));
+        IEnumerable<string> memory = looping.Any(static slot => ServiceFacts.IsOutOfMemory(slot.LastEnded))
+            ? [facts.IdOf(ProblemKinds.OutOfMemory)]
+            : [];
+        string name = service.Spec.Name;
+        return Symptom
+            .Of(ProblemKinds.CrashLoop, service)
+            .Critical(looping.Length >= facts.Health.Wanted)
+            .Says(
+                $"service {name} is in a crash loop",
+                $"its tasks keep exiting: {DescribeEnd(looping[0].LastEnded)}",
+                $"cluster service logs --tail 50 {name}"
+            ) with
+        {
+            Grace = situation.HasMaintenance ? situation.Limits.MaintenanceTimeout : TimeSpan.Zero,
+            Causes = [.. DeployRules.AsCause(facts), .. memory, .. nodes],
+        };
+    }
+
+    public static string DescribeEnd(TaskRecord? ended) =>
+        ended switch
+        {
+            null => "the task history no longer says why",
+            { Status.State: TaskState.Complete } => "exit code 0",
+            { Status.Error.Length: > 0 } => ended.Status.Error,
+            _ => ended.Status.Message,
+        };
+
+    private static bool IsLooping(SlotHealth slot, ClusterTime now)
+    {
+        TaskRecord task = slot.Newest;
+        TimeSpan cycle = (task.Meta.CreatedAt - task.FirstEndedAt) / (task.EndedBefore - 1);
+        bool isCrash = slot.LastEnded?.Status.State switch
+        {
+            TaskState.Failed => true,
+
+            // Such a task has never started, and is a missing replica.
+            TaskState.Rejected => false,
+            _ => cycle < ShortestCycle,
+        };
+        if (!isCrash || slot.Running != task)
+        {
+            return isCrash;
+        }
+
+        long recovery = Math.Clamp(2 * cycle.Ticks, ShortestRecovery.Ticks, RestartPolicyRules.LongRun.Ticks);
+        return (now - task.Status.Since).Ticks < recovery;
+    }
+}

@@ -1,0 +1,81 @@
+using Cluster.Model.Parsing;
+using Cluster.Model.Problems;
+
+namespace Cluster.Control.Problems;
+
+/// <summary>Finds jobs and backups that fail, or that have not succeeded in time.</summary>
+internal static class JobRules
+{
+    public static Symptom? FindFailure(Situation situation, ServiceFacts facts)
+    {
+        if (facts.Service is not { Job: { } job, IsRunSkipped: false } service)
+        {
+            return null;
+        }
+
+        string kind = FailureKindOf(service);
+        if (FindFailureReason(job, facts) is not { } reason)
+        {
+            // A new run counts its attempts anew, but only a success shows that the job works.
+            ProblemRecord? known = situation.Known(kind, service.Id);
+            bool hasSucceeded = job.LastSuccess()?.EndedAt >= known?.Since;
+            return job.Present is { State: JobRunState.Running } && !hasSucceeded ? Symptom.Keep(known) : null;
+        }
+
+        return Symptom
+            .Of(kind, service)
+            .Critical(kind == ProblemKinds.BackupFailed)
+            .Says($"{NameOf(service)} has failed", reason, $"cluster service logs --tail 50 {service.Spec.Name}");
+    }
+
+    /// <summary>This also covers runs that hang, wait for a node or are skipped.</summary>
+    public static Symptom? FindOverdue(Situation situation, ServiceFacts facts)
+    {
+        if (facts.Service is not { Spec.Schedule: not null, Job: { } job } service)
+        {
+            return null;
+        }
+
+        TimeSpan limit = situation.Limits.OverdueAfter;
+        if (job.Overdue(situation.Now, lead: situation.Now - situation.WallClock) < limit)
+        {
+            return null;
+        }
+
+        bool isBackup = BackupJob.Of(service.Spec.Labels) is not null;
+        string progress = job.Present is { State: JobRunState.Running } ? "; its current run has not ended" : "";
+        return Symptom
+            .Of(isBackup ? ProblemKinds.BackupOverdue : ProblemKinds.JobOverdue, service)
+            .Critical(isBackup)
+            .Says(
+                $"{NameOf(service)} is overdue",
+                $"no run has succeeded within {GoDuration.Format(limit)} after one was due{progress}",
+                $"cluster service runs {service.Spec.Name}"
+            ) with
+        {
+            Causes = [facts.IdOf(FailureKindOf(service)), facts.IdOf(ProblemKinds.MissingReplicas)],
+        };
+    }
+
+    public static string FailureKindOf(ServiceRecord service) =>
+        BackupJob.Of(service.Spec.Labels) is null ? ProblemKinds.JobFailed : ProblemKinds.BackupFailed;
+
+    private static string? FindFailureReason(JobStatus job, ServiceFacts facts)
+    {
+        // By default a job is retried without end, so its run never fails.
+        if (facts.Restarted is [var slot, ..])
+        {
+            return $"its task keeps failing: {CrashRules.DescribeEnd(slot.LastEnded)}";
+        }
+
+        return job.IsFailing() ? $"its last finished run failed: {job.LastFailure()!.Message}" : null;
+    }
+
+    private static string NameOf(ServiceRecord service) =>
+        BackupJob.Of(service.Spec.Labels) switch
+        {
+            null => $"job {service.Spec.Name}",
+            { Kind: BackupJob.OfCluster } => "the backup of the cluster",
+            var backup => $"the backup of volume {backup.Volume}",
+        };
+}

@@ -1,0 +1,111 @@
+using Cluster.Control.Api;
+using Cluster.Model.Problems;
+using Cluster.Model.Routes;
+
+namespace Cluster.Control.Problems;
+
+/// <summary>Finds services whose tasks run, and fail the requests that come through their routes.</summary>
+internal static class RequestRules
+{
+    private const int LeastFailures = 3;
+
+    /// <summary>The shares of failed requests at which a problem begins and ends, and is critical and no longer.</summary>
+    private const double RaiseShare = 0.05;
+    private const double HoldShare = 0.02;
+    private const double CriticalShare = 0.5;
+    private const double HoldCriticalShare = 0.3;
+
+    /// <summary>Requests must have been failing, or watched without a failure, for this long.</summary>
+    private static readonly TimeSpan Sustained = TimeSpan.FromSeconds(30);
+
+    public static Symptom? Find(Situation situation, ServiceFacts facts)
+    {
+        ServiceRecord service = facts.Service;
+        if (facts.Health.Wanted == 0 || !RouteTable.MayHaveRoutes(service.Spec, readsLabels: true))
+        {
+            return null;
+        }
+
+        if (FirstResponseCheck.FailureOf(service) is { } failure)
+        {
+            return Describe(situation, facts, failure).Critical();
+        }
+
+        // Without a task the missing replicas are the problem, and an update judges its own requests.
+        ProblemRecord? known = situation.Known(ProblemKinds.FailingRequests, service.Id);
+        if (facts.Health.Running == 0 || service.Update is { IsGoingOn: true })
+        {
+            return Symptom.Keep(known);
+        }
+
+        ClusterTime since = Later(facts.RunningSince, service.Update?.CompletedAt ?? default);
+        RequestWindow window = situation.Signals.Of(service.Id)?.Sum(since, situation.Now) ?? default;
+        bool isFailing = known is null
+            ? window is { Failed: >= LeastFailures, FailedShare: >= RaiseShare } && window.FailingFor >= Sustained
+            : window.FailedShare >= HoldShare;
+        if (!isFailing)
+        {
+            return known is null || HasEnded(situation, known, window, since) ? null : Symptom.Keep(known);
+        }
+
+        bool wasCritical = known?.Severity == ProblemSeverity.Critical;
+        bool isCritical = window.FailedShare >= (wasCritical ? HoldCriticalShare : CriticalShare);
+        string reason = $"{(isCritical ? "many" : "some")} of its latest requests got status 5xx or no response";
+        return Describe(situation, facts, reason).Critical(isCritical);
+    }
+
+    /// <summary>Returns the other services of its stack, and its dependencies, that have no running task.</summary>
+    public static IEnumerable<ServiceFacts> FindStoppedNeighbours(Situation situation, ServiceRecord service)
+    {
+        string? stack = StackMembers.StackOf(service);
+        return situation.Services.Where(other =>
+            other is { Service.Job: null, Health: { Running: 0, Wanted: > 0 } }
+            && other.Service.Id != service.Id
+            && (
+                (stack is not null && StackMembers.StackOf(other.Service) == stack)
+                || service.Spec.DependsOn.Any(dependency => dependency.Service == other.Service.Spec.Name)
+            )
+        );
+    }
+
+    /// <summary>A new leader that sees no failure of a quiet site may just have seen no request yet.</summary>
+    private static bool HasEnded(Situation situation, ProblemRecord known, RequestWindow window, ClusterTime since)
+    {
+        ClusterTime firstRound = situation.Signals.FirstRoundAt;
+        if (firstRound.IsNone || situation.Now - Later(firstRound, since) < Sustained)
+        {
+            return false;
+        }
+
+        bool hasSeenItBegin = firstRound <= known.Since;
+        bool hasNewTasks = since > known.Since;
+        return hasSeenItBegin
+            || hasNewTasks
+            || window.Total >= RequestHistory.EnoughRequests
+            || situation.Now - firstRound >= RequestHistory.LongestWindow;
+    }
+
+    private static Symptom Describe(Situation situation, ServiceFacts facts, string reason)
+    {
+        ServiceRecord service = facts.Service;
+        ServiceFacts[] neighbours = [.. FindStoppedNeighbours(situation, service)];
+        IEnumerable<NodeId> lostNodes = neighbours.Prepend(facts).SelectMany(static one => one.LostNodes);
+        string name = service.Spec.Name;
+        return Symptom
+            .Of(ProblemKinds.FailingRequests, service)
+            .Says($"requests to service {name} fail", reason, $"cluster service logs --tail 50 {name}") with
+        {
+            Grace = situation.HasMaintenance ? situation.Limits.MaintenanceTimeout : TimeSpan.Zero,
+            Causes =
+            [
+                .. situation.Suspect(lostNodes, situation.Known(ProblemKinds.FailingRequests, service.Id)),
+                .. DeployRules.AsCause(facts),
+                facts.IdOf(ProblemKinds.CrashLoop),
+                facts.IdOf(ProblemKinds.MissingReplicas),
+                .. neighbours.Select(static other => other.IdOf(ProblemKinds.MissingReplicas)),
+            ],
+        };
+    }
+
+    private static ClusterTime Later(ClusterTime one, ClusterTime other) => one > other ? one : other;
+}

@@ -1,0 +1,76 @@
+using Cluster.Model.Problems;
+
+namespace Cluster.Control.Problems;
+
+/// <summary>Everything that the rules may look at in one pass.</summary>
+internal sealed class Situation
+{
+    /// <summary>For this long after a node went down, it is the suspect when one of its services begins to fail.</summary>
+    private static readonly TimeSpan SuspectedFor = TimeSpan.FromMinutes(5);
+
+    private readonly IReadOnlyDictionary<string, ProblemRecord> _known;
+    private readonly string? _restartedNode;
+
+    /// <param name="known">The problems after the last pass, by id.</param>
+    public Situation(StoreView view, IReadOnlyDictionary<string, ProblemRecord> known)
+    {
+        _known = known;
+        View = view;
+        Limits = (view.Cluster?.Spec.ProblemLimits ?? default).OrDefaults();
+        _restartedNode = view.FindSecretByName(SecretKind.Config, MaintenanceMarks.BaselineConfig)
+            ?.Labels.Get(MaintenanceMarks.NodeLabel);
+        UnavailableNodes = [.. view.Nodes.Where(static node => !node.Status.HasLeft && !IsAvailable(node))];
+    }
+
+    public StoreView View { get; }
+
+    public ProblemLimits Limits { get; }
+
+    public required ProblemSignals Signals { get; init; }
+
+    public required ClusterTime Now { get; init; }
+
+    /// <summary>The time that schedules and certificates follow.</summary>
+    public required ClusterTime WallClock { get; init; }
+
+    /// <summary>The services that can have problems, in the order of their ids.</summary>
+    public required IReadOnlyList<ServiceFacts> Services { get; init; }
+
+    /// <summary>The members that are down, drained, paused or unable to start tasks.</summary>
+    public IReadOnlyList<NodeRecord> UnavailableNodes { get; }
+
+    /// <summary>Whether some node is being restarted on purpose.</summary>
+    public bool HasMaintenance =>
+        _restartedNode is not null
+        || UnavailableNodes.Any(node => Known(ProblemKinds.NodeDown, node.Id) is { IsExpected: true });
+
+    public static string IdOf<TId>(string kind, TId subject)
+        where TId : notnull => ProblemRecord.IdOf(kind, subject.ToString()!);
+
+    /// <summary>Returns the problem as the last pass has left it, or null.</summary>
+    public ProblemRecord? Known<TId>(string kind, TId subject)
+        where TId : notnull => _known.Count == 0 ? null : _known.GetValueOrDefault(IdOf(kind, subject));
+
+    /// <summary>Whether the node is drained, or <c>upgrade</c> or <c>node reboot</c> is at work on it.</summary>
+    public bool IsInMaintenance(NodeRecord node) =>
+        node.Spec.Availability == NodeAvailability.Drain || node.Id.ToString() == _restartedNode;
+
+    /// <summary>
+    /// Returns the problems of those nodes that have just gone down, and the known cause while its node is down. A node
+    /// that has been down for days does not explain, and so hide, a new problem.
+    /// </summary>
+    public IEnumerable<string> Suspect(IEnumerable<NodeId> nodes, ProblemRecord? known)
+    {
+        foreach (NodeRecord node in nodes.Select(View.GetNode).OfType<NodeRecord>())
+        {
+            string id = IdOf(ProblemKinds.NodeDown, node.Id);
+            if (Now - node.Status.Since < SuspectedFor || known?.CausedBy == id)
+            {
+                yield return id;
+            }
+        }
+    }
+
+    private static bool IsAvailable(NodeRecord node) =>
+        node is { Status.State: not NodeState.Down, Spec.Availability: NodeAvailability.Active, IsObstructed: false };
+}

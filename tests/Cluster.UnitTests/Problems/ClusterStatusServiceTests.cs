@@ -1,0 +1,68 @@
+using Cluster.Api.V1;
+using Cluster.Metrics;
+using Cluster.Model.Ids;
+using Cluster.Model.Problems;
+using Cluster.Rpc.Client;
+using Cluster.UnitTests.Manager;
+using Xunit;
+using Task = System.Threading.Tasks.Task;
+
+namespace Cluster.UnitTests.Problems;
+
+/// <summary>Real managers without agents.</summary>
+public sealed class ClusterStatusServiceTests
+{
+    [Fact]
+    public async Task A_follower_answers_with_the_leaders_list_and_without_a_leader_says_so()
+    {
+        await using RunningManager leader = await RunningManager.StartAsync();
+        await using RunningManager follower = await leader.AddAsync();
+        await leader.CreateServiceAsync("web", Base36.Format(1), replicas: 2);
+        await using RpcChannel channel = follower.Connect(follower.ManagerCertificate);
+        ClusterStatus.ClusterStatusClient client = new(channel);
+
+        GetStatusResponse status = await WaitForAsync(client, ProblemKinds.MissingReplicas);
+        Assert.Equal("service web runs 0 of 2 tasks", Assert.Single(status.Problems).Summary);
+        Assert.Single(status.Managers, static manager => manager.Leader);
+        Assert.Equal(2, Assert.Single(status.Services).TasksWanted);
+        Assert.Contains("no recent metrics of m1", Assert.Single(status.Unknowns), StringComparison.Ordinal);
+
+        await leader.StopAsync();
+        status = await WaitForAsync(client, ProblemKinds.QuorumLost);
+        Assert.False(status.HasSpareManagers);
+        Assert.Equal(2, status.Nodes.Total);
+        Assert.Contains("without a leader", Assert.Single(status.Unknowns), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Metrics_name_each_problem_with_its_cause_and_leave_out_the_expected()
+    {
+        ProblemRecord down = Samples.NodeDown;
+        MetricsText text = new();
+        Cluster.Manager.Problems.ProblemMetrics.Write(text, [down, Samples.Consequence, Samples.Expected]);
+        Assert.Equal(
+            [
+                """cluster_problems{severity="warning"} 0""",
+                """cluster_problems{severity="critical"} 1""",
+                """cluster_problem{kind="node-down",severity="critical",subject="w1",stack="",cause=""} 1""",
+                """cluster_problem{kind="missing-replicas",severity="warning",subject="web",stack="shop",cause="node-down"} 1""",
+            ],
+            text.ToString().Split('\n').Where(static line => line.StartsWith("cluster_", StringComparison.Ordinal))
+        );
+    }
+
+    private static async Task<GetStatusResponse> WaitForAsync(ClusterStatus.ClusterStatusClient client, string kind)
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2), TimeProvider.System);
+        while (true)
+        {
+            GetStatusResponse status = await client.GetStatusAsync(new(), cancellationToken: limit.Token);
+            if (status.Problems.Any(problem => problem.Kind == kind))
+            {
+                return status;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, limit.Token);
+        }
+    }
+}
